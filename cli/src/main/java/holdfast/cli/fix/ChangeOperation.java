@@ -6,6 +6,7 @@ import holdfast.cli.operation.JournaledRun;
 import holdfast.operation.fix.InventoryLogins;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
+import holdfast.operation.fix.Refusal;
 import holdfast.operation.fix.Rollout;
 import holdfast.operation.fix.TargetPlan;
 import holdfast.operation.journal.Entry;
@@ -88,6 +89,12 @@ public final class ChangeOperation {
             }
             for (String node : unreachable) {
                 finished(node, State.REFUSED, "the node could not be queried");
+                rollout.omits(node);
+            }
+            // An undo refuses an entire target, and a fix only one of its checks.
+            for (Refusal refusal : scope.undoes().isPresent() ? plan.refusals() : List.<Refusal>of()) {
+                finished(refusal.target(), State.REFUSED, refusal.why());
+                rollout.omits(refusal.target());
             }
             if (plan.changing().isEmpty()) {
                 return new Result(plan, List.of(), false);

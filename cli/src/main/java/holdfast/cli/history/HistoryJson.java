@@ -60,6 +60,7 @@ final class HistoryJson {
         json.putNull("nodes");
         json.putNull("outcome");
         json.putNull("partlyApplied");
+        json.putNull("changedNodes");
     }
 
     private static void stored(ObjectNode json, StoredRun run) {
@@ -128,6 +129,7 @@ final class HistoryJson {
         strings(json.putArray("nodes"), run.started().nodes());
         json.put("outcome", run.outcome().label());
         json.put("partlyApplied", run.partlyApplied());
+        strings(json.putArray("changedNodes"), run.changedNodes());
     }
 
     private static void target(ObjectNode json, RecordedRun run, String target) {

@@ -53,7 +53,7 @@ final class HistoryView {
                         run.recorded().map(RecordedRun.Summary::description).orElse("-"),
                         clean(run.operator()),
                         run.recorded()
-                                .map(recorded -> shortened(recorded.started().nodes()))
+                                .map(HistoryView::nodes)
                                 .or(() -> run.stored()
                                         .flatMap(StoredRun::counts)
                                         .map(counts -> Plural.count(counts.nodes(), "node")))
@@ -314,8 +314,14 @@ final class HistoryView {
         return arguments.stream().map(HistoryView::clean).map(Shell::word).collect(Collectors.joining(" "));
     }
 
-    private static String shortened(List<String> nodes) {
-        return Plural.list(nodes.stream().map(HistoryView::clean).toList(), SHOWN);
+    /** These commands select the entire fleet, but may change only some nodes. */
+    private static String nodes(RecordedRun.Summary run) {
+        List<String> nodes = run.started().command().matches("fix|undo|access .*")
+                ? run.changedNodes()
+                : run.started().nodes();
+        return nodes.isEmpty()
+                ? "-"
+                : Plural.list(nodes.stream().map(HistoryView::clean).toList(), SHOWN);
     }
 
     private static String time(Instant instant) {

@@ -14,12 +14,14 @@ import holdfast.model.record.NodeRecord;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.json.JsonMapper;
@@ -46,8 +48,9 @@ final class NodeHistory {
 
     private final Environment environment;
 
-    /** Nodes that disagree about a run get separate rows, so that none can speak for another. */
-    private record Row(String id, String command, String operator, String controller, String outcome) {}
+    /** Nodes that disagree about a run get separate rows. For another node, a record can only report the run as incomplete. */
+    private record Row(
+            String id, String command, String operator, String controller, String outcome, Set<String> missed) {}
 
     NodeHistory(Environment environment) {
         this.environment = environment;
@@ -72,11 +75,18 @@ final class NodeHistory {
                 inventory.selectMembers(notices),
                 notices,
                 (sessions, nodes, progress) -> RecordsPoll.query(sessions, nodes, forks.reads(), progress));
+        Map<String, Set<String>> missed = missed(found);
         Map<Row, Set<String>> nodes = new LinkedHashMap<>();
         for (RecordsPoll.OfNode node : found.nodes()) {
             for (NodeRecord record : node.records()) {
+                Set<String> left = missed.getOrDefault(record.run(), Set.of());
                 Row row = new Row(
-                        record.run(), record.command(), record.operator(), record.controller(), outcome(record, node));
+                        record.run(),
+                        record.command(),
+                        record.operator(),
+                        record.controller(),
+                        outcome(record, node, left),
+                        left);
                 nodes.computeIfAbsent(row, first -> new LinkedHashSet<>()).add(node.name());
             }
         }
@@ -101,9 +111,31 @@ final class NodeHistory {
         return found.unread().isEmpty() ? 0 : 3;
     }
 
-    private static String outcome(NodeRecord record, RecordsPoll.OfNode node) {
+    /** Returns what each run did not complete, according to any node. */
+    private static Map<String, Set<String>> missed(RecordsPoll found) {
+        Map<String, Set<String>> missed = new HashMap<>();
+        for (RecordsPoll.OfNode node : found.nodes()) {
+            for (NodeRecord record : node.records()) {
+                Set<String> left = missed.computeIfAbsent(record.run(), first -> new TreeSet<>());
+                left.addAll(record.missed());
+                // A run that was killed could not record this on the other nodes.
+                if (record.state() == NodeRecord.State.OPEN || record.state() == NodeRecord.State.ROLLED_BACK) {
+                    left.add(
+                            record.part().equals("-cluster")
+                                    ? "cluster " + Clean.line(node.cluster().name(), 52)
+                                    : node.name());
+                }
+            }
+        }
+        return missed;
+    }
+
+    private static String outcome(NodeRecord record, RecordsPoll.OfNode node, Set<String> missed) {
         return switch (record.state()) {
-            case CONFIRMED -> record.undoneBy(node.records()).isPresent() ? "undone" : "applied";
+            case CONFIRMED ->
+                record.undoneBy(node.records()).isPresent()
+                        ? "undone"
+                        : missed.isEmpty() ? "applied" : "partly-applied";
             case ROLLED_BACK -> "rolled-back";
             case OPEN -> "unfinished";
             case NONE -> "";
@@ -124,7 +156,10 @@ final class NodeHistory {
                 row.command().isEmpty() ? "?" : row.command(),
                 row.operator() + "@" + row.controller(),
                 row.outcome().isEmpty() ? "-" : row.outcome(),
-                Plural.list(nodes.getOrDefault(row, Set.of()), 5))));
+                Plural.list(nodes.getOrDefault(row, Set.of()), 5)
+                        + (row.outcome().equals("partly-applied")
+                                ? "; not completed: " + Plural.list(row.missed(), 5)
+                                : ""))));
         return Text.table(table, Integer.MAX_VALUE);
     }
 
@@ -139,6 +174,7 @@ final class NodeHistory {
                     .put("controller", row.controller())
                     .put("outcome", row.outcome());
             nodes.getOrDefault(row, Set.of()).forEach(one.putArray("nodes")::add);
+            row.missed().forEach(one.putArray("notCompleted")::add);
         }
         return list.toPrettyString();
     }

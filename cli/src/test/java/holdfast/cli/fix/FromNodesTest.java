@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
 import holdfast.cli.token.TokenNodes;
+import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import holdfast.operation.journal.Entry;
@@ -247,5 +248,32 @@ final class FromNodesTest {
         as("bob", 1, abort, "yes");
 
         assertThat(node.read(LOCK + "/holder")).startsWith(RUN);
+    }
+
+    @Test
+    void runThatMissedAnUnreachableNodeIsPartlyApplied() throws IOException, JournalException {
+        start(3).without("/etc/ssh/sshd_config.d/00-root.conf")
+                .file(
+                        "/etc/ssh/sshd_config",
+                        "Include sshd_config.d/*.conf\nPermitRootLogin yes\nKbdInteractiveAuthentication no\nUsePAM yes\n");
+        cluster.node(3).fault(new Fault.HangUp());
+        as("ann", 3, "fix --yes --checks sshd.root-login");
+        cluster.node(3).withoutFaults();
+
+        JsonNode runs = as("bob", 0, "history --from-nodes --format json").json();
+        assertThat(runs.findValuesAsString("outcome")).containsExactly("partly-applied");
+        assertThat(runs.at("/0/notCompleted/0").asString()).isEqualTo("pve3");
+        assertThat(Program.in(directory.resolve("ann")).run("history").out())
+                .contains("pve1")
+                .doesNotContain("pve2");
+
+        cluster.node(1).fault(new Fault.HangUp());
+        as("ann", 1, "undo last --yes");
+        assertThat(Program.in(directory.resolve("ann"))
+                        .run("history", "last", "--format", "json")
+                        .json()
+                        .get("outcome")
+                        .asString())
+                .isEqualTo("refused");
     }
 }

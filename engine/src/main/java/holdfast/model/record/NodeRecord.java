@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param ended when the run last changed the node; {@link Instant#EPOCH} if that is unknown
  * @param command empty in the records of older versions
  * @param changes what the run did on any node: {@code logins} for an administrator account or the inventory, and
- *     {@code cluster} for a cluster-wide change
+ *     {@code cluster} for a cluster-wide change; also the entries of {@link #missed}
  * @param files the files that the run wrote itself
  * @param lastChanged the examined files whose latest change was made during the run
  */
@@ -49,6 +49,9 @@ public record NodeRecord(
         NONE
     }
 
+    /** The prefix of an entry in {@link #changes} that names what the run did not complete, with + for a space. */
+    public static final String MISSED = "missed:";
+
     private static final String ID = "\\d{8}T\\d{6}Z-[0-9a-f]{6}";
     private static final Pattern NAME = Pattern.compile("(" + ID + ")(|-account|-cluster)");
     private static final String SCRIPT = ScriptFile.beside(NodeRecord.class, "runs.pl");
@@ -58,6 +61,14 @@ public record NodeRecord(
 
     public boolean changesLogins() {
         return changes.contains("logins") || part.equals("-account");
+    }
+
+    /** Returns the nodes and clusters that the run did not complete. A long list is cut off. */
+    public List<String> missed() {
+        return changes.stream()
+                .filter(entry -> entry.startsWith(MISSED))
+                .map(entry -> Clean.line(entry.substring(MISSED.length()).replace('+', ' '), 60))
+                .toList();
     }
 
     /** Returns the undo among the node's records, newest first, that has reverted this run and was not undone itself. */

@@ -1,15 +1,21 @@
 package holdfast.operation.fix;
 
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.model.record.NodeRecord;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
+import holdfast.remote.node.NodeException;
 import holdfast.remote.session.Lanes;
+import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +31,12 @@ import java.util.stream.Collectors;
  */
 public final class Rollout {
 
+    /**
+     * The first line of a node's command that only prepares a cluster-wide change. It precedes that change also in an
+     * undo, and is reverted if that change is not made. Journals store this line.
+     */
+    public static final String PREPARES_CLUSTER = ": prepares-cluster\n";
+
     private final Sessions sessions;
     private final RolloutListener watcher;
     private final Logins logins;
@@ -37,6 +49,9 @@ public final class Rollout {
 
     /** The nodes whose account or inventory entry was not changed. The later stages depend on that change. */
     private final Set<String> withoutLogin = ConcurrentHashMap.newKeySet();
+
+    /** What the run has not completed, for the records on the nodes. */
+    private final Set<String> missed = new LinkedHashSet<>();
 
     /**
      * The settings of a rollout.
@@ -88,6 +103,11 @@ public final class Rollout {
         this.watcher = watcher;
     }
 
+    /** Notes a target that the plan omits although it was selected. Call this before {@link #run}. */
+    public void omits(String target) {
+        missed.add(target);
+    }
+
     /**
      * Applies the targets that have changes.
      *
@@ -113,7 +133,10 @@ public final class Rollout {
                 .distinct()
                 .count()));
         List<Stage> order = List.of(Stage.values());
-        boolean isReversed = settings.clustersFirst() && !plan.leavesRoot();
+        boolean isReversed = settings.clustersFirst()
+                && !plan.leavesRoot()
+                && plan.changing().stream()
+                        .allMatch(target -> preparations(target).isEmpty());
         for (Stage stage : isReversed ? order.reversed() : order) {
             List<TargetPlan> targets = stages.getOrDefault(stage, List.of());
             if (targets.isEmpty()) {
@@ -132,23 +155,101 @@ public final class Rollout {
                 collect(outcomes, lanes(applier, rest, allowed));
             }
         }
+        closeIncomplete(plan, List.copyOf(outcomes.values()));
         return plan.changing().stream()
                 .map(target ->
                         Optional.ofNullable(outcomes.get(target.target())).orElseThrow())
                 .toList();
     }
 
+    /** Whether every node only gets or loses a preparation, as in the redo of a grant. That restarts nothing. */
+    private static boolean onlyPrepares(Plan plan) {
+        List<PlannedCommand> commands = plan.changing().stream()
+                .filter(target -> target.stage() != Stage.CLUSTER)
+                .flatMap(target -> target.commands().stream())
+                .toList();
+        return !commands.isEmpty()
+                && plan.changing().stream()
+                        .allMatch(target ->
+                                target.files().isEmpty() && target.reloads().isEmpty())
+                && commands.stream().allMatch(one -> (one.command() + one.undo()).contains(PREPARES_CLUSTER));
+    }
+
+    private static List<PlannedCommand> preparations(TargetPlan target) {
+        return target.commands().stream()
+                .filter(command -> command.command().contains(PREPARES_CLUSTER))
+                .toList();
+    }
+
+    /**
+     * Records on the changed nodes what the run did not complete, because the other nodes have no record of it.
+     *
+     * @param outcomes in the order of execution
+     */
+    private void closeIncomplete(Plan plan, List<Outcome> outcomes) {
+        if (outcomes.stream().allMatch(outcome -> outcome.state() == State.APPLIED)) {
+            return;
+        }
+        // Only the login of a node's latest change is known to work.
+        Map<String, TargetPlan> latest = new LinkedHashMap<>();
+        for (Outcome outcome : outcomes) {
+            TargetPlan target = outcome.plan();
+            String node = target.executor().target().name();
+            if (outcome.state() != State.APPLIED) {
+                missed.add(target.stage() == Stage.CLUSTER ? target.target() : node);
+            } else if (target.stage() != Stage.INVENTORY && target.leftBy().isEmpty()) {
+                latest.put(node, target);
+            }
+        }
+        boolean isClusterUnchanged = outcomes.stream()
+                .filter(outcome -> outcome.plan().stage() == Stage.CLUSTER)
+                .noneMatch(outcome -> outcome.state() == State.APPLIED || outcome.state() == State.UNCONFIRMED);
+        String changes = Clean.line(changes(plan), 200);
+        Lanes.run(settings.forks(), List.copyOf(latest.values()), TargetPlan::target, lane -> {
+            TargetPlan target = lane.getFirst();
+            close(target, changes, isClusterUnchanged ? preparations(target) : List.of());
+            return List.of();
+        });
+    }
+
+    private void close(TargetPlan target, String changes, List<PlannedCommand> unneeded) {
+        try (RootSession session = sessions.open(target.executor().target())) {
+            // The last line with a key applies.
+            session.run(
+                    "printf 'changes=%%s\\n' %s >>%s/%s/holder"
+                            .formatted(
+                                    Shell.quote(changes),
+                                    NodeScript.BASE,
+                                    NodeScript.state(settings.run(), target.stage())),
+                    Attempt.STEP_LIMIT,
+                    Attempt.OUTPUT_LIMIT);
+            for (PlannedCommand command : unneeded) {
+                boolean isReverted = session.run(command.undo(), Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT)
+                        .ok();
+                watcher.note(
+                        target.target(),
+                        "the cluster was not changed; %s: %s"
+                                .formatted(isReverted ? "reverted" : "could not revert", command.purpose()));
+            }
+        } catch (NodeException e) {
+            watcher.note(target.target(), "could not record that the run is incomplete: " + Clean.line(e.why(), 400));
+        }
+    }
+
+    /** Returns the value for {@link NodeRecord#changes}. */
+    private String changes(Plan plan) {
+        return (plan.changing().stream().anyMatch(TargetPlan::changesLogins) ? "logins " : "")
+                + (plan.changing().stream().anyMatch(target -> target.cluster().isPresent()) ? "cluster" : "")
+                + missed.stream()
+                        .map(name -> " " + NodeRecord.MISSED + name.replace(' ', '+'))
+                        .collect(Collectors.joining());
+    }
+
     private Applier applier(Plan plan, Map<String, String> about) {
         Map<String, String> holder = new HashMap<>(about);
         holder.put("operator", settings.operator());
         holder.put("controller", settings.controller());
-        holder.put(
-                "changes",
-                (plan.changing().stream().anyMatch(TargetPlan::changesLogins) ? "logins " : "")
-                        + (plan.changing().stream()
-                                        .anyMatch(target -> target.cluster().isPresent())
-                                ? "cluster"
-                                : ""));
+        holder.put("changes", changes(plan));
         return new Applier(
                 sessions,
                 new Applier.RunSettings(
@@ -156,7 +257,7 @@ public final class Rollout {
                         holder,
                         settings.confirm(),
                         settings.ignoreQuorum(),
-                        settings.restartsNothing()),
+                        settings.restartsNothing() || onlyPrepares(plan)),
                 journal,
                 watcher);
     }
