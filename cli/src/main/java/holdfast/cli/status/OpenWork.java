@@ -1,5 +1,7 @@
 package holdfast.cli.status;
 
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
 import holdfast.model.access.TemporaryRole;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalDirectory;
@@ -12,22 +14,27 @@ import holdfast.operation.maintenance.Step;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** What the journals on this machine show as not yet ended. */
 record OpenWork(List<Unfinished> unfinished, List<TemporaryRole> grants) {
 
     private static final Pattern ROLE = Pattern.compile("pveum role (?:add|delete) ([\\w.-]+)");
+    private static final Pattern USER = Pattern.compile("[^-].*@[\\w.-]+");
 
     /**
-     * A fix or maintenance that has not reached all of its nodes.
+     * A run that has not reached all of its nodes.
      *
      * @param next the arguments of the command that continues it
      */
@@ -49,7 +56,7 @@ record OpenWork(List<Unfinished> unfinished, List<TemporaryRole> grants) {
                 }
             }
         }
-        fix(runs, changes, isInFleet).ifPresent(unfinished::add);
+        unfinished.addAll(incomplete(runs, changes, isInFleet));
         return new OpenWork(
                 unfinished,
                 grants(runs, changes).stream()
@@ -57,25 +64,47 @@ record OpenWork(List<Unfinished> unfinished, List<TemporaryRole> grants) {
                         .toList());
     }
 
-    /** Finds the latest fix that began to change nodes, and left some that no later fix has covered. */
-    private static Optional<Unfinished> fix(
+    /** Finds the latest run of each task that began to change nodes, and left some that no later run has covered. */
+    private static List<Unfinished> incomplete(
             JournalDirectory runs, List<RecordedRun.Summary> changes, Predicate<String> isInFleet)
             throws JournalException {
-        Set<String> covered = new HashSet<>();
+        Map<List<String>, Set<String>> coveredByTask = new HashMap<>();
+        Map<List<String>, Unfinished> found = new LinkedHashMap<>();
         for (RecordedRun.Summary run : changes.reversed()) {
-            if (run.started().command().equals("fix")
-                    && run.outcome() != Outcome.NOT_TOUCHED
-                    && run.outcome() != Outcome.REFUSED) {
-                List<String> left = run.failedNodes().stream()
-                        .filter(node -> isInFleet.test(node) && !covered.contains(node))
-                        .toList();
-                if (!left.isEmpty() && runs.undone(runs.read(run.id())).isEmpty()) {
-                    return Optional.of(new Unfinished(run.id(), "fix", left, "fix --resume " + run.id()));
-                }
-                covered.addAll(run.started().nodes());
+            Entry.Started started = run.started();
+            List<String> task = task(started);
+            if (task.isEmpty()
+                    || found.containsKey(task)
+                    || run.outcome() == Outcome.NOT_TOUCHED
+                    || run.outcome() == Outcome.REFUSED) {
+                continue;
             }
+            Set<String> covered = coveredByTask.computeIfAbsent(task, first -> new HashSet<>());
+            List<String> left = run.failedNodes().stream()
+                    .filter(node -> isInFleet.test(node) && !covered.contains(node))
+                    .toList();
+            if (!left.isEmpty() && runs.undone(runs.read(run.id())).isEmpty()) {
+                found.put(task, new Unfinished(run.id(), started.command(), left, next(started)));
+            }
+            covered.addAll(started.nodes());
         }
-        return Optional.empty();
+        return List.copyOf(found.values());
+    }
+
+    /** Returns what a later run must have in common to continue this one; empty if it cannot be continued. */
+    private static List<String> task(Entry.Started run) {
+        return switch (run.command()) {
+            case "fix" -> List.of("fix");
+            case "access offboard" ->
+                run.arguments().stream().filter(USER.asMatchPredicate()).toList();
+            default -> List.of();
+        };
+    }
+
+    private static String next(Entry.Started run) {
+        return run.command().equals("fix")
+                ? "fix --resume " + run.run()
+                : run.arguments().stream().map(Clean::line).map(Shell::word).collect(Collectors.joining(" "));
     }
 
     private static Optional<Unfinished> maintenance(JournalDirectory runs, RecordedRun run) throws JournalException {
@@ -111,10 +140,10 @@ record OpenWork(List<Unfinished> unfinished, List<TemporaryRole> grants) {
                             .results()
                             .flatMap(name -> TemporaryRole.parse(name.group(1)).stream())
                             .forEach(role -> {
-                                if (step.purpose().startsWith("end the grant")) {
-                                    roles.remove(role);
-                                } else if (step.command().contains("pveum role add ")) {
+                                if (step.command().contains("pveum role add ")) {
                                     roles.add(role);
+                                } else {
+                                    roles.remove(role);
                                 }
                             }));
         }

@@ -25,9 +25,16 @@ import java.util.stream.Stream;
  *
  * @param run the latest run with results for the entire fleet
  * @param trend oldest first
+ * @param policyErrors why the configured policy cannot be loaded
  */
 record Status(
-        Instant now, String series, Optional<Run> run, List<TrendPoint> trend, OpenWork work, List<TimerState> timers) {
+        Instant now,
+        String series,
+        Optional<Run> run,
+        List<TrendPoint> trend,
+        OpenWork work,
+        List<TimerState> timers,
+        List<String> policyErrors) {
 
     /** A nightly scan that is older than this has missed a night. */
     private static final Duration STALE = Duration.ofHours(50);

@@ -3,6 +3,8 @@ package holdfast.cli.status;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.TrendPoint;
+import holdfast.base.problem.Problem;
+import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
@@ -16,6 +18,7 @@ import holdfast.cli.options.StoreOptions;
 import holdfast.cli.schedule.TimerState;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
+import holdfast.model.policy.Policies;
 import holdfast.operation.journal.JournalException;
 import holdfast.output.store.RunFilter;
 import holdfast.output.store.Store;
@@ -83,7 +86,8 @@ public final class StatusCommand implements Callable<Integer> {
                         Optional.empty(),
                         List.of(),
                         work(Optional.empty()),
-                        timers);
+                        timers,
+                        policyErrors());
             }
         } catch (JournalException e) {
             throw new UsageError(e.why());
@@ -126,7 +130,15 @@ public final class StatusCommand implements Callable<Integer> {
                 last,
                 trend.subList(Math.max(0, trend.size() - TREND), trend.size()),
                 work(last),
-                timers);
+                timers,
+                policyErrors());
+    }
+
+    /** The inventory is not loaded, because it may run a program or prompt for a password. */
+    private static List<String> policyErrors() {
+        Problems problems = new Problems();
+        Settings.ofProcess().get(SettingKey.POLICY).ifPresent(policy -> Policies.read(policy.files(), problems));
+        return problems.list().stream().map(Problem::toString).toList();
     }
 
     private OpenWork work(Optional<Run> last) throws JournalException {

@@ -79,6 +79,7 @@ final class StatusJson {
                         .put("nextRun", timer.nextRun())
                         .put("lastRun", timer.lastRun())
                         .put("reason", timer.reason().orElse(null)));
+        status.policyErrors().forEach(root.putArray("policyErrors")::add);
         return root.put("next", next.orElse(null)).toPrettyString();
     }
 

@@ -30,6 +30,9 @@ record StatusView(Terminal terminal, Status status) {
                                         run.command() + " " + run.id(),
                                         Plural.count(run.nodes().size(), "node")))
                         .orElse("none" + (status.series().isEmpty() ? "" : " in series " + status.series()))));
+        rows(
+                "policy",
+                status.policyErrors().stream().map("CANNOT BE LOADED: "::concat).toList());
         results();
         trend();
         rows(
@@ -62,7 +65,14 @@ record StatusView(Terminal terminal, Status status) {
                 status.timers().isEmpty()
                         ? List.of("none on this machine")
                         : status.timers().stream().map(StatusView::timer).toList());
-        terminal.out().println(Text.pad("next", 12) + next.orElse("nothing to do"));
+        rows(
+                "scope",
+                List.of(
+                        "only this machine's runs; for those of others, use 'history --from-nodes' and 'access grants'"));
+        terminal.out()
+                .println(Text.pad("next", 12)
+                        + (status.policyErrors().isEmpty() ? "" : "correct the policy, then: ")
+                        + next.orElse("nothing to do"));
     }
 
     private void results() {

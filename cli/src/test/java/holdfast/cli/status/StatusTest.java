@@ -3,6 +3,7 @@ package holdfast.cli.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
+import holdfast.cli.Launched;
 import holdfast.cli.Program;
 import holdfast.cli.replay.Replay;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -83,5 +85,17 @@ final class StatusTest {
 
         assertThat(status(replay.program(), Duration.ZERO).get("waivers").findValuesAsString("check"))
                 .containsExactly("firewall.enabled");
+    }
+
+    @Test
+    @Tag("integration")
+    void policyWithAMergeConflictIsReported() throws IOException, InterruptedException {
+        Launched run = Launched.in(directory, """
+                echo 'policy: policy.yml' >holdfast.yml
+                printf '<<<<<<< HEAD\\nprofile: baseline\\n=======\\nprofile: enhanced\\n>>>>>>> main\\n' >policy.yml
+                """, "status");
+        assertThat(run.code()).as(run.output()).isZero();
+        assertThat(run.output().replaceAll("\\s+", " "))
+                .contains("policy.yml:1", "merge conflict", "history --from-nodes");
     }
 }
