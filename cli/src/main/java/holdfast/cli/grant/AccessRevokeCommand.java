@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
         description = "End a temporary grant early (changes the cluster).",
         exitCodeList = {
             "0:the grant has ended",
-            "1:there is no such grant, or the plan was declined",
+            "1:there is no such grant, the plan was declined, or a node is locked by another run",
             "2:usage, inventory or policy error; no node was contacted",
             "3:the cluster has no quorum, or the end could not be verified",
             "4:the change was rolled back",

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** {@code access grant} and {@code access offboard}. A simulated node answers every session with status 200, which the verification must detect (exit code 5). */
 class AccessChangeTest {
@@ -202,6 +203,77 @@ class AccessChangeTest {
             run(cluster, 1, line);
             cluster.share("/etc/pve/priv/authorized_keys", KEY + "\nssh-rsa AAAA root@laptop\n");
             run(cluster, 0, line);
+        }
+    }
+
+    private static boolean hasTimer(SimulatedNode node) {
+        return node.snapshot().keySet().stream().anyMatch(path -> path.contains("holdfast-grants/"));
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void grantAndItsTimersFollowRedoRevokeAndUndo() throws IOException {
+        try (SimulatedCluster cluster = start(2)) {
+            String entry = "acl:1:/vms:olga.operator@pve:holdfast-until-";
+            String id = run(cluster, 5, GRANT).replaceFirst(".*access revoke (\\w+).*", "$1");
+            run(cluster, 0, "undo last --yes");
+            run(
+                    cluster,
+                    0,
+                    "undo %s --yes"
+                            .formatted(Program.of(cluster)
+                                    .run("history", "last", "--format", "json")
+                                    .json()
+                                    .get("id")
+                                    .asString()));
+            assertThat(cluster.node(2).read(USER_CFG)).contains(entry);
+            assertThat(cluster.nodes()).allMatch(AccessChangeTest::hasTimer);
+
+            run(cluster, 0, "access revoke %s --yes".formatted(id));
+            assertThat(cluster.node(2).read(USER_CFG)).doesNotContain(entry);
+            assertThat(cluster.nodes()).noneMatch(AccessChangeTest::hasTimer);
+
+            run(cluster, 0, "undo last --yes");
+            assertThat(cluster.node(2).read(USER_CFG)).contains(entry);
+            assertThat(cluster.nodes()).allMatch(AccessChangeTest::hasTimer);
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void grantThatStopsAtALockLeavesNoTimerAndIsListedAsIncomplete() throws IOException {
+        try (SimulatedCluster cluster = start(2)) {
+            cluster.node(2).file("/var/lib/holdfast/lock", "foreign\n");
+            run(cluster, 1, GRANT);
+            assertThat(cluster.nodes()).noneMatch(AccessChangeTest::hasTimer);
+            assertThat(run(cluster, 0, "history --from-nodes --format json -l pve1"))
+                    .contains("\"partly-applied\"", "\"pve2\"");
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void statusListsAnOffboardingUntilItHasReachedEveryNode() throws IOException {
+        try (SimulatedCluster cluster = start(2)) {
+            for (SimulatedNode node : cluster.nodes()) {
+                node.file("/etc/passwd", node.read("/etc/passwd") + "mona:x:1500:1500::/home/mona:/bin/bash\n");
+                node.file("/etc/shadow", node.read("/etc/shadow") + "mona:!:20000:0:99999:7::99999:\n");
+            }
+            String line = "access offboard monitoring@pve --linux-user mona --yes";
+            cluster.node(2).file("/var/lib/holdfast/lock", "foreign\n");
+            run(cluster, 5, line);
+            JsonNode status =
+                    Program.of(cluster).run("status", "--format", "json").json();
+            assertThat(status.at("/unfinished/0/nodes/0").asString()).isEqualTo("pve2");
+            assertThat(status.get("next").asString()).contains(line);
+
+            cluster.node(2).without("/var/lib/holdfast/lock");
+            run(cluster, 5, line);
+            assertThat(Program.of(cluster)
+                            .run("status", "--format", "json")
+                            .json()
+                            .get("unfinished"))
+                    .isEmpty();
         }
     }
 }

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Ends a temporary grant early. Its timers stay, so that a rollback or an undo can restore the grant with its end.
+ * Ends a temporary grant early. Its timers are removed last, so that a rollback can restore the grant with its end.
  *
  * @param id as in {@link TemporaryRole#id}
  */
@@ -62,8 +62,10 @@ public record GrantRevocation(String id) implements AccessChange {
     private void plan(WritableCluster cluster, TemporaryRole role, long now, AccessPlan plan) {
         UserConfig config = cluster.access().files().config();
         Set<String> privileges = config.role(role.name()).orElseThrow().privileges();
-        List<String> notes = new ArrayList<>(
-                List.of("the grant would have ended at %s; its timers remove themselves then".formatted(role.end())));
+        List<String> notes = new ArrayList<>(List.of("the grant would have ended at " + role.end()));
+        cluster.absent()
+                .forEach(node -> notes.add("a timer on %s stays until then, and has no effect".formatted(node)));
+        GrantTimer timer = new GrantTimer(role, id);
         if (Privileges.areAdministrative(privileges)) {
             notes.add("access that was created with these privileges does not end; to review it: holdfast access log");
         }
@@ -79,7 +81,7 @@ public record GrantRevocation(String id) implements AccessChange {
         List<String> restore = new ArrayList<>(List.of(
                 "%s && exit".formatted(exists),
                 "if ! (%s); then echo '@note the grant is not restored, because nothing would end it'; exit; fi"
-                        .formatted(new GrantTimer(role, id).precondition(30)),
+                        .formatted(timer.precondition(30)),
                 "pveum role add %s --privs %s || exit"
                         .formatted(role.name(), Shell.quote(String.join(",", privileges)))));
         role.entries(config)
@@ -94,6 +96,9 @@ public record GrantRevocation(String id) implements AccessChange {
                 "restore the grant until " + role.end(),
                 String.join("\n", restore));
         plan.targets().add(cluster.plan(new DirectPlans.Steps(List.of(step), List.of(), List.of(), false)));
+        DirectPlans.Steps removal = new DirectPlans.Steps(List.of(timer.remove(30)), List.of(), List.of(), false);
+        cluster.members()
+                .forEach(member -> plan.targets().add(DirectPlans.onNode(member.node(), member.membership(), removal)));
         cluster.members()
                 .forEach(member -> plan.verifications()
                         .add(Verification.of(

@@ -3,12 +3,15 @@ package holdfast.operation.grant;
 import holdfast.base.text.Shell;
 import holdfast.model.access.TemporaryRole;
 import holdfast.operation.fix.PlannedCommand;
+import holdfast.operation.fix.Rollout;
 import holdfast.remote.probe.ScriptFile;
 
 /** The service that ends one grant. Each grant has its own, so that removing it affects no other grant. */
 record GrantTimer(TemporaryRole role, String id) {
 
     private static final String SCRIPT = ScriptFile.beside(GrantTimer.class, "grant-timer.sh");
+    private static final String INSTALL = ScriptFile.beside(GrantTimer.class, "install-timer.sh");
+    private static final String REMOVE = ScriptFile.beside(GrantTimer.class, "remove-timer.sh");
     private static final String DIRECTORY = "/var/lib/holdfast-grants";
 
     String unit() {
@@ -16,7 +19,6 @@ record GrantTimer(TemporaryRole role, String id) {
     }
 
     PlannedCommand install() {
-        String script = "%s/%s.sh".formatted(DIRECTORY, id);
         String service = """
                 # Written by holdfast access grant. It removes itself when the grant has ended.
                 [Unit]
@@ -30,26 +32,33 @@ record GrantTimer(TemporaryRole role, String id) {
 
                 [Install]
                 WantedBy=multi-user.target
-                """.formatted(role.name(), script, role.end().getEpochSecond(), unit());
+                """.formatted(role.name(), script(), role.end().getEpochSecond(), unit());
         return WritableCluster.step(
                 "start %s, which ends the grant, also after a reboot".formatted(unit()),
-                """
-                set -e
-                mkdir -p -m 700 %1$s
-                printf %%s %2$s >%3$s
-                (umask 022 && printf %%s %4$s >/etc/systemd/system/%5$s)
-                systemctl enable --now %5$s
-                sync -f %3$s /etc/systemd/system
-                systemctl is-active -q %5$s
-                """.formatted(DIRECTORY, Shell.quote(SCRIPT), script, Shell.quote(service), unit()),
+                Rollout.PREPARES_CLUSTER
+                        + "PROGRAM=%s\nSERVICE=%s\n".formatted(Shell.quote(SCRIPT), Shell.quote(service))
+                        + withNames(INSTALL),
                 "remove " + unit(),
-                """
-                if %1$s; then echo 'the grant is still active, so its timer stays'; exit 1; fi
-                [ ! -e /etc/systemd/system/%2$s ] || systemctl disable --now %2$s
-                rm -f /etc/systemd/system/%2$s %3$s || exit
-                rmdir %4$s 2>/dev/null
-                systemctl daemon-reload
-                """.formatted(WritableCluster.has("role", role.name()), unit(), script, DIRECTORY));
+                withNames(REMOVE));
+    }
+
+    private String script() {
+        return "%s/%s.sh".formatted(DIRECTORY, id);
+    }
+
+    private String withNames(String shell) {
+        return "ROLE=%s SCRIPT=%s UNIT=%s\n%s".formatted(Shell.word(role.name()), script(), unit(), shell);
+    }
+
+    /** The reverse of {@link #install}. Its undo does nothing once the grant can no longer be restored. */
+    PlannedCommand remove(long marginSeconds) {
+        PlannedCommand install = install();
+        return WritableCluster.step(
+                "remove " + unit(),
+                withNames(REMOVE),
+                install.purpose(),
+                "[ \"$(date +%%s)\" -lt %d ] || exit 0\n%s"
+                        .formatted(role.end().getEpochSecond() - marginSeconds, install.command()));
     }
 
     /** Fails unless this node's timer will still see a role that exists now. */

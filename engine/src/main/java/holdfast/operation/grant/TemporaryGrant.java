@@ -221,8 +221,9 @@ public record TemporaryGrant(Principal user, String role, String path, Duration 
                                 Shell.quote("granted %s on %s to %s until %s: %s"
                                         .formatted(
                                                 role, path, user, timer.role().end(), reason))),
-                "",
-                ""));
+                // Deleting the role would be enough, but a redo repeats only the steps that were undone.
+                "remove the entry of %s on %s".formatted(user, path),
+                "! %s || %s".formatted(WritableCluster.has("role", name), Pveum.withdraw(path, own, name))));
         return steps;
     }
 

@@ -1,0 +1,8 @@
+# Installs and starts the service that ends a grant. Requires SCRIPT and UNIT, and their content in PROGRAM and SERVICE.
+set -e
+[ -d "${SCRIPT%/*}" ] || mkdir -m 700 "${SCRIPT%/*}"
+printf %s "$PROGRAM" >"$SCRIPT"
+(umask 022 && printf %s "$SERVICE" >"/etc/systemd/system/$UNIT")
+systemctl enable --now "$UNIT"
+sync -f "$SCRIPT" /etc/systemd/system
+systemctl is-active -q "$UNIT"
