@@ -168,7 +168,8 @@ final class HistoryTest {
                                 "operator",
                                 "nodes",
                                 "outcome",
-                                "partlyApplied"));
+                                "partlyApplied",
+                                "changedNodes"));
         assertThat(list.get(0).get("check").asBoolean()).isTrue();
     }
 
