@@ -5,7 +5,6 @@ import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.remote.remedy.Remedy.refused;
 
-import holdfast.base.text.Shell;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
@@ -14,6 +13,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.PublicKeyLine;
+import holdfast.base.text.Shell;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
 import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.checks.sshd.LoginKeys.State;
@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -96,7 +97,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
-        Verdict written = evaluate(facts, policy, policy.host().held());
+        Verdict written =
+                evaluate(facts, policy, failing -> policy.host().held().contains(failing.user()));
         // A running sshd that has not read its configuration may use other key files.
         return written instanceof Verdict.Pass
                 ? facts.sshd().ifLoaded(facts.sshd().ofOnlyServer(written))
@@ -110,7 +112,12 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
 
     @Override
     public Verdict evaluateWritten(Facts facts, Policy policy) {
-        return evaluate(facts, policy, leftToOthers(facts, policy));
+        Set<String> left = leftToOthers(facts, policy);
+        // The fix of the member itself removes its former key, possibly later.
+        return evaluate(
+                facts,
+                policy,
+                failing -> left.contains(failing.user()) || failing.kind().equals(DUPLICATE));
     }
 
     /**
@@ -126,7 +133,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         facts.sshd().login().key().ifPresent(approved::add);
         users(facts.accounts()).stream()
                 .filter(user -> !user.equals("root") && !user.equals(LoginKeys.AUTHORITIES))
-                .filter(user -> !policy.loginUsers().contains(user) && keysOf(facts.sshd(), user).noneMatch(approved::contains))
+                .filter(user -> !policy.loginUsers().contains(user)
+                        && keysOf(facts.sshd(), user).noneMatch(approved::contains))
                 .forEach(users::add);
         policy.host().admins().stream()
                 .filter(admin -> keysOf(facts.sshd(), admin.name()).noneMatch(admin.fingerprints()::contains))
@@ -140,7 +148,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .map(LoginKey::fingerprint);
     }
 
-    private static Verdict evaluate(Facts facts, Policy policy, Set<String> ignored) {
+    private static Verdict evaluate(Facts facts, Policy policy, Predicate<FailingKey> ignored) {
         LoginKeys keys = facts.sshd().keys();
         if (!(facts.membership() instanceof Reading.Known<Membership>(var membership))) {
             return unknown("the cluster members are unknown, so their keys cannot be identified");
@@ -179,7 +187,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         }
         List<FailingKey> all = failingKeys.values().stream()
                 .flatMap(List::stream)
-                .filter(failing -> !ignored.contains(failing.user()))
+                .filter(ignored.negate())
                 .sorted(Comparator.comparing(FailingKey::severity).reversed())
                 .toList();
         if (!all.isEmpty()) {
@@ -198,9 +206,16 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 return failure.advice("run the fix on all members; do not list these keys in the policy");
             }
             Set<String> left = leftToOthers(facts, policy);
-            List<FailingKey> rest = decided.stream().filter(failing -> !left.contains(failing.user())).toList();
-            return rest.isEmpty() && policy.loginUsers().containsAll(decided.stream().map(FailingKey::user).toList())
-                    ? failure.advice("replace these keys with those in host.admins: holdfast fix --checks host.admin-account")
+            List<FailingKey> rest = decided.stream()
+                    .filter(failing -> !left.contains(failing.user()))
+                    .toList();
+            return rest.isEmpty()
+                            && policy.loginUsers()
+                                    .containsAll(decided.stream()
+                                            .map(FailingKey::user)
+                                            .toList())
+                    ? failure.advice(
+                            "replace these keys with those in host.admins: holdfast fix --checks host.admin-account")
                     : failure.remedy(remedy(facts.sshd(), membership, rest.isEmpty() ? decided : rest, policy));
         }
         facts.accounts().withUnknownRules().stream()
@@ -433,7 +448,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         "no administrator key would remain for %s".formatted(user),
                         policy.host().admins().isEmpty()
                                 ? "add a trusted key first: ssh-copy-id %s@NODE".formatted(user)
-                                : "list the person in host.admins, or end the access: holdfast access offboard %s --linux-user %s".formatted(Shell.word(user + "@pam"), Shell.word(user)));
+                                : "list the person in host.admins, or end the access: holdfast access offboard %s --linux-user %s"
+                                        .formatted(Shell.word(user + "@pam"), Shell.word(user)));
             }
             changes.add(new Change.EditFile(
                             file.path(),
@@ -455,15 +471,22 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         }
         Remedy.Steps steps =
                 Remedy.steps(changes.toArray(Change[]::new)).guarded().needing(Remedy.Need.BREAK_GLASS);
-        // A key that an administrator loses too may be stolen, so its removal does not wait for a member that is down.
-        Set<String> personal = policy.host().admins().stream()
-                .flatMap(admin -> keysOf(sshd, admin.name()))
-                .collect(Collectors.toSet());
         return failingKeys.stream()
-                        .anyMatch(failing -> failing.file().isShared()
-                                && !personal.contains(failing.key().fingerprint()))
+                        .anyMatch(failing ->
+                                failing.file().isShared() && !isUrgent(failing.key(), sshd, membership, policy))
                 ? steps.needing(Remedy.Need.EVERY_MEMBER)
                 : steps;
+    }
+
+    /** In a team, the removal of a person's key does not wait for a member that is down, because it may be stolen. */
+    private static boolean isUrgent(LoginKey key, Sshd sshd, Membership membership, Policy policy) {
+        boolean isMemberDown = membership
+                .members()
+                .matches(members -> members.nodes().values().stream().anyMatch(member -> !member.online()));
+        return !isOfNode(key, membership)
+                && policy.host().admins().stream()
+                        .anyMatch(admin ->
+                                isMemberDown || keysOf(sshd, admin.name()).anyMatch(key.fingerprint()::equals));
     }
 
     /** Whether the key is one of several that claim to belong to the same member. */

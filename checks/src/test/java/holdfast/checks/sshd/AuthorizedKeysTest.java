@@ -80,7 +80,9 @@ final class AuthorizedKeysTest {
             assertThat(steps.needs()).containsExactly(Remedy.Need.BREAK_GLASS);
         });
 
-        on(node).under(withoutAnna).fixedBy(steps -> assertThat(steps.changes().stream().flatMap(Change::paths)).containsExactly(SHARED));
+        on(node).under(withoutAnna)
+                .fixedBy(steps -> assertThat(steps.changes().stream().flatMap(Change::paths))
+                        .containsExactly(SHARED));
     }
 
     @Test

@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -204,19 +205,24 @@ public final class FixCommand implements Callable<Integer> {
         InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load, ssh.personalUser());
         Scan.Result before = fleet.withProgress(size, () -> scan.run(in.nodes()));
         Planner planner = new Planner(fleet.sessions(), in.checks(), in.templates(), options.forks.changes());
+        List<String> unreachable = before.nodes().stream()
+                .filter(node -> node.state() != NodeResult.State.OK)
+                .map(NodeResult::name)
+                .toList();
         boolean isDryRun = fixing.confirmation().isDryRun();
         KeyRemovals removals = new KeyRemovals(
                 fleet.sessions(),
                 options.forks.changes(),
                 Operator.name(),
                 in.quorumOverrides(),
-                "%s fix --resume %s".formatted(RunOptions.program(), isDryRun ? "RUN" : run.id()));
+                // A run has nothing to resume if --limit left out the member that is down.
+                RunOptions.program()
+                        + (unreachable.isEmpty() ? " fix" : " fix --resume " + (isDryRun ? "RUN" : run.id())));
         Plan plan = fleet.withProgress(
-                size, () -> removals.describe(planner.plan(before, editor, Set.copyOf(restoredKeys)), before));
-        List<String> unreachable = before.nodes().stream()
-                .filter(node -> node.state() != NodeResult.State.OK)
-                .map(NodeResult::name)
-                .toList();
+                size,
+                () -> removals.describe(
+                        planner.plan(before, editor, new Planner.Restoring(Set.copyOf(restoredKeys), others(in))),
+                        before));
         ChangeReport report = new ChangeReport(run, options, fixing, in.registry());
         if (!isDryRun) {
             report.plan(plan, unreachable, unknownResults(before));
@@ -243,6 +249,19 @@ public final class FixCommand implements Callable<Integer> {
         int code = report.finish(result, done.exitCode(result.exitCode(options.failOn)), archive, in.files(), console);
         InventoryNotice.after(done.outcomes(), inventory.sources).ifPresent(fleet.notices());
         return code;
+    }
+
+    /** Returns the hosts that --limit leaves out. */
+    private List<Assignment> others(Inputs in) {
+        Set<String> selected =
+                in.nodes().stream().map(node -> node.target().name()).collect(Collectors.toSet());
+        return in.inventory().hosts().stream()
+                .filter(host -> !selected.contains(host.name())
+                        && !host.access().foreign()
+                        && host.unusable().isEmpty())
+                .map(host -> host.assignment(ssh.login()))
+                .map(node -> new Assignment(recorded.resolveKey(node.target()), node.policy()))
+                .toList();
     }
 
     private JournaledRun.Scope scope(FleetContext fleet, Inputs in) {

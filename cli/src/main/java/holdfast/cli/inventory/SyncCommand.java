@@ -186,7 +186,14 @@ final class SyncCommand implements Callable<Integer> {
                 .forEach(file -> view.line("replaced the host key of %s in %s"
                         .formatted(change.name(), file.output().file())));
         keys.add(List.of(change.line()));
-        change.former().ifPresent(host -> remove(host, view));
+        // The entry may also be another name for the same member.
+        change.former()
+                .filter(host -> confirm.confirmation()
+                        .confirmsAction(
+                                terminal,
+                                "remove the entry %s with its variables, instead of keeping it for %s"
+                                        .formatted(host.name(), change.name())))
+                .ifPresent(host -> remove(host, view));
         return true;
     }
 

@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +67,7 @@ record OpenWork(List<Unfinished> unfinished, List<TemporaryRole> grants) {
     private static List<Unfinished> incomplete(
             JournalDirectory runs, List<RecordedRun.Summary> changes, Predicate<String> isInFleet)
             throws JournalException {
-        Map<List<String>, Set<String>> coveredByTask = new HashMap<>();
+        Map<List<String>, List<Entry.Started>> laterByTask = new HashMap<>();
         Map<List<String>, Unfinished> found = new LinkedHashMap<>();
         for (RecordedRun.Summary run : changes.reversed()) {
             Entry.Started started = run.started();
@@ -79,16 +78,27 @@ record OpenWork(List<Unfinished> unfinished, List<TemporaryRole> grants) {
                     || run.outcome() == Outcome.REFUSED) {
                 continue;
             }
-            Set<String> covered = coveredByTask.computeIfAbsent(task, first -> new HashSet<>());
+            List<Entry.Started> later = laterByTask.computeIfAbsent(task, first -> new ArrayList<>());
             List<String> left = run.failedNodes().stream()
-                    .filter(node -> isInFleet.test(node) && !covered.contains(node))
+                    .filter(node -> isInFleet.test(node) && !isCovered(started, node, later))
                     .toList();
             if (!left.isEmpty() && runs.undone(runs.read(run.id())).isEmpty()) {
                 found.put(task, new Unfinished(run.id(), started.command(), left, next(started)));
             }
-            covered.addAll(started.nodes());
+            later.add(started);
         }
         return List.copyOf(found.values());
+    }
+
+    /** A later run of other checks leaves a missed key removal undone. */
+    private static boolean isCovered(Entry.Started run, String node, List<Entry.Started> later) {
+        List<Entry.Started> there =
+                later.stream().filter(other -> other.nodes().contains(node)).toList();
+        return !there.isEmpty()
+                && there.stream()
+                        .flatMap(other -> other.checks().stream())
+                        .collect(Collectors.toSet())
+                        .containsAll(run.checks());
     }
 
     /** Returns what a later run must have in common to continue this one; empty if it cannot be continued. */

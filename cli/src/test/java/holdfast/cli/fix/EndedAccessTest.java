@@ -103,12 +103,13 @@ final class EndedAccessTest {
             String offboarded = team.first.offboard("cid").id();
 
             assertThat(team.first.undo(created).exits(1).text()).contains("run " + offboarded + " by ");
-            assertThat(team.second.fix(ANY_QUORUM).exits(1).text())
+            assertThat(team.second.fix("-l pve2", ANY_QUORUM).exits(1).text())
                     .contains("run " + offboarded + " by ", "offboarded the account cid");
             assertThat(team.working(1, "cid")).isEmpty();
             assertThat(team.working(2, "cid")).isEmpty();
             assertThat(team.working(2, "ann")).containsExactly(1);
 
+            dropAccessRecords(team, offboarded);
             assertThat(team.first.undo(offboarded).exits(0).summary("grants")).contains("account cid", fingerprint(2));
             team.second.fix(ANY_QUORUM).exits(0);
             assertThat(team.working(2, "cid")).containsExactly(2);
@@ -131,7 +132,7 @@ final class EndedAccessTest {
                             fingerprint(1) + " (key1) is still accepted for ops on pve1",
                             "delete it from sshd.authorized_keys",
                             "pve2 is down",
-                            "fix --resume 20",
+                            "holdfast fix\n",
                             "--ignore-quorum practice");
         }
     }

@@ -267,6 +267,12 @@ final class FromNodesTest {
                 .contains("pve1")
                 .doesNotContain("pve2");
 
+        as("ann", 0, "fix --yes --checks sshd.max-auth-tries");
+        assertThat(Program.in(directory.resolve("ann"))
+                        .run("status", "-i", cluster.inventory().toString())
+                        .out())
+                .contains("fix --resume");
+
         cluster.node(1).fault(new Fault.HangUp());
         as("ann", 1, "undo last --yes");
         assertThat(Program.in(directory.resolve("ann"))

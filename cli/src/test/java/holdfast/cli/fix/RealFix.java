@@ -180,7 +180,7 @@ final class RealFix {
                             .map(node -> new Assignment(target(node, user), wanted))
                             .toList());
             return new Planner(sessions(connector), selected, templates, 4)
-                    .plan(scanned, InventoryLogins.READ_ONLY, Set.of());
+                    .plan(scanned, InventoryLogins.READ_ONLY, new Planner.Restoring(Set.of(), List.of()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

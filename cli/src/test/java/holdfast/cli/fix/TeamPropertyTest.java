@@ -78,6 +78,7 @@ final class TeamPropertyTest {
                         : old.by().undo(old.run());
                 if (verify(undo, before, true)) {
                     ended.values().removeIf(old.run()::equals);
+                    runs.add(new Done(old.isFix() ? operator : old.by(), undo.id(), false));
                 }
                 return;
             }

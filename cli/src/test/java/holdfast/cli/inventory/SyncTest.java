@@ -178,7 +178,7 @@ final class SyncTest extends OwnState {
                     inventory(), hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3).replace("pve3:", "old3:"));
             outdate(cluster, 3);
 
-            run(cluster, 0, "inventory sync", "yes", "yes");
+            run(cluster, 0, "inventory sync", "yes", "yes", "yes");
 
             assertThat(inventory()).content().contains("pve3:").doesNotContain("old3");
         }

@@ -152,6 +152,22 @@ public record AccessRecord(AccessState before, AccessState after, boolean isMeas
                 .toList();
     }
 
+    /** Adds what a record from a plan lacks: the root access and the other keys that its accounts have now. */
+    public void complete(AccessState now) {
+        for (String subject : isMeasured
+                ? List.<String>of()
+                : accounts().stream().map(ACCOUNT::concat).toList()) {
+            now.of(subject).forEach((name, value) -> {
+                boolean isUnchanged = Objects.equals(
+                        before.of(subject).get(name), after.of(subject).get(name));
+                if (isUnchanged && (name.startsWith(AccessState.KEY) || (name.equals(ROOT) && now.is(subject, ROOT)))) {
+                    before.put(subject, name, value);
+                    after.put(subject, name, value);
+                }
+            });
+        }
+    }
+
     public AccessRecord reversed() {
         return new AccessRecord(after, before, isMeasured);
     }

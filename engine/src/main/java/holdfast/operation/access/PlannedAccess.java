@@ -66,6 +66,9 @@ public final class PlannedAccess {
                 String subject = id.group(2) == null ? USER + id.group(1) : TOKEN + id.group(1) + id.group(2);
                 record.before().put(subject, "named", YES);
                 record.after().put(subject, "named", YES);
+                if (command.endsWith(" --enable 0")) {
+                    record.before().put(subject, ACTIVE, YES);
+                }
             });
         }
     }

@@ -237,12 +237,15 @@ final class Applier {
                 session,
                 plan.executor().policy(),
                 AccessRecord.changesUsers(plan.entry(time.instant()).commands()));
-        Optional<String> modified =
-                plan.access().reversal().flatMap(undo -> start.before().flatMap(undo::modified));
+        Optional<String> modified = plan.access()
+                .reversal()
+                .flatMap(undo -> start.before().isEmpty()
+                        ? Optional.of("the accounts could not be read again; try again")
+                        : undo.modified(start.before().get())
+                                .map("the %s has been modified since the plan was created"::formatted));
         if (modified.isPresent()) {
             attempt.step("compare access");
-            throw new StepFailedException(
-                    true, "the %s has been modified since the plan was created".formatted(modified.get()));
+            throw new StepFailedException(true, modified.get());
         }
         return Optional.of(start);
     }

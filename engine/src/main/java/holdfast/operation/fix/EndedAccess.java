@@ -3,10 +3,12 @@ package holdfast.operation.fix;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.Verdict;
+import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
@@ -16,8 +18,10 @@ import holdfast.operation.access.AccessHistory;
 import holdfast.operation.access.AccessState;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Target;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
@@ -27,95 +31,131 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Keeps an outdated policy from restoring a key that a run removed, or an account that a run offboarded. The records of
- * all selected members count, because a new member has none of its own.
+ * all members count, because a new member, or one that was down, has none of its own.
  *
  * @param restored the fingerprints of the keys that the operator restores on purpose
+ * @param others the hosts that are not selected
  */
-record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restored, int forks) {
+record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restored, List<Assignment> others, int forks) {
 
     private static final List<String> CHECKS = List.of(AdminHandover.CHECK, "sshd.authorized-keys");
 
     private static final String UPDATE = "your policy may be outdated; update your clone, then try again: git pull";
 
-    private record Node(AccessHistory history, AccessState state) {}
+    private record Node(String name, AccessHistory history, AccessState state) {}
 
     /** Returns the scan with fixes that leave the affected accounts unchanged, and adds a refusal for each. */
     Scan.Result withheld(Scan.Result scanned, List<Refusal> refusals) throws InterruptedException {
-        Map<String, List<String>> members = new HashMap<>();
-        scanned.clusters().forEach(cluster -> cluster.members().forEach(name -> members.put(name, cluster.members())));
-        Map<String, Scan.Seen> seen = new LinkedHashMap<>();
-        scanned.seen().forEach(one -> seen.put(one.assignment().target().name(), one));
-        Map<String, List<String>> witnesses = new HashMap<>();
-        for (NodeResult node : scanned.nodes()) {
-            if (node.findings().stream().anyMatch(EndedAccess::isConcerned)) {
-                witnesses.put(node.name(), members.getOrDefault(node.name(), List.of(node.name())));
+        Map<Integer, Map<String, Optional<Assignment>>> witnesses = new LinkedHashMap<>();
+        for (int i = 0; i < scanned.nodes().size(); i++) {
+            if (scanned.nodes().get(i).findings().stream().anyMatch(EndedAccess::isConcerned)
+                    && !scanned.seen()
+                            .get(i)
+                            .assignment()
+                            .policy()
+                            .host()
+                            .accounts()
+                            .isEmpty()) {
+                witnesses.put(i, members(scanned, i));
             }
         }
+        Map<String, Assignment> wanted = new LinkedHashMap<>();
+        witnesses.forEach((index, members) -> Stream.concat(
+                        Stream.of(scanned.seen().get(index).assignment()),
+                        members.values().stream().flatMap(Optional::stream))
+                .forEach(node -> wanted.putIfAbsent(node.target().name(), node)));
         Map<String, Reading<Node>> read = new HashMap<>();
         Parallel.map(
                         forks,
-                        witnesses.values().stream()
-                                .flatMap(List::stream)
-                                .distinct()
-                                .flatMap(name -> Stream.ofNullable(seen.get(name)))
-                                .filter(one -> one.source().isKnown()
-                                        && !one.assignment()
-                                                .policy()
-                                                .host()
-                                                .accounts()
-                                                .isEmpty())
-                                .toList(),
-                        one -> Map.entry(one.assignment().target().name(), read(one.assignment())))
+                        List.copyOf(wanted.values()),
+                        node -> Map.entry(node.target().name(), read(node)))
                 .forEach(entry -> read.put(entry.getKey(), entry.getValue()));
         List<NodeResult> nodes = new ArrayList<>(scanned.nodes());
         List<Scan.Seen> all = new ArrayList<>(scanned.seen());
-        for (int i = 0; i < nodes.size(); i++) {
-            String name = nodes.get(i).name();
-            if (!witnesses.containsKey(name) || !read.containsKey(name)) {
-                continue;
-            }
-            Map<String, RefusalReason> held = held(
-                    all.get(i).assignment().policy(),
-                    read.getOrDefault(name, Reading.unknown("not read")),
-                    Stream.concat(Stream.of(name), witnesses.getOrDefault(name, List.of()).stream())
-                            .flatMap(member -> Stream.ofNullable(read.get(member)))
-                            .flatMap(Reading::stream)
-                            .toList());
-            if (!held.isEmpty()) {
-                held.values().stream()
-                        .distinct()
-                        .forEach(reason ->
-                                refusals.add(new Refusal(name, AdminHandover.CHECK, reason.why(), reason.instead())));
-                Scan.Seen old = all.get(i);
-                Scan.Seen holding = new Scan.Seen(
-                        new Assignment(
-                                old.assignment().target(),
-                                old.assignment().policy().holding(held.keySet())),
-                        old.source(),
-                        old.membership());
-                all.set(i, holding);
-                nodes.set(
-                        i,
-                        nodes.get(i)
-                                .withFindings(nodes.get(i).findings().stream()
-                                        .flatMap(finding -> isConcerned(finding)
-                                                ? replanned(
-                                                        finding,
-                                                        holding,
-                                                        held.values().iterator().next())
-                                                        .stream()
-                                                : Stream.of(finding))
-                                        .toList()));
-            }
-        }
+        witnesses.forEach((index, members) -> {
+            NodeResult node = nodes.get(index);
+            Scan.Seen seen = all.get(index);
+            Reading<Node> own = Objects.requireNonNull(read.get(node.name()));
+            List<Node> known = new ArrayList<>(own.stream().toList());
+            List<String> unread = new ArrayList<>();
+            members.forEach((member, host) -> host.map(
+                            one -> read.get(one.target().name()))
+                    .flatMap(Reading::toOptional)
+                    .ifPresentOrElse(known::add, () -> unread.add(Clean.line(member, 64))));
+            Map<String, RefusalReason> held = held(seen.assignment().policy(), own, known);
+            held.values()
+                    .forEach(reason -> refusals.add(
+                            new Refusal(node.name(), AdminHandover.CHECK, reason.why(), reason.instead())));
+            Scan.Seen holding = new Scan.Seen(
+                    new Assignment(
+                            seen.assignment().target(),
+                            seen.assignment().policy().holding(held.keySet())),
+                    seen.source(),
+                    seen.membership());
+            all.set(index, holding);
+            nodes.set(
+                    index,
+                    node.withFindings(node.findings().stream()
+                            .flatMap(finding -> isConcerned(finding) && !held.isEmpty()
+                                    ? replanned(
+                                            finding,
+                                            holding,
+                                            held.values().iterator().next())
+                                            .stream()
+                                    : Stream.of(finding))
+                            .map(finding -> noting(finding, unread))
+                            .toList()));
+        });
         return new Scan.Result(nodes, scanned.clusters(), all, scanned.aliases(), scanned.uses());
+    }
+
+    /** Returns the inventory entries of a node's other members, by their names in the cluster. */
+    private Map<String, Optional<Assignment>> members(Scan.Result scanned, int index) {
+        Map<String, Optional<Assignment>> members = new TreeMap<>();
+        String name = scanned.nodes().get(index).name();
+        List<String> selected = scanned.clusters().stream()
+                .map(ClusterResult::members)
+                .filter(hosts -> hosts.contains(name))
+                .findFirst()
+                .orElse(List.of());
+        scanned.seen().get(index).membership().ifKnown(membership -> {
+            for (String member : membership.memberNames()) {
+                List<String> addresses = membership.memberAddresses().getOrDefault(member, List.of());
+                members.put(
+                        member,
+                        Stream.<Predicate<Target>>of(
+                                        target -> addresses.contains(target.host()),
+                                        target -> (target.name() + ".").startsWith(member + "."))
+                                .flatMap(test -> others.stream().filter(other -> test.test(other.target())))
+                                .findFirst());
+            }
+            scanned.seen().stream()
+                    .filter(seen -> selected.contains(seen.assignment().target().name()))
+                    .forEach(seen -> seen.membership()
+                            .ifKnown(its -> members.put(its.nodeName(), Optional.of(seen.assignment()))));
+            members.remove(membership.nodeName());
+        });
+        return members;
+    }
+
+    private static Finding noting(Finding finding, List<String> unread) {
+        return !unread.isEmpty()
+                        && finding.remedy().orElse(null) instanceof Remedy.Steps steps
+                        && steps.changes().stream().anyMatch(Change.Gain.class::isInstance)
+                ? finding.withRemedy(steps.noting(
+                        "the records on %s were not read, so a run there may have ended the access that this plan grants",
+                        Plural.list(unread, 8)))
+                : finding;
     }
 
     private static boolean isConcerned(Finding finding) {
@@ -127,7 +167,8 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
             // An unknown state has no key, so every key that a run removed counts as still removed.
             AccessState state = AccessState.read(session, node.policy(), /* withUsers= */ false)
                     .orElse(new AccessState());
-            return AccessHistory.read(session).map(history -> new Node(history, state));
+            return AccessHistory.read(session)
+                    .map(history -> new Node(node.target().name(), history, state));
         } catch (NodeException e) {
             return new Reading.Unknown<>(e.why());
         }
@@ -156,6 +197,7 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
         if (own.state().isActive(name) || (!exists && restored.containsAll(admin.fingerprints()))) {
             return Optional.empty();
         }
+        String create = "or, to create the account on purpose, add the option: " + option(admin.keys());
         return first(
                         members,
                         node -> node.history()
@@ -168,8 +210,16 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
                                 exists
                                         ? "or reverse the offboarding, on the machine that ran it: holdfast undo "
                                                 + run.record().run()
-                                        : "or, to create the account on purpose, add the option: "
-                                                + option(admin.keys()))));
+                                        : create)))
+                // An offboarding leaves no record of an account that had already expired.
+                .or(() -> members.stream()
+                        .filter(node -> !exists
+                                && node.state().exists(name)
+                                && !node.state().isActive(name))
+                        .findFirst()
+                        .map(node -> new RefusalReason(
+                                "the account %s has expired on %s, so it is not created".formatted(name, node.name()),
+                                List.of(UPDATE, create))));
     }
 
     private Optional<RefusalReason> removed(Admin admin, Node own, List<Node> members) {

@@ -188,8 +188,8 @@ public record KeyRemovals(Sessions sessions, int forks, String operator, List<St
                         .formatted(key, Plural.list(other.accounts(), 5), name, Clean.line(other.path(), 200))));
         List<String> places = approvals(node.policy(), fingerprint);
         if (!places.isEmpty()) {
-            lines.add("%s is still approved in the policy; if it is lost, delete it from %s"
-                    .formatted(key, String.join(" and ", places)));
+            lines.add("%s is still approved in the policy; if it is lost, %s"
+                    .formatted(key, String.join(", and ", places)));
         }
         keys.sessions().stream()
                 .filter(session -> session.fingerprint().equals(fingerprint))
@@ -198,15 +198,20 @@ public record KeyRemovals(Sessions sessions, int forks, String operator, List<St
         return lines;
     }
 
+    /** An empty sshd.authorized_keys would keep the fix from removing the key from root's file. */
     private static List<String> approvals(Policy policy, String fingerprint) {
+        List<String> listed = policy.sshd().authorizedKeys();
         return Stream.concat(
-                        Stream.of("sshd.authorized_keys")
-                                .filter(list -> policy.sshd().authorizedKeys().contains(fingerprint)),
+                        Stream.of(
+                                        listed.size() == 1
+                                                ? "replace it in sshd.authorized_keys with the entry host.admins"
+                                                : "delete it from sshd.authorized_keys")
+                                .filter(step -> listed.contains(fingerprint)),
                         policy.host().accounts().stream()
                                 .filter(admin -> admin.fingerprints().contains(fingerprint))
                                 .map(admin -> policy.host().admins().contains(admin)
-                                        ? "%s in host.admins".formatted(admin.name())
-                                        : "host.admin_keys"))
+                                        ? "delete it from %s in host.admins".formatted(admin.name())
+                                        : "delete it from host.admin_keys"))
                 .toList();
     }
 

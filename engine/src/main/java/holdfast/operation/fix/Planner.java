@@ -62,14 +62,22 @@ public final class Planner {
     }
 
     /**
+     * What decides whether an access that a run has ended is restored.
+     *
+     * @param keys the fingerprints of the keys that the operator restores on purpose
+     * @param others the inventory's hosts that are not selected, whose records are read if they are cluster members
+     */
+    public record Restoring(Set<String> keys, List<Assignment> others) {}
+
+    /**
      * Plans the fixes for a scan.
      *
-     * @param restored the fingerprints of the keys that may be restored although a run has removed them
      * @throws InterruptedException if the thread is interrupted; nothing was changed
      */
-    public Plan plan(Scan.Result scan, InventoryLogins inventory, Set<String> restored) throws InterruptedException {
+    public Plan plan(Scan.Result scan, InventoryLogins inventory, Restoring restoring) throws InterruptedException {
         List<Refusal> refusals = new ArrayList<>();
-        Scan.Result scanned = new EndedAccess(sessions, checks, restored, forks).withheld(scan, refusals);
+        Scan.Result scanned =
+                new EndedAccess(sessions, checks, restoring.keys(), restoring.others(), forks).withheld(scan, refusals);
         List<Draft> drafts = Drafts.of(AliasMerger.of(scanned), checks, refusals);
         Predicate<Draft> isAccount = draft -> Stage.user(draft.target()).isPresent();
         List<TargetPlan> accounts = make(drafts.stream().filter(isAccount).toList(), Map.of(), refusals);

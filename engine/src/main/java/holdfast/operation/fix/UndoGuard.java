@@ -75,6 +75,7 @@ final class UndoGuard {
             requireUnchanged(subject, change, now);
         }
         requireLogin(change);
+        now.ifKnown(change::complete);
         List<String> gains = new ArrayList<>(change.reversed().gained(/* withTokens= */ false));
         List<String> ends = new ArrayList<>(change.gained(/* withTokens= */ true));
         if (wasClosed != isClosed) {
