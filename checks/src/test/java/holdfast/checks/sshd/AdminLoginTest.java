@@ -39,6 +39,7 @@ final class AdminLoginTest {
 
     private static List<String> purposes(Remedy.Steps steps) {
         return steps.changes().stream()
+                .filter(change -> !(change instanceof Change.Gain))
                 .map(change -> ((Change.Run) change).purpose())
                 .toList();
     }
@@ -152,7 +153,8 @@ final class AdminLoginTest {
         team(CHECK, other, "ann", "ann", SECOND_LINE)
                 .fails("1 key that host.admins does not list")
                 .fixedBy(steps -> assertThat(steps.changes())
-                        .hasExactlyElementsOfTypes(Change.EditFile.class, Change.Precondition.class));
+                        .hasExactlyElementsOfTypes(
+                                Change.EditFile.class, Change.Precondition.class, Change.Gain.class));
     }
 
     @Test
