@@ -326,7 +326,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         user,
                         file,
                         key,
-                        "is one of %d keys that claim to belong to the same member, whose own result names the outdated one"
+                        "is one of %d keys that claim to belong to the same member; only that member can determine its current key"
                                 .formatted(claimed),
                         Severity.MEDIUM,
                         false));

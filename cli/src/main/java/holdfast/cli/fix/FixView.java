@@ -8,6 +8,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.options.RunOptions;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Stage;
+import holdfast.operation.fix.TargetPlan;
 import holdfast.operation.journal.Entry.State;
 import java.io.PrintStream;
 import java.util.EnumMap;
@@ -60,6 +61,11 @@ public final class FixView {
         out.println((undoing ? "undone:      " : "changed:     ") + changed(outcomes));
         out.println((undoing ? "not undone:  " : "not changed: ") + unchanged(outcomes));
         out.println((undoing ? "to redo:     " : "to undo:     ") + undo(run, outcomes));
+        List<TargetPlan> applied = outcomes.stream()
+                .filter(outcome -> outcome.state() == State.APPLIED)
+                .map(Outcome::plan)
+                .toList();
+        PlanView.remains(applied).forEach(text -> out.println("remains:     " + Clean.line(text, 1000)));
     }
 
     /** Returns the target's name with its aliases, so that a search for any of them finds the outcome. */

@@ -245,12 +245,7 @@ public final class PlanView {
         access(targets, AccessSummary::gains).forEach(text -> line("grants", text));
         access(targets, AccessSummary::ends).forEach(text -> line("ends", text));
         endsOfChecks(targets, members);
-        new MemberLines(targets.stream()
-                        .flatMap(target -> verifiedOn(target).stream())
-                        .distinct()
-                        .toList())
-                .joined(access(targets, AccessSummary::remains))
-                .forEach(text -> line("remains", text));
+        remains(targets).forEach(text -> line("remains", text));
         names("skipped", refusals.stream().map(Refusal::check).distinct().toList());
         names("not read", unreachable);
         if (unknown > 0) {
@@ -270,6 +265,15 @@ public final class PlanView {
                 .flatMap(target -> part.apply(target.access()).stream())
                 .distinct()
                 .toList();
+    }
+
+    /** Returns where the removed keys still work. */
+    static List<String> remains(List<TargetPlan> targets) {
+        return new MemberLines(targets.stream()
+                        .flatMap(target -> verifiedOn(target).stream())
+                        .distinct()
+                        .toList())
+                .joined(access(targets, AccessSummary::remains));
     }
 
     private void endsOfChecks(List<TargetPlan> targets, MemberLines members) {

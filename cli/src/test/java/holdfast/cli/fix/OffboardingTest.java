@@ -84,7 +84,7 @@ class OffboardingTest {
         node.file("/etc/ssh/sshd_config.d/keys.conf", "AuthorizedKeysFile .ssh/authorized_keys .ssh/more\n");
         node.file("/home/svc/.ssh/more", "command=\"run \\\"x\\\" SECRET\",no-pty " + KEY + " \033[2Jdeploy\n");
         assertThat(check(1, "ann@pam --reviewed"))
-                .contains("can log in as svc (/home/svc/.ssh/more)", "offboard ann@pam --ssh-key " + FINGERPRINT)
+                .contains("is authorized for svc (/home/svc/.ssh/more)", "offboard ann@pam --ssh-key " + FINGERPRINT)
                 .doesNotContain("SECRET", "\033", " edit ");
         assertThat(check(0, "ann@pam --ssh-key " + FINGERPRINT)).contains("edit /home/svc/.ssh/more");
     }

@@ -22,6 +22,7 @@ import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -146,7 +147,10 @@ public record KeyRemovals(Sessions sessions, int forks, String operator, List<St
                     if (lines.isEmpty()) {
                         return found;
                     }
-                    lines.forEach(line -> found.remains().addAll(elsewhere(line, lines, keys, node)));
+                    Set<String> named = new HashSet<>();
+                    lines.stream()
+                            .filter(line -> named.add(line.fingerprint()))
+                            .forEach(line -> found.remains().addAll(elsewhere(line, lines, keys, node)));
                     Stream.of(keys.gaps(), keys.unread(), keys.limits())
                             .flatMap(List::stream)
                             .forEach(why -> found.remains().add(unknown(name, why)));
@@ -193,7 +197,7 @@ public record KeyRemovals(Sessions sessions, int forks, String operator, List<St
         }
         keys.sessions().stream()
                 .filter(session -> session.fingerprint().equals(fingerprint))
-                .forEach(session -> lines.add("%s has an open session as %s on %s; to end it there: %s"
+                .forEach(session -> lines.add("%s has an open session as %s on %s; to end it, run as root there: %s"
                         .formatted(key, Clean.line(session.account(), 40), name, session.endCommand())));
         return lines;
     }

@@ -83,8 +83,8 @@ final class UndoGuard {
                     .flatMap(state -> state.keys("root").stream().map(key -> state.describe("root", key)))
                     .toList();
             (isClosed ? gains : ends)
-                    .add("SSH login as root from hosts other than the members"
-                            + (keys.isEmpty() ? "" : ", for the SSH keys: " + String.join(", ", keys)));
+                    .add("SSH login as root from outside the cluster, with root's password where sshd accepts it"
+                            + (keys.isEmpty() ? "" : ", and with the SSH keys: " + String.join(", ", keys)));
         }
         return new AccessSummary(
                 gains,
@@ -109,13 +109,12 @@ final class UndoGuard {
                 : history.left(run, subject).orElse(change).differences(subject, change, known(now, "the " + subject));
         if (later.isPresent() || !differences.isEmpty()) {
             throw new PlanException(
-                    "the %s has changed since run %s%s%s"
+                    "the %s has changed since run %s, %s"
                             .formatted(
                                     subject,
                                     run,
-                                    differences.isEmpty() ? "" : " (%s)".formatted(Plural.list(differences, 5)),
-                                    later.map(other -> ", in " + other.describe())
-                                            .orElse("")),
+                                    later.map(other -> "in " + other.describe())
+                                            .orElseGet(() -> "with these differences: " + Plural.list(differences, 5))),
                     later.map(other -> "undo the later run first if you no longer need its changes")
                             .orElse("reverse that change first if it is no longer needed"),
                     "or keep it, and reach the state that you want with the policy and 'holdfast fix'");

@@ -72,7 +72,7 @@ final class RemainingKeys {
                 if (isPersonal(key) && key.kind() != Kind.STORED) {
                     origins.putIfAbsent(fingerprint, place);
                 } else if (names.containsAll(key.accounts())) {
-                    guesses.putIfAbsent(fingerprint, "it is also in " + place);
+                    guesses.putIfAbsent(fingerprint, "an account with the person's name has it in " + place);
                 } else if (named.matcher(key.comment()).find()) {
                     guesses.putIfAbsent(fingerprint, "its comment names the person");
                 }
@@ -146,11 +146,11 @@ final class RemainingKeys {
                 .formatted(place, Plural.list(names.stream().distinct().toList(), 12))));
         all.add(new FollowUp(
                 kind,
-                "the key %s%s can log in as %s. %s. %s:"
+                "the key %s%s is authorized for %s. %s. %s:"
                         .formatted(
                                 fingerprint,
                                 comment.isEmpty() ? "" : " (" + comment + ")",
-                                String.join("; as ", where),
+                                String.join("; for ", where),
                                 reason,
                                 logins.contains(fingerprint)
                                         ? "holdfast is using it, so connect with another key to remove it from all accounts"

@@ -186,6 +186,11 @@ public final class TokenOperator implements AutoCloseable {
     }
 
     void record(String purpose, Member member, List<Entry.CommandChange> commands) throws TokenException {
+        if (storeAccess.isEmpty()) {
+            AccessRecord.Start start =
+                    AccessRecord.Start.of(member.session(), member.assignment().policy(), /* withUsers= */ true);
+            storeAccess = run.map(id -> () -> start.finish(member.session(), NodeRecord.directoryOfNote(id)));
+        }
         try {
             journal.add(new Entry.Planned(
                     time.instant(),
@@ -198,11 +203,6 @@ public final class TokenOperator implements AutoCloseable {
                     commands,
                     List.of(),
                     List.of()));
-            if (storeAccess.isEmpty()) {
-                AccessRecord.Start start = AccessRecord.Start.of(
-                        member.session(), member.assignment().policy(), /* withUsers= */ true);
-                storeAccess = run.map(id -> () -> start.finish(member.session(), NodeRecord.directoryOfNote(id)));
-            }
         } catch (JournalException e) {
             throw new TokenException(false, e.why() + "; nothing was changed");
         }
