@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.fix.Team.Operator;
 import holdfast.cli.fix.Team.Result;
 import holdfast.lab.embedded.SimulatedNode;
-import holdfast.operation.journal.JournalException;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +26,7 @@ final class EndedAccessTest {
     }
 
     @Test
-    void outdatedPolicyRestoresNoKeyUnlessAsked() throws IOException, JournalException {
+    void outdatedPolicyRestoresNoKeyUnlessAsked() throws IOException {
         try (Team team = new Team(1)) {
             Operator current = team.first.lists("ann", 1, 5).lists("bob", 2);
             assertThat(current.fix().exits(0).summary("grants")).contains("account bob", fingerprint(2));
@@ -51,7 +50,7 @@ final class EndedAccessTest {
     }
 
     @Test
-    void undoneRunsDoNotCountAsLaterRuns() throws IOException, JournalException {
+    void undoneRunsDoNotCountAsLaterRuns() throws IOException {
         try (Team team = new Team(1)) {
             Operator operator = team.first;
             operator.lists("bob", 1).fix().exits(0);
@@ -73,7 +72,7 @@ final class EndedAccessTest {
     }
 
     @Test
-    void undoRefusesAnAccountThatWasChangedByHandOrByAnOlderVersion() throws IOException, JournalException {
+    void undoRefusesAnAccountThatWasChangedByHandOrByAnOlderVersion() throws IOException {
         try (Team team = new Team(1)) {
             String created = team.first.lists("bob", 1).fix().exits(0).id();
             team.cluster
@@ -91,7 +90,7 @@ final class EndedAccessTest {
     }
 
     @Test
-    void offboardedAccountReturnsOnNoMember() throws IOException, JournalException {
+    void offboardedAccountReturnsOnNoMember() throws IOException {
         try (Team team = new Team(2)) {
             String created = team.first
                     .lists("ann", 1)
@@ -138,7 +137,7 @@ final class EndedAccessTest {
     }
 
     @Test
-    void undoDoesNotRevokeANewTokenWithTheSameName() throws IOException, JournalException {
+    void undoDoesNotRevokeANewTokenWithTheSameName() throws IOException {
         try (Team team = new Team(1)) {
             String create =
                     "token create ci@pve!build --role PVEVMUser --path /vms --owner ops --purpose test --with-user --yes --secret-file "

@@ -8,7 +8,6 @@ import holdfast.cli.Program;
 import holdfast.cli.token.TokenNodes;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
-import holdfast.operation.journal.JournalException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -94,8 +93,14 @@ final class Team implements AutoCloseable {
                     .collect(Collectors.joining("\n"));
         }
 
-        String id() throws JournalException {
-            return FixBench.journal(run).id();
+        /** The advice of a refusal can name another run. */
+        String id() {
+            return run.out()
+                    .lines()
+                    .filter(line -> line.matches("to (undo|redo): .*"))
+                    .map(line -> line.replaceFirst(".* undo ", ""))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 

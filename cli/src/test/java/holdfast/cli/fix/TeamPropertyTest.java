@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.fix.Team.Operator;
 import holdfast.cli.fix.Team.Result;
-import holdfast.operation.journal.JournalException;
 import holdfast.testkit.Property;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,7 +33,7 @@ final class TeamPropertyTest {
         Property.tries(8).<Integer>forAll(Random::nextInt, seed -> play(seed, 20));
     }
 
-    private static void play(int seed, int steps) throws IOException, JournalException {
+    private static void play(int seed, int steps) throws IOException {
         try (Team team = new Team(1)) {
             Game game = new Game(team, new Random(seed));
             for (int i = 0; i < steps; i++) {
@@ -63,7 +62,7 @@ final class TeamPropertyTest {
             team.second.pull(team.first);
         }
 
-        void step() throws JournalException {
+        void step() {
             Operator operator = random.nextBoolean() ? team.first : team.second;
             if (random.nextInt(4) == 0) {
                 operator.pull(operator == team.first ? team.second : team.first);

@@ -128,7 +128,7 @@ final class UndoTest extends OwnState {
                 (c, node) -> node.file("/etc/pve/nodes/pve1/host.fw", "[OPTIONS]\nenable: 0\n")),
         API_OPEN_TO_ANY_ADDRESS(
                 "firewall.exposure",
-                "firewall: { admin_networks: [198.51.100.0/24] }",
+                "firewall: { admin_networks: [192.0.2.0/24, 198.51.100.0/24] }",
                 (c, node) -> node.file(
                         "/etc/pve/firewall/cluster.fw",
                         "[OPTIONS]\nenable: 1\n\n[RULES]\n\nIN SSH(ACCEPT) -source 192.0.2.0/24\nIN ACCEPT -p tcp -dport 8006\n")),
