@@ -31,6 +31,8 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         ALLOWED_REMOVALS,
         /** Present once {@code --abort} was given. */
         ABORTED,
+        /** Present on a node once its run has found that the cluster's lock is gone. Such a run can only be aborted. */
+        LOCK_LOST,
         /** The member name, the cluster name, and the peers. */
         NODE,
         /** The restarts, shutdowns and package removals in the confirmed plan. */
