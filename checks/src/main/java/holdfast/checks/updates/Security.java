@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 public final class Security implements Check.OfNode<Security.Facts> {
 
     private static final String UPGRADE =
-            "an upgrade restarts cluster services, so upgrade one node at a time: holdfast maintain --upgrade --reboot if-needed";
+            "an upgrade restarts cluster services, so upgrade one node at a time, while its guests keep running: holdfast maintain --upgrade --in-place";
 
     record Facts(Apt apt, Instant now) {
         Duration age(Update update) {

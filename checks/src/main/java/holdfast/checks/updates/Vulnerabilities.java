@@ -176,6 +176,6 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
                         .toList())
                 .advice(
                         "list them: holdfast vulnerabilities",
-                        "upgrade one node at a time: holdfast maintain --upgrade --reboot if-needed");
+                        "upgrade one node at a time, while its guests keep running: holdfast maintain --upgrade --in-place");
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.cli.console;
 
+import java.util.stream.IntStream;
 import holdfast.audit.scan.Progress;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -23,11 +24,15 @@ public final class LiveProgress implements Progress, RolloutListener, AutoClosea
 
     private static final long REDRAW_MILLIS = 150;
 
+    /** Rows that have scrolled off the screen cannot be erased. */
+    private static final int MOST_ROWS = 20;
+
     private final Terminal terminal;
     private final boolean shown;
     private final Map<String, Step> steps = new LinkedHashMap<>();
     private int total;
-    private boolean drawn;
+    private List<String> drawn = List.of();
+    private Supplier<List<String>> content = this::clippedLine;
     private boolean suspended;
     private @Nullable Thread painter;
 
@@ -52,6 +57,21 @@ public final class LiveProgress implements Progress, RolloutListener, AutoClosea
             }
         }
         return this;
+    }
+
+    /** Starts drawing these lines instead, wrapped to the terminal's width. */
+    public synchronized void start(Supplier<List<String>> lines) {
+        content = () -> lines.get().stream()
+                .flatMap(line -> Text.wrap(line.substring(0, line.length() - line.stripLeading().length()), line.stripLeading(), terminal.columns() - 1).stream())
+                .map(this::clipped)
+                .limit(MOST_ROWS)
+                .toList();
+        start(0);
+    }
+
+    /** Whether anything is drawn, which requires a terminal. */
+    public boolean isShown() {
+        return shown;
     }
 
     @Override
@@ -123,11 +143,24 @@ public final class LiveProgress implements Progress, RolloutListener, AutoClosea
         if (suspended) {
             return;
         }
-        String line = line();
-        int room = terminal.columns() - 1;
-        terminal.err().print("\r\033[K" + (line.length() > room ? line.substring(0, room) : line));
-        terminal.err().flush();
-        drawn = true;
+        List<String> rows = content.get();
+        if (!rows.equals(drawn)) {
+            terminal.err().print(erasure() + String.join("\n", rows));
+            terminal.err().flush();
+            drawn = rows;
+        }
+    }
+
+    private List<String> clippedLine() {
+        return List.of(clipped(line()));
+    }
+
+    private String clipped(String line) {
+        return line.substring(0, Math.min(line.length(), terminal.columns() - 1));
+    }
+
+    private String erasure() {
+        return "\r\033[K" + "\033[A\033[K".repeat(Math.max(0, drawn.size() - 1));
     }
 
     synchronized String line() {
@@ -189,10 +222,7 @@ public final class LiveProgress implements Progress, RolloutListener, AutoClosea
     }
 
     private void erase() {
-        if (drawn) {
-            terminal.err().print("\r\033[K");
-            drawn = false;
-        }
+        if (!drawn.isEmpty()) { terminal.err().print(erasure()); drawn = List.of(); }
     }
 
     @Override

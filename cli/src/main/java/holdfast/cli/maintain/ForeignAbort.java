@@ -28,6 +28,9 @@ record ForeignAbort(LockTakeover takeover, String run, MaintainView console, Not
                         List.of(
                                 "a command or a person may still be working on this node, and its guests will return to it; contact the holder first"));
             }
+            if (lock.mayBeActive()) {
+                console.lines("warning", List.of("the run has made progress recently, so it may still be active; contact the holder first"));
+            }
         }
         takeover.unread().forEach(why -> notices.error("the lock could not be read on " + Clean.line(why, 500)));
         if (takeover.locks().isEmpty() && takeover.unread().isEmpty()) {
@@ -61,7 +64,7 @@ record ForeignAbort(LockTakeover takeover, String run, MaintainView console, Not
             notices.error("the run was not aborted: %s".formatted(Clean.line(e.why(), 500)));
             if (takeover.locks().size() > 1) {
                 notices.error("run %1$s may now hold the locks of other clusters: %2$s --from-nodes"
-                        .formatted(to.origin(), MaintainView.command("--abort", to.origin())));
+                        .formatted(to.origin(), NextSteps.command("--abort", to.origin())));
             }
             return false;
         }

@@ -1,5 +1,7 @@
 package holdfast.cli.maintain;
 
+import holdfast.base.text.Shell;
+import java.util.stream.Collectors;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Plural;
@@ -71,11 +73,11 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Upgrade and reboot nodes, one cluster member at a time.",
-            "For each node, holdfast checks the cluster, moves the guests away, sets noout, does the work, waits until the cluster is complete again, and moves the guests back. The first failure stops that cluster. An upgrade cannot be undone."
+            "For each node, holdfast checks the cluster, moves the guests away, sets noout, does the work, waits until the cluster is complete again, and moves the guests back. With --upgrade --in-place, the guests keep running where they are. The first failure stops that cluster. An upgrade cannot be undone."
         },
         exitCodeList = {
             "0:all nodes were maintained or needed nothing",
-            "1:a node was refused or the plan was declined; no flags or locks remain",
+            "1:a node was refused or the plan was declined, and no flags or locks remain; or --abort --accept-changes has listed what it left",
             "2:usage, inventory or policy error; no node was changed",
             "3:the run could not be stored, or a notification could not be delivered",
             "4:a step failed; resume or abort the run",
@@ -85,8 +87,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Examples:",
+            "  holdfast maintain --upgrade --in-place",
             "  holdfast maintain --upgrade --reboot if-needed --check",
-            "  holdfast maintain --reboot always",
             "  holdfast maintain --run './firmware.sh'",
             "  holdfast maintain -l pve2 --pause drained",
             "  holdfast maintain --resume last",
@@ -162,6 +164,7 @@ public final class MaintainCommand implements Callable<Integer> {
 
     private final Environment environment;
     private RecordedOptions recorded = RecordedOptions.NONE;
+    private List<String> recordedTarget = List.of();
 
     MaintainCommand(Environment environment) {
         this.environment = environment;
@@ -222,7 +225,18 @@ public final class MaintainCommand implements Callable<Integer> {
         recorded.applyTo(sources);
         if (inventory.sources.isEmpty()) {
             inventory.sources = run.inventory();
+            recordedTarget = Stream.concat(
+                            run.inventory().stream().flatMap(source -> Stream.of("-i", source)),
+                            run.options().orElse(List.of()).stream())
+                    .toList();
         }
+    }
+
+    /** Returns the options with which a new run reaches the same inventory. */
+    private String target() {
+        return recordedTarget.isEmpty()
+                ? RunOptions.targetOptions(spec, /* withLimit= */ false)
+                : recordedTarget.stream().map(word -> " " + Shell.word(word)).collect(Collectors.joining());
     }
 
     private int maintain(
@@ -255,7 +269,7 @@ public final class MaintainCommand implements Callable<Integer> {
             MaintainView console = new MaintainView(screen, format.json(), verbose, request);
             Optional<ForeignAbort> foreign = fromNodes
                     ? Optional.of(new ForeignAbort(
-                            LockTakeover.find(sessions, clusters, run.fleet().hostNames(), String.valueOf(abort)),
+                            LockTakeover.find(clusters, run.fleet().hostNames(), String.valueOf(abort)),
                             String.valueOf(abort),
                             console,
                             notices))
@@ -274,18 +288,24 @@ public final class MaintainCommand implements Callable<Integer> {
                     || !confirmation.confirmsAction(screen, abort == null ? "continue" : "abort the run")
                     || (foreign.isPresent() && !foreign.get().takeLocks(settings))) {
                 console.result(Optional.empty(), plans, List.of(), isFinished ? code : 1);
+                if (state.nodes().isEmpty()) {
+console.next(NextSteps.reboots(plans, List.of(), target()));
+}
                 return isFinished ? code : 1;
             }
             guard.acquire();
             Run.Context context = new RunOptions().context(inventory, hosts, registry, "");
             try (Archive archive = run.fleet().openArchive()) {
-                MaintainRun work = new MaintainRun(run, view.quiet, notifier, context.series());
-                List<NodeOutcome> outcomes = work.execute(scope(state), state, operations, forks.changes());
+                MaintainRun work = new MaintainRun(run, state, view.quiet, notifier, context.series());
+                List<NodeOutcome> outcomes = work.execute(scope(state), operations, forks.changes());
                 code = work.finish(outcomes, code);
                 run.store(archive, context);
                 code = run.exitCode(code, archive);
-                console.result(Optional.of(id), plans, outcomes, code);
-                console.next(state, outcomes, confirmation.isGiven());
+                console.result(Optional.of(state.origin()), plans, outcomes, code);
+                console.next(NextSteps.after(state, outcomes, confirmation.isGiven()));
+if (state.wasAborted() || !NextSteps.isUnfinished(state, outcomes)) {
+console.next(NextSteps.reboots(plans, outcomes, target()));
+}
                 foreign.ifPresent(ForeignAbort::showRemaining);
                 return code;
             }

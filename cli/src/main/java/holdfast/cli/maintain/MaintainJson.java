@@ -47,7 +47,7 @@ final class MaintainJson {
             texts(json, "osds", plan.osds());
             packages(json, plan.packages());
             texts(json, "refusals", plan.refusals());
-            Stream.of(Remark.STARTED_AT_BOOT, Remark.KEPT_BACK, Remark.WARNINGS)
+            Stream.of(Remark.STARTED_AT_BOOT, Remark.KEPT_BACK, Remark.REBOOT_NEEDED, Remark.WARNINGS)
                     .forEach(kind -> texts(json, name(kind), plan.remarks().getOrDefault(kind, List.of())));
         }
         ArrayNode nodes = root.putArray("nodes");
@@ -71,6 +71,7 @@ final class MaintainJson {
             case DIFFERENCES -> "differences";
             case KEPT_BACK -> "keptBack";
             case NEW_FILES -> "newFiles";
+            case REBOOT_NEEDED -> "rebootNeeded";
             case WARNINGS -> "warnings";
         };
     }

@@ -25,6 +25,11 @@ final class MaintainOptions {
     private boolean upgrade;
 
     @Option(
+            names = "--in-place",
+            description = "With --upgrade: keep the guests running on the node, and do not drain or reboot it")
+    private boolean inPlace;
+
+    @Option(
             names = "--reboot",
             paramLabel = "WHEN",
             converter = OfReboot.class,
@@ -82,7 +87,7 @@ final class MaintainOptions {
     @Option(
             names = "--accept-changes",
             description =
-                    "With --resume or --abort: continue although the node differs from before, or a guest could not return")
+                    "With --resume: continue although the node differs from before, or a guest could not return. With --abort: end the run in any case")
     private boolean acceptChanges;
 
     @Option(
@@ -127,6 +132,9 @@ final class MaintainOptions {
         if (command != null && command.isBlank()) {
             throw new UsageError("--run requires a command, such as './firmware.sh'");
         }
+        if (inPlace && !upgrade) {
+            throw new UsageError("--in-place applies to an upgrade; add --upgrade");
+        }
         if (!upgrade && command == null && (reboot == null || reboot == Reboot.NEVER) && pause != Pause.DRAINED) {
             throw new UsageError(
                     "there is nothing to do: add --upgrade, --reboot if-needed, --reboot always, --run COMMAND or --pause drained");
@@ -152,14 +160,15 @@ final class MaintainOptions {
                 Pause.NEVER,
                 Optional.empty(),
                 false,
-                List.of());
+                List.of(),
+inPlace);
     }
 
     /** Returns the request for a resumed run. Its actions are fixed, so that all nodes get the same. */
     MaintenanceRequest resumed(MaintenanceRequest recorded, ZonedDateTime now) {
-        if (upgrade || reboot != null || command != null) {
+        if (upgrade || inPlace || reboot != null || command != null) {
             throw new UsageError(
-                    "--upgrade, --reboot and --run cannot be changed for an existing run; omit them, or abort the run and start a new one");
+                    "--upgrade, --in-place, --reboot and --run cannot be changed for an existing run; omit them, or abort the run and start a new one");
         }
         return override(recorded, now);
     }
@@ -179,8 +188,11 @@ final class MaintainOptions {
                 Optional.ofNullable(deadline).map(text -> deadline(text, now)),
                 acceptChanges,
                 Stream.concat(base.allowedRemovals().stream(), allowedRemovals.stream())
-                        .distinct()
-                        .toList());
+                        .distinct().toList(), base.inPlace());
+        if (request.inPlace() && request.mayReboot()) {
+            throw new UsageError(
+                    "--in-place cannot be combined with --reboot, --run or --pause drained, which drain the node; upgrade in place first, and then start a second run");
+        }
         if (request.waitLimit().isZero() || request.shutdownLimit().isZero()) {
             throw new UsageError("--wait and --shutdown-timeout must be greater than zero, such as 90s, 10m or 2h");
         }

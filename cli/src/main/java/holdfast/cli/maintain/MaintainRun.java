@@ -1,5 +1,6 @@
 package holdfast.cli.maintain;
 
+import holdfast.cli.console.LiveProgress;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
 import holdfast.cli.operation.JournaledRun;
@@ -31,33 +32,40 @@ final class MaintainRun implements Maintenance.Listener, Pacing {
     private final MaintainNotifier notifier;
     private final String series;
     private final CountDownLatch interrupted = new CountDownLatch(1);
-    private String origin = "";
-    private boolean aborting;
+    private final MaintenanceState state;
+    private final String origin;
+    private final WaitDisplay waits;
+    private final boolean isLive;
 
-    MaintainRun(JournaledRun run, boolean quiet, MaintainNotifier notifier, String series) {
+    MaintainRun(JournaledRun run, MaintenanceState state, boolean quiet, MaintainNotifier notifier, String series) {
         this.run = run;
         this.notices = run.fleet().notices();
         this.quiet = quiet;
         this.notifier = notifier;
         this.series = series;
+        this.state = state;
+        this.origin = state.origin();
+        // The output of a --run command would be erased with the display.
+        this.isLive = notices.progress().isShown() && state.request().command().isEmpty();
+        this.waits = new WaitDisplay(notices.environment()::now, isLive, this::log);
     }
 
-    List<NodeOutcome> execute(JournaledRun.Scope scope, MaintenanceState state, Operations operations, int forks) {
-        origin = state.origin();
-        aborting = state.wasAborted();
-        try {
+    List<NodeOutcome> execute(JournaledRun.Scope scope, Operations operations, int forks) {
+        String again = NextSteps.command(state.wasAborted() ? "--abort" : "--resume", origin);
+        try (LiveProgress progress = notices.progress()) {
             run.begin(scope, /* isDryRun= */ false);
             // Printed first, because a killed process prints nothing.
-            notices.progress()
-                    .interrupt("if this run is interrupted: "
-                            + MaintainView.command(aborting ? "--abort" : "--resume", origin));
+            progress.interrupt("if this run is interrupted: " + again);
+if (isLive) {
+progress.start(waits::lines);
+}
             run.onInterrupt(
                     () -> {
                         interrupted.countDown();
                         return "waiting for the current query to end. Upgrades, migrations and reboots that have begun continue on the nodes";
                     },
                     Duration.ofSeconds(60),
-                    "to continue: " + MaintainView.command("--resume", origin));
+                    "to continue: " + again);
             return new Maintenance(state, operations, run::add, this, this, forks).run();
         } catch (JournalException e) {
             throw JournaledRun.unrecorded(e);
@@ -71,11 +79,11 @@ final class MaintainRun implements Maintenance.Listener, Pacing {
         boolean failed = outcomes.stream().anyMatch(NodeOutcome::failed);
         int code = interrupted.getCount() == 0
                 ? 130
-                : outcomes.stream().anyMatch(MaintainView::isUnfinished)
+                : NextSteps.isUnfinished(state, outcomes)
                         ? 4
-                        : paused.isPresent() ? 6 : failed ? 1 : ofPlan;
+                        : paused.isPresent() ? 6 : failed || NextSteps.leftSomething(state, outcomes) ? 1 : ofPlan;
         paused.ifPresent(outcome -> notifier.stopped(series, origin, outcome));
-        if (code == ofPlan && !aborting && !failed) {
+        if (code == ofPlan && !state.wasAborted() && !failed) {
             notifier.completed(series, origin, outcomes);
         }
         code = notifier.hasFailed() ? Math.max(code, 3) : code;
@@ -85,11 +93,21 @@ final class MaintainRun implements Maintenance.Listener, Pacing {
 
     @Override
     public void progress(String node, Step step, String message) {
+        log(List.of(label(node, step) + "  " + Clean.line(message, 300)));
+    }
+
+    @Override
+    public void waiting(String node, Step step, List<String> unmet, Instant deadline) {
+        waits.update(node, label(node, step), unmet, deadline);
+    }
+
+    private static String label(String node, Step step) {
+        return "%s  %-9s".formatted(Clean.line(node, 60), step.label());
+    }
+
+    private void log(List<String> lines) {
         if (!quiet) {
-            notices.progress()
-                    .interrupt("%s  %s  %-9s  %s"
-                            .formatted(
-                                    TIME.format(now()), Clean.line(node, 60), step.label(), Clean.line(message, 300)));
+            notices.progress().interrupt(TIME.format(now()) + "  " + String.join("\n" + " ".repeat(10), lines));
         }
     }
 

@@ -102,6 +102,7 @@ final class MaintainView {
                 }
                 case NEW_FILES ->
                     all.forEach(file -> line("new file", file + ", to compare with your modified version"));
+                case REBOOT_NEEDED -> all.forEach(reason -> line("reboot", "needed: " + reason));
                 case WARNINGS -> all.forEach(text -> line("warning", text));
             }
         });
@@ -117,6 +118,9 @@ final class MaintainView {
         }
         if (request.upgrade()) {
             packages("upgrade", plan.packages());
+            if (request.inPlace()) {
+                line("in place", "the guests keep running, and the node is not rebooted");
+            }
             if (!plan.removals().isEmpty()) {
                 line(
                         "warning",
@@ -219,26 +223,8 @@ final class MaintainView {
         }
     }
 
-    void next(MaintenanceState state, List<NodeOutcome> outcomes, boolean yes) {
-        String confirmed = yes ? " --yes" : "";
-        if (state.wasAborted() && outcomes.stream().noneMatch(MaintainView::isUnfinished)) {
-            out.println("The maintenance is aborted, and its flags and lock are cleared.");
-        }
-        if (!state.wasAborted()
-                && outcomes.stream()
-                        .anyMatch(outcome -> outcome.failed()
-                                || outcome.isPaused()
-                                || outcome.status() == NodeOutcome.Status.NOT_STARTED)) {
-            out.println("to continue:  " + command("--resume", state.origin()) + confirmed);
-        }
-        if (outcomes.stream().anyMatch(outcome -> !outcome.stillSet().isEmpty())) {
-            out.println("to abort:     " + command("--abort", state.origin()) + confirmed);
-        }
-    }
-
-    static boolean isUnfinished(NodeOutcome outcome) {
-        return outcome.status() == NodeOutcome.Status.STOPPED
-                || (!outcome.stillSet().isEmpty() && outcome.status() != NodeOutcome.Status.PAUSED);
+    void next(List<String> lines) {
+        lines.forEach(out::println);
     }
 
     static String totals(List<NodeOutcome> outcomes) {
@@ -257,10 +243,6 @@ final class MaintainView {
                                         .mapToInt(outcome -> outcome.packages().size())
                                         .sum(),
                                 "package change"));
-    }
-
-    static String command(String option, String run) {
-        return "%s maintain %s %s".formatted(Shell.word(RunOptions.program()), option, Shell.word(run));
     }
 
     void heading(MaintainedNode node, String status) {

@@ -137,7 +137,7 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
             screen.out().println(ExposureJson.of(fleet));
         } else {
             new ExposureView(screen, fleet, verbose)
-                    .show(RunOptions.program() + " maintain --upgrade --reboot if-needed"
+                    .show(RunOptions.program() + " maintain --upgrade --in-place"
                             + RunOptions.targetOptions(spec, true));
         }
         return screen.out().checkError() ? 3 : fleet.exitCode();

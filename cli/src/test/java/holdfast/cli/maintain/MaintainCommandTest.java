@@ -22,6 +22,10 @@ class MaintainCommandTest {
             --check --upgrade --deadline 24:00 | a time such as 05:30
             --check --upgrade --deadline 0530  | a time such as 05:30
             --check --upgrade --accept-changes | use it with --resume or --abort
+            --check --in-place                 | add --upgrade
+            --check --upgrade --in-place --reboot if-needed | --in-place cannot be combined
+            --check --upgrade --in-place --run true         | --in-place cannot be combined
+            --check --upgrade --in-place --pause drained    | --in-place cannot be combined
             --upgrade                          | cannot prompt for confirmation
             --resume a --abort a               | cannot be combined
             --resume 20260101T000000Z-abcdef   | not found

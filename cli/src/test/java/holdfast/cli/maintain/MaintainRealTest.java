@@ -93,9 +93,8 @@ class MaintainRealTest {
             node.sh("touch /run/repaired");
             String resumed = expect(0, failed.program().run("maintain", "--resume", "last", "--yes", "-v"))
                     .out();
-            assertThat(resumed).contains("example 1 -> 2", "/etc/example.conf.dpkg-dist");
-            String second = resumed.replaceFirst("(?s).*\\(run (\\S+)\\).*", "$1");
-            assertThat(expect(0, failed.program().run("history", second)).out()).contains("continues  " + id);
+            assertThat(resumed).contains("example 1 -> 2", "/etc/example.conf.dpkg-dist", "(run " + id + ")");
+            
             assertThat(node.sh("dpkg-query -W -f '${Status} ${Version} ' example; cat /etc/example.conf; [ ! -e %s ]"
                                     .formatted(LOCK))
                             .strip())
@@ -103,9 +102,41 @@ class MaintainRealTest {
             assertThat(expect(0, run(cluster, "maintain", "--upgrade", "--yes")).out())
                     .contains("nothing to do");
             assertThat(expect(0, failed.program().run("history", id)).out())
-                    .contains("pve1: stopped\n", "upgrade 1 package", "nothing to undo")
-                    .doesNotContain("continues", "\nchecks");
+                    .contains("pve1: applied", "continued", "upgrade 1 package", "nothing to undo").doesNotContain("\nchecks");
             expect(0, failed.program().run("history", "verify"));
+        }
+    }
+
+    /** Runs the command that an earlier one has printed after this label. */
+    private static Invocation follow(Invocation earlier, String label) {
+        String line = earlier.out().lines().filter(one -> one.startsWith(label)).findFirst().orElseThrow();
+        List<String> words = List.of(line.substring(line.indexOf(" maintain ") + 1).split(" "));
+        return earlier.program().run(words);
+    }
+
+    @Test
+    void printedCommandsEndRunWithDeadOsdAndRebootAfterUpgradeInPlace() throws IOException {
+        try (RealCluster cluster = RealCluster.standalone(1, Release.TRIXIE)) {
+            RealNode node = cluster.nodes().getFirst();
+            node.sh(PUBLISH + "install_example; publish example 2 '' 'touch /run/reboot-required'");
+
+            Invocation upgraded = expect(0, run(cluster, "maintain", "--upgrade", "--in-place", "--yes"));
+
+            assertThat(upgraded.out()).contains("pve1: done", "needed: ", "maintain --reboot if-needed --unmovable shutdown -l pve1 -i ");
+            assertThat(expect(0, run(cluster, "maintain", "--upgrade", "--in-place", "--yes")).out())
+                    .contains("nothing to do", "to reboot");
+
+            node.sh(ScriptFile.beside(MaintainRealTest.class, "osd.sh"));
+            Invocation paused = expect(6, run(cluster, "maintain", "--pause", "drained", "--yes"));
+            node.sh("systemctl stop ceph-osd@0");
+
+            Invocation stopped = expect(4, follow(paused, "to continue:"));
+            Invocation refused = expect(4, follow(stopped, "to abort:"));
+            assertThat(List.of(stopped.out(), refused.out())).allMatch(out -> out.contains("systemctl status ceph-osd@0"));
+            assertThat(refused.program().run("status").out()).contains("unfinished");
+            assertThat(expect(0, follow(refused, "to end the run")).out()).contains("pve1: aborted", "osd.0 is not running");
+            assertThat(refused.program().run("status").out()).doesNotContain("unfinished");
+            node.sh("[ ! -e %s ]".formatted(LOCK));
         }
     }
 

@@ -249,6 +249,9 @@ public record Headroom(
 
     /** Formats a size in GiB, without decimals from 10 GiB. */
     public static String gibibytes(long bytes) {
+        if (bytes > 0 && bytes < GIB / 10) {
+            return "%d MiB".formatted(Math.ceilDiv(bytes, 1 << 20));
+        }
         return bytes >= 10 * GIB
                 ? "%d GiB".formatted(Math.round((double) bytes / GIB))
                 : String.format(Locale.ROOT, "%.1f GiB", (double) bytes / GIB);

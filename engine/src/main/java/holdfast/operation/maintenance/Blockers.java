@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import java.util.ArrayList;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.HighAvailability;
 import java.util.List;
@@ -24,6 +25,9 @@ record Blockers(
         Simulation simulation) {
 
     List<String> all() {
+        if (request.inPlace()) {
+            return Stream.concat(haDisarmed().stream(), simulation.refusals().stream()).toList();
+        }
         return Stream.of(
                         controllerIsNode(),
                         controllerIsGuest(),
@@ -61,10 +65,14 @@ record Blockers(
     }
 
     private List<String> unpermittedMoves() {
-        return guests.moves().stream()
+        List<String> refusals = new ArrayList<>(guests.moves().stream()
                 .filter(move -> !interruptsController(move))
                 .flatMap(move -> move.refusal(request).stream())
-                .toList();
+                .toList());
+        if (!refusals.isEmpty() && request.upgrade() && !request.mayReboot()) {
+            refusals.add("or add --in-place, which upgrades the node while its guests keep running");
+        }
+        return refusals;
     }
 
     /** A locked guest can neither move nor shut down. The run waits for a task that holds a lock. */
@@ -101,7 +109,7 @@ record Blockers(
 
     private List<String> haDisarmed() {
         return ha.disarmed() && !ha.services().isEmpty()
-                ? List.of("HA is disarmed and moves no guests; arm it first: ha-manager crm-command arm-ha")
+                ? List.of("HA is disarmed, so it neither moves nor recovers guests; arm it first: ha-manager crm-command arm-ha")
                 : List.of();
     }
 

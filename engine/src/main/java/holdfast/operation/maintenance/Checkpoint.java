@@ -29,6 +29,7 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         DEADLINE,
         ACCEPT_CHANGES,
         ALLOWED_REMOVALS,
+        IN_PLACE,
         /** Present once {@code --abort} was given. */
         ABORTED,
         /** Present on a node once its run has found that the cluster's lock is gone. Such a run can only be aborted. */
@@ -42,6 +43,12 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         /** Present if the gate found nothing to do. */
         UNCHANGED,
         GUESTS,
+        /** For each of them, its ID and the storages of its disks. */
+        GUEST_STORAGES,
+        /** The destinations that the confirmed plan showed, as {@code GUEST MEMBER}. */
+        PLANNED,
+        /** The guests that ran before an upgrade in place, and the ports of their bridges. */
+        RUNNING,
         /** The guests whose migration back or start has failed. */
         NOT_RETURNED,
         /** The guests that are no longer returned or started. */
@@ -80,6 +87,7 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         DIFFERENCES,
         KEPT_BACK,
         NEW_FILES,
+        REBOOT_NEEDED,
         WARNINGS
     }
 

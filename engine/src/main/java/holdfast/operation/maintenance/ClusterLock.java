@@ -6,7 +6,7 @@ import holdfast.remote.node.NodeException;
 final class ClusterLock {
 
     private static final String GONE =
-            "the maintenance lock of this run is gone, so the run cannot continue; if 'holdfast history --from-nodes' shows that another person aborted it, nothing is left to do; otherwise abort it, to clear what it has set";
+            "the maintenance lock of this run is gone, so the run cannot continue; 'holdfast history --from-nodes' shows whether it was aborted from another machine; abort it here in either case";
 
     private final Operations operations;
     private final boolean isAborting;

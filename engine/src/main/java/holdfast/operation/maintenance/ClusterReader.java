@@ -135,8 +135,27 @@ public final class ClusterReader {
         return members;
     }
 
+    /** Logs in. An error says whether the node answered, because a wait can have either cause. */
+    RootSession open(String node) throws NodeException {
+        Assignment assignment = assignment(node);
+        try {
+            return sessions.open(assignment.target());
+        } catch (NodeException e) {
+            throw explained(node, e);
+        }
+    }
+
+    static NodeException explained(String node, NodeException e) {
+        String summary = switch (e.phase()) {
+            case WAIT, RESOLVE, CONNECT -> "does not answer";
+            case AUTHENTICATE -> "answers, but refuses the login; root's keys need pve-cluster, so check that it runs";
+            case HOST_KEY, BECOME, PROBE, DONE -> "answers, but the login fails";
+        };
+        return new NodeException(e, e.phase(), "%s %s\n%s", node, summary, e.why());
+    }
+
     <T> T read(String node, Probe<T> probe) throws NodeException {
-        try (RootSession session = sessions.open(assignment(node).target())) {
+        try (RootSession session = open(node)) {
             return known(node, probe.read(session.read(probe.commands().toList())));
         }
     }
@@ -195,12 +214,15 @@ public final class ClusterReader {
                 ? NO_HA
                 : known(node.name(), read(node.name(), ClusterFiles.PROBE).highAvailability());
         Map<String, String> running = guests.stream().collect(Collectors.toMap(guest -> guest, guest -> node.name()));
-        return new ClusterStatus(ceph.faults(), running, ha, ceph.noout());
+        return new ClusterStatus(ceph, running, ha);
     }
 
-    /** Polls the node's cluster, which must have all its members. */
+    /** Polls the node's cluster, which must have all its members, except those that were left out. */
     QuorumPoll.Polled complete(MaintainedNode node) throws NodeException, InterruptedException {
         QuorumPoll.Result polled = poll(members(node));
+        if (node.isPartial() && polled.clusters().size() == 1 && polled.unplaced().isEmpty()) {
+            return polled.clusters().getFirst();
+        }
         List<String> faults = reasons(evaluate(polled, List.of()));
         if (!faults.isEmpty()) {
             throw new NodeException(Phase.PROBE, "%s", String.join("; ", faults));
@@ -223,6 +245,6 @@ public final class ClusterReader {
         }
         CephRecovery ceph = cephNode.isEmpty() ? CephRecovery.ABSENT : read(cephNode.get(), CephRecovery.PROBE);
         return new ClusterStatus(
-                ceph.faults(), running, known("the HA status", cluster.state().highAvailability()), ceph.noout());
+                ceph, running, known("the HA status", cluster.state().highAvailability()));
     }
 }

@@ -8,14 +8,17 @@ import java.util.Set;
 /**
  * The current state of a node's cluster.
  *
- * @param faults why Ceph is not clean
  * @param running the inventory name of the member on which each guest runs
- * @param noout the OSDs that have their own {@code noout} flag
  */
-public record ClusterStatus(List<String> faults, Map<String, String> running, HighAvailability ha, Set<String> noout) {
+public record ClusterStatus(CephRecovery ceph, Map<String, String> running, HighAvailability ha) {
 
     /** The states in which HA has no pending work for a resource (pve-ha-manager, Manager.pm). */
     private static final Set<String> SETTLED = Set.of("started", "stopped", "error");
+
+    /** Returns why Ceph is not clean. */
+    List<String> faults() {
+        return ceph.faults();
+    }
 
     /** Describes the HA resources that are being moved, started, stopped or recovered. */
     List<String> haActivity() {

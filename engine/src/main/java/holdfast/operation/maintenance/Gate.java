@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Decides whether a node may be taken down, and what happens to each of its guests. Changes nothing. */
+/** Decides whether a node may be maintained, and what happens to each of its guests. Changes nothing. */
 record Gate(Operations operations, MaintenanceRequest request) {
 
     static final String BOOTS = "host.boots";
@@ -35,8 +35,8 @@ record Gate(Operations operations, MaintenanceRequest request) {
     /** Returns the reasons against taking the node down that can disappear without the operator. */
     List<String> unready(MaintainedNode node) throws NodeException, InterruptedException {
         ClusterStatus cluster = operations.cluster(node);
-        List<String> reasons = new ArrayList<>(cluster.faults());
         NodeStatus status = operations.status(node.name());
+        List<String> reasons = new ArrayList<>(cluster.faults());
         reasons.addAll(status.notUp());
         reasons.addAll(status.neededElsewhere());
         reasons.addAll(cluster.haActivity());
@@ -60,21 +60,28 @@ record Gate(Operations operations, MaintenanceRequest request) {
         Optional<String> reboot = rebootReason(status, findings);
         Map<Remark, List<String>> remarks = new EnumMap<>(Remark.class);
         remarks.put(Remark.KEPT_BACK, simulation.keptBack());
+        List<String> warnings = new ArrayList<>();
+        remarks.put(Remark.WARNINGS, warnings);
         if (findings.stream().anyMatch(finding -> finding.faults().contains("no-proxmox-repository="))) {
-            remarks.put(
-                    Remark.WARNINGS,
-                    List.of("no Proxmox VE repository is enabled, so Proxmox VE gets no updates; see the check "
-                            + REPOSITORIES));
+            warnings.add("no Proxmox VE repository is enabled, so Proxmox VE gets no updates; see the check " + REPOSITORIES);
         }
         if (!hasWork(simulation, reboot)) {
+            remarks.put(Remark.REBOOT_NEEDED, request.inPlace() ? rebootNeeded(status, findings).stream().toList() : List.of());
             return new NodePlan(
-                    node, List.of(), List.of(), List.of(), reboot, List.of(), List.of(), remarks, false, false);
+                    node, List.of(), List.of(), List.of(), reboot, List.of(), List.of(), remarks, false, false, Map.of());
         }
-        HighAvailability ha = operations.cluster(node).ha();
-        GuestPlan guests = operations.guests(node, ha, request.localDisks());
+        ClusterStatus cluster = operations.cluster(node);
+        HighAvailability ha = cluster.ha();
+        if (!node.peers().isEmpty() && !ha.services().isEmpty() && operations.balancesLoad(node.name())) {
+            warnings.add(
+                    "HA's load balancer is on (ha-auto-rebalance in datacenter.cfg), so HA may move guests on any member during the run, and restarts containers to do so");
+        }
+        GuestPlan guests = request.inPlace() ? GuestPlan.NONE : operations.guests(node, ha, request.localDisks());
+        List<String> osds = request.inPlace() ? List.of() : osds(status.cephDaemons());
         remarks.put(Remark.STARTED_AT_BOOT, request.mayReboot() ? guests.startedAtBoot() : List.of());
         boolean shutsDown = guests.moves().stream().anyMatch(move -> move.action() == GuestMove.Action.SHUTDOWN);
-        Blockers blockers = new Blockers(
+        List<String> refusals = new ArrayList<>(cluster.ceph().blockingFlags(osds));
+        refusals.addAll(new Blockers(
                 node,
                 request,
                 status,
@@ -84,18 +91,22 @@ record Gate(Operations operations, MaintenanceRequest request) {
                 !guests.locks().isEmpty()
                         && !operations.tasks(node.withoutPeers()).isEmpty(),
                 findings,
-                simulation);
+                simulation).all());
+        if (request.inPlace()) {
+            refusals.addAll(NetworkPackages.refusal(operations, node, simulation));
+        }
         return new NodePlan(
                 node,
                 guests.moves(),
                 simulation.changes(),
                 simulation.refusals().isEmpty() ? simulation.removals(request) : List.of(),
                 reboot,
-                osds(status.cephDaemons()),
-                blockers.all(),
+                cluster.ceph().withoutNoout(osds),
+                refusals,
                 remarks,
                 status.quorumServer().isPresent(),
-                true);
+                true,
+                guests.storages());
     }
 
     List<OpenFinding> readiness(MaintainedNode node) throws NodeException, InterruptedException {
@@ -105,20 +116,30 @@ record Gate(Operations operations, MaintenanceRequest request) {
                         || (request.upgrade() && check.equals(REPOSITORIES)));
     }
 
-    /** If it is unknown whether the installed versions are running, a reboot is the only way to be sure. */
     Optional<String> rebootReason(NodeStatus status, List<OpenFinding> findings) {
         return switch (request.reboot()) {
             case NEVER -> Optional.empty();
             case ALWAYS -> Optional.of("--reboot always");
-            case IF_NEEDED ->
-                findings.stream()
-                        .filter(finding -> finding.check().equals(RUNNING))
-                        .map(finding -> finding.failed() ? finding.message() : finding.describe())
-                        .findFirst()
-                        .or(() -> status.rebootRequested()
-                                ? Optional.of("/run/reboot-required exists")
-                                : Optional.empty());
+            case IF_NEEDED -> rebootNeeded(status, findings);
         };
+    }
+
+    /** If it is unknown whether the installed versions are running, a reboot is the only way to be sure. */
+    static Optional<String> rebootNeeded(NodeStatus status, List<OpenFinding> findings) {
+        return findings.stream()
+                .filter(finding -> finding.check().equals(RUNNING))
+                .map(finding -> finding.failed() ? finding.message() : finding.describe())
+                .findFirst()
+                .or(() -> status.rebootRequested() ? Optional.of("/run/reboot-required exists") : Optional.empty());
+    }
+
+    /** Describes the tasks that the run waits for. Only a reboot ends those of a Backup Server. */
+    List<String> tasks(MaintainedNode node) throws NodeException {
+        List<String> tasks = new ArrayList<>(operations.tasks(node));
+        if (request.mayReboot()) {
+            tasks.addAll(operations.backupServerTasks(node.name()));
+        }
+        return tasks;
     }
 
     static List<String> osds(Collection<String> daemons) {

@@ -89,8 +89,14 @@ final class GuestDrain {
             StopException.throwIfAny(
                     tracker.retry(() -> new DiskSpace(node, operations).lacking(sameTarget, move.detail())));
         }
-        tracker.announce("%s %s to %s"
-                .formatted(move.interrupts() ? "restart and move" : "migrate", move.guest(), move.detail()));
+        String planned = tracker.state().get(Checkpoint.Key.PLANNED).stream()
+                .map(row -> row.split(" ", -1))
+                .filter(row -> row[0].equals(move.guest()) && !row[1].equals(move.detail()))
+                .map(row -> " instead of %s, because the cluster has changed since the plan".formatted(row[1]))
+                .findFirst()
+                .orElse("");
+        tracker.announce("%s %s to %s%s"
+                .formatted(move.interrupts() ? "restart and move" : "migrate", move.guest(), move.detail(), planned));
         jobs.finish(node.name(), move.migration(move.detail(), request));
         if (running().contains(move.guest())) {
             throw new StopException(

@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import java.util.Set;
 import java.util.List;
 import java.util.Map;
 
@@ -9,5 +10,9 @@ import java.util.Map;
  * @param moves what happens to each running guest, in start order
  * @param locks the lock of each running guest that has one, such as {@code backup}
  * @param startedAtBoot the stopped guests that a boot starts
+ * @param storages the storages of each running guest's disks
  */
-public record GuestPlan(List<GuestMove> moves, Map<String, String> locks, List<String> startedAtBoot) {}
+public record GuestPlan(List<GuestMove> moves, Map<String, String> locks, List<String> startedAtBoot, Map<String, Set<String>> storages) {
+
+    static final GuestPlan NONE = new GuestPlan(List.of(), Map.of(), List.of(), Map.of());
+}

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 /** Returns a node's guests in their start order, and reports those that are not where and as they were. */
 final class GuestReturn {
 
-    private static final String ADVICE = "a resumed run tries again, or with --accept-changes leaves %s there";
+    private static final String ADVICE = "--resume and --abort try again, or with --accept-changes leave %s there";
 
     private final MaintainedNode node;
     private final MaintenanceRequest request;
@@ -30,11 +30,6 @@ final class GuestReturn {
         this.tracker = tracker;
         this.jobs = new JobRunner(operations, tracker);
         this.ha = new HaMaintenance(node, operations, tracker);
-    }
-
-    /** Leaves the guests whose return or start has failed where they are. */
-    void accept() throws StopException, InterruptedException {
-        tracker.add(Checkpoint.Key.IGNORED, tracker.state().get(Checkpoint.Key.NOT_RETURNED));
     }
 
     private List<GuestMove> moves() {
@@ -62,14 +57,20 @@ final class GuestReturn {
         }
     }
 
-    void moveBack() throws StopException, InterruptedException, NodeException {
+    /** Returns the guests. An abort starts no further node, so it only reports a guest that has stopped. */
+    void moveBack(boolean isAbort) throws StopException, InterruptedException, NodeException {
         List<GuestMove> moves = moves();
-        awaitHa(moves.stream().filter(GuestMove::isMovedByHa).toList());
+        if (!ha.isOwn()) {
+            awaitHa(moves.stream().filter(GuestMove::isMovedByHa).toList());
+        }
         Instant nextStart = tracker.now();
         for (GuestMove move : moves) {
             String host = locate(move.guest());
             boolean wasShutDown = move.action() == GuestMove.Action.SHUTDOWN;
             if (host.isEmpty() && !wasShutDown) {
+                if (isAbort) {
+                    continue;
+                }
                 throw stopped(move);
             }
             if (host.equals(node.name()) || (!host.isEmpty() && (move.managed() || wasShutDown))) {
@@ -99,7 +100,7 @@ final class GuestReturn {
         } catch (StopException e) {
             tracker.add(Checkpoint.Key.NOT_RETURNED, List.of(move.guest()));
             throw new StopException(
-                    e.getMessage() + "\na resumed run tries again, or with --accept-changes leaves the guest stopped");
+                    e.getMessage() + "\n--resume and --abort try again, or with --accept-changes leave the guest stopped");
         }
     }
 
@@ -123,7 +124,7 @@ final class GuestReturn {
     private StopException stopped(GuestMove move) throws StopException, InterruptedException {
         tracker.add(Checkpoint.Key.IGNORED, List.of(move.guest()));
         return new StopException(
-                "%s was running before the maintenance, but runs on no member now; start it if necessary. A resumed run ignores it"
+                "%s was running before the maintenance, but runs on no member now; start it if necessary. --resume and --abort ignore it"
                         .formatted(move.guest()));
     }
 

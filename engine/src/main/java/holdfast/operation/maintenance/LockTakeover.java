@@ -63,6 +63,11 @@ public final class LockTakeover {
             return step() == Step.RUN || (step() == Step.NOOUT && checkpoint().has(Checkpoint.Key.PAUSED));
         }
 
+        /** Whether the holder may still be waiting for a condition, which by default takes up to 30 minutes. */
+        public boolean mayBeActive() {
+            return !mayBeInUse() && idle.toMinutes() < 30;
+        }
+
         /** What the abort does. */
         public List<String> actions() {
             Checkpoint state = checkpoint();
@@ -88,10 +93,10 @@ public final class LockTakeover {
     }
 
     /** Reads the locks that a run holds in the clusters of these hosts. Changes nothing. */
-    public static LockTakeover find(Sessions sessions, ClusterReader clusters, List<String> hosts, String run)
+    public static LockTakeover find(ClusterReader clusters, List<String> hosts, String run)
             throws InterruptedException {
         ClusterReader.Selection selection = clusters.select(hosts);
-        LockTakeover found = new LockTakeover(new NodeShell(sessions, clusters, run));
+        LockTakeover found = new LockTakeover(new NodeShell(clusters, run));
         Map<Set<String>, List<MaintainedNode>> lanes = Stream.concat(
                         selection.nodes().stream(), selection.refused().stream().map(NodePlan::node))
                 .collect(Collectors.groupingBy(MaintainedNode::lane, LinkedHashMap::new, Collectors.toList()));
@@ -125,8 +130,8 @@ public final class LockTakeover {
         if (text.isEmpty() || (progress.isEmpty() && !text.get().isEmpty())) {
             refusals.addAll(manualSteps(
                     text.isEmpty()
-                            ? "the lock is from an older version of holdfast, which stored no progress"
-                            : "the progress in the lock is not valid",
+                            ? "the lock is from an older version of holdfast, which stored no progress; "
+                            : "the progress in the lock is not valid; ",
                     record));
         } else if (!incomplete.isEmpty()) {
             refusals.addAll(incomplete);
@@ -135,6 +140,9 @@ public final class LockTakeover {
                     "the node that was being maintained is not selected, or is down; select all members, and try again when they are up");
         } else {
             refusals.addAll(obstacles(node.get()));
+        }
+        if (!refusals.isEmpty() && (text.equals(Optional.of("")) || progress.isPresent())) {
+            refusals.addAll(manualSteps("if that is not possible, ", record));
         }
         return new Lock(
                 node.orElse(lane.getFirst()),
@@ -145,10 +153,10 @@ public final class LockTakeover {
                 refusals);
     }
 
-    private static List<String> manualSteps(String why, String record) {
+    private static List<String> manualSteps(String introduction, String record) {
         boolean isShared = value(record, "lock").orElse("").startsWith("/etc/pve/");
         return List.of(
-                why + "; abort the run on its own machine, or as root on the nodes:",
+                introduction + "abort the run on its own machine, or as root on the nodes:",
                 "1. make sure on every member that no job is running: systemctl list-units 'holdfast-job-*'",
                 "2. find the node in maintenance mode with 'ha-manager status', then: ha-manager crm-command node-maintenance disable NODE",
                 "3. find the OSDs with noout with 'ceph health detail', then: ceph osd unset-group noout OSD...",

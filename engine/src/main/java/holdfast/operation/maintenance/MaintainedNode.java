@@ -11,11 +11,21 @@ import java.util.stream.Stream;
  * @param member its name in the cluster
  * @param cluster the name of its cluster; empty for a standalone node
  * @param peers the inventory names of the other members
+ * @param isPartial whether absent members were left out
  */
-public record MaintainedNode(String name, String member, String cluster, List<String> peers) {
+public record MaintainedNode(String name, String member, String cluster, List<String> peers, boolean isPartial) {
 
     public MaintainedNode {
         peers = List.copyOf(peers);
+    }
+
+    public MaintainedNode(String name, String member, String cluster, List<String> peers) {
+        this(name, member, cluster, peers, false);
+    }
+
+    /** The node with only these other members. */
+    MaintainedNode withPeers(List<String> present) {
+        return new MaintainedNode(name, member, cluster, present, present.size() < peers.size());
     }
 
     /** The inventory names of all members, beginning with this node. */

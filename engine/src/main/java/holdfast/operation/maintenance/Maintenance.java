@@ -1,5 +1,7 @@
 package holdfast.operation.maintenance;
 
+import java.util.stream.Stream;
+import java.time.Instant;
 import holdfast.operation.fix.Recorder;
 import holdfast.operation.journal.JournalException;
 import holdfast.remote.node.NodeException;
@@ -29,6 +31,9 @@ public final class Maintenance {
     /** Receives the progress. Called from several threads. */
     public interface Listener {
         void progress(String node, Step step, String message);
+
+        /** Reports what a node waits for, after each poll. An empty list ends the wait. */
+        void waiting(String node, Step step, List<String> unmet, Instant deadline);
 
         void finished(NodeOutcome outcome);
     }
@@ -156,28 +161,37 @@ public final class Maintenance {
         MaintenanceRequest request = state.request();
         NodeTracker tracker = new NodeTracker(
                 node, lock(node), state.checkpoint(node.name()), journal, listener, pacing, request.waitLimit());
-        NodeMaintenance machine = new NodeMaintenance(node, request, operations, tracker);
+        
         String reason;
         try {
             if (state.wasAborted() && state.step(node) != Step.DONE) {
                 if (state.step(node) == Step.GATE) {
                     return notStarted(node);
                 }
-                machine.abort();
-                return NodeOutcome.of(node, NodeOutcome.Status.ABORTED, tracker.state(), List.of());
+                return new NodeAbort(node, request, operations, tracker).abort();
             }
             if (state.step(node) != Step.DONE
                     && (state.step(node) != Step.GATE || postponement().isEmpty())) {
-                machine.run(() -> postponement().isEmpty());
+                new NodeMaintenance(node, request, operations, tracker).run(() -> postponement().isEmpty());
             }
             return ended(node, tracker.state());
         } catch (StopException | NodeException e) {
             reason = String.valueOf(e.getMessage());
         } catch (InterruptedException e) {
-            reason = "interrupted\n" + String.join("\n", OperatorCommand.stillRunning(state.origin()));
+            reason = (tracker.awaited().isEmpty() ? "interrupted" : "interrupted while waiting:")
+                    + Stream.concat(tracker.awaited().stream(), OperatorCommand.stillRunning(state.origin()).stream())
+                            .map("\n"::concat)
+                            .collect(Collectors.joining());
         } catch (RuntimeException e) {
             // Other clusters continue, and the operator must still learn what is set on this one.
             reason = "internal error: " + e;
+        }
+        if (lock(node).isLost() && tracker.state().step().holdsNode()) {
+            try {
+                tracker.saveInJournal(tracker.state().with(Checkpoint.Key.LOCK_LOST, true));
+            } catch (StopException e) {
+                reason += "\n" + e.getMessage();
+            }
         }
         NodeOutcome.Status status =
                 tracker.state().step() == Step.GATE ? NodeOutcome.Status.REFUSED : NodeOutcome.Status.STOPPED;
@@ -241,7 +255,7 @@ public final class Maintenance {
         } catch (NodeException e) {
             outcomes.put(
                     lane.getLast().name(),
-                    outcome(lane.getLast()).alsoSet("the maintenance lock, which could not be released: " + e.why()));
+                    outcome(lane.getLast()).alsoSet("the maintenance lock, which could not be released (%s); to release it later, on this machine: holdfast maintain --abort %s".formatted(e.why(), state.origin())));
         }
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import java.util.Collections;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param deadline after which no further node is started
  * @param acceptChanges whether to accept how the node that is being maintained now differs from before
  * @param allowedRemovals the packages that an upgrade may remove
+ * @param inPlace whether the node is upgraded while its guests keep running
  */
 public record MaintenanceRequest(
         boolean upgrade,
@@ -29,7 +31,11 @@ public record MaintenanceRequest(
         Pause pause,
         Optional<Instant> deadline,
         boolean acceptChanges,
-        List<String> allowedRemovals) {
+        List<String> allowedRemovals,
+        boolean inPlace) {
+
+    /** How long a service may take to restart. */
+    static final Duration RESTARTING = Duration.ofMinutes(1);
 
     /** Where the run stops for each node, until it is resumed. */
     public enum Pause {
@@ -58,6 +64,11 @@ public record MaintenanceRequest(
         return reboot != Reboot.NEVER || command.isPresent() || pause == Pause.DRAINED;
     }
 
+    /** How long to wait for a condition that holds soon or not at all. */
+    Duration briefly() {
+        return Collections.min(List.of(RESTARTING, waitLimit));
+    }
+
     /** Returns a constant as it is spelled in options, journals and reports. */
     public static String label(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -84,7 +95,8 @@ public record MaintenanceRequest(
                         Checkpoint.Key.DEADLINE,
                         deadline.map(Instant::toString).stream().toList())
                 .with(Checkpoint.Key.ACCEPT_CHANGES, acceptChanges)
-                .with(Checkpoint.Key.ALLOWED_REMOVALS, allowedRemovals);
+                .with(Checkpoint.Key.ALLOWED_REMOVALS, allowedRemovals)
+.with(Checkpoint.Key.IN_PLACE, inPlace);
     }
 
     static MaintenanceRequest of(Checkpoint saved) {
@@ -103,6 +115,7 @@ public record MaintenanceRequest(
                         .orElse(Pause.NEVER),
                 saved.first(Checkpoint.Key.DEADLINE).map(Instant::parse),
                 saved.has(Checkpoint.Key.ACCEPT_CHANGES),
-                saved.get(Checkpoint.Key.ALLOWED_REMOVALS));
+                saved.get(Checkpoint.Key.ALLOWED_REMOVALS),
+saved.has(Checkpoint.Key.IN_PLACE));
     }
 }

@@ -38,6 +38,7 @@ public final class MaintenanceState {
                     plan.node().name(),
                     naming(plan.node(), Checkpoint.EMPTY)
                             .with(Checkpoint.Key.QUORUM_SERVER, plan.servesQuorum())
+                            .with(Checkpoint.Key.PLANNED, plan.destinations())
                             .with(Checkpoint.Key.APPROVED, plan.approvals()));
         }
         return new MaintenanceState(checkpoints);

@@ -41,10 +41,14 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
                         .toList());
     }
 
+    String advice() {
+        return request.inPlace() ? "repair that, or add --accept-changes to continue as it is" : ADVICE;
+    }
+
     /** Waits until the node works as before, and runs the kernel for which it was rebooted. */
     void require() throws StopException, InterruptedException {
         await(request.waitLimit(), () -> {
-            List<String> differences = differences(false);
+            List<String> differences = unaccepted(differences(false));
             // No wait changes the kernel.
             if (differences.stream().anyMatch(difference -> difference.startsWith(BOOTED))) {
                 throw new StopException(String.join("\n", differences) + "\n" + ADVICE);
@@ -53,53 +57,94 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
         });
     }
 
-    /** Waits for the storages that the node's own guests serve. */
-    void requireStoragesOfGuests() throws StopException, InterruptedException {
-        if (tracker.state().has(Checkpoint.Key.SERVED_BY_GUESTS)) {
-            await(request.waitLimit(), () -> differences(true));
+    /** Stops if a guest has not survived an upgrade in place. It waits only for one that is restarting. */
+    void requireGuests() throws StopException, InterruptedException {
+        if (tracker.state().has(Checkpoint.Key.RUNNING)) {
+            await(request.briefly(), () -> unaccepted(new RunningGuests(node, operations, tracker).differences()));
         }
     }
 
-    /** Returns the differences that remain after this time. */
-    List<String> remaining(Duration atMost) throws InterruptedException {
-        List<String> found = new ArrayList<>();
-        try {
-            tracker.await(atMost, () -> {
-                List<String> differences = differences(false);
-                found.clear();
-                found.addAll(differences);
-                return differences;
-            });
-            return List.of();
-        } catch (StopException e) {
-            return found.isEmpty() ? List.of(String.valueOf(e.getMessage())) : found;
+    /** Waits for the storages that the node's own guests serve. */
+    void requireStoragesOfGuests() throws StopException, InterruptedException {
+        if (tracker.state().has(Checkpoint.Key.SERVED_BY_GUESTS)) {
+            await(request.waitLimit(), () -> unaccepted(differences(true)));
         }
+    }
+
+    /** Returns the differences that remain after a short wait. */
+    List<String> remaining() throws StopException, InterruptedException {
+        return tracker.unmet(request.briefly(), () -> unaccepted(all(false)));
     }
 
     private void await(Duration atMost, NodeTracker.Condition differences) throws StopException, InterruptedException {
         tracker.await(atMost, () -> {
             List<String> unmet = new ArrayList<>(differences.unmet());
             if (!unmet.isEmpty()) {
-                unmet.add(ADVICE);
+                unmet.add(advice());
             }
             return unmet;
         });
     }
 
-    /** Accepts the differences that exist now, and no later one. */
-    void accept() throws StopException, InterruptedException {
-        tracker.add(
-                Checkpoint.Key.DIFFERENCES,
-                tracker.retry(() -> differences(tracker.state().step() == Step.MOVE_BACK)));
+    /**
+     * Begins a resumed or aborted run. With {@code --accept-changes}, it accepts the differences that exist now, and no
+     * later one, and gives up on the guests whose return has failed.
+     */
+    void review() throws StopException, InterruptedException {
+        forgetRepaired();
+        if (request.acceptChanges()) {
+            // Interfaces and storages of a node that is still booting, and packages of a running upgrade, are no
+            // changes.
+            tracker.await(() -> operations.status(node.name()).notUp());
+            new JobRunner(operations, tracker).awaitEarlier(List.of(node.name()));
+            tracker.add(Checkpoint.Key.DIFFERENCES, tracker.retry(() -> all(tracker.state().step() == Step.MOVE_BACK)));
+            tracker.add(Checkpoint.Key.IGNORED, tracker.state().get(Checkpoint.Key.NOT_RETURNED));
+        }
+    }
+
+    /** Removes the accepted differences that no longer exist, so that the summary does not report them. */
+    void forgetRepaired() throws StopException, InterruptedException {
+        List<String> accepted = new ArrayList<>(tracker.state().get(Checkpoint.Key.DIFFERENCES));
+        tracker.unmet(Duration.ZERO, () -> {
+            if (!accepted.isEmpty() && accepted.retainAll(all(true))) {
+                tracker.save(Checkpoint.Key.DIFFERENCES, accepted);
+            }
+            return List.of();
+        });
+    }
+
+    /** Describes a guest's storages that were active at the gate, and are not now. Older journals name none, so all count. */
+    List<String> missingStorages(String guest, Set<String> active) {
+        Optional<List<String>> used = tracker.state().get(Checkpoint.Key.GUEST_STORAGES).stream()
+                .map(row -> List.of(row.split(" ")))
+                .filter(row -> row.getFirst().equals(guest))
+                .findFirst();
+        return tracker.state().get(Checkpoint.Key.WORKING).stream()
+                .filter(row -> row.startsWith(STORAGE)
+                        && !tracker.state().get(Checkpoint.Key.SERVED_BY_GUESTS).contains(row))
+                .map(row -> row.substring(STORAGE.length()))
+                .filter(storage -> !active.contains(storage) && used.stream().allMatch(row -> row.contains(storage)))
+                .map("the storage %s is not active"::formatted)
+                .toList();
     }
 
     /** Returns the packages that are not fully installed, other than these. */
     List<String> unfinished(List<String> except) throws NodeException {
-        return unaccepted(operations.unfinished(node.name()).stream()
+        return operations.unfinished(node.name()).stream()
                 .filter(name -> !except.contains(name))
                 .sorted()
                 .map("the package %s is not fully installed"::formatted)
-                .toList());
+                .toList();
+    }
+
+    /** Also includes the differences that have a wait of their own. */
+    private List<String> all(boolean withGuests) throws NodeException {
+        List<String> all = new ArrayList<>(new RunningGuests(node, operations, tracker).differences());
+        new CephMaintenance(node, operations, tracker)
+                .stopped(operations.status(node.name()))
+                .forEach(daemon -> all.add(CephMaintenance.notRunning(daemon)));
+        all.addAll(differences(withGuests));
+        return all;
     }
 
     private List<String> differences(boolean withGuests) throws NodeException {
@@ -128,7 +173,7 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
             }
         }
         differences.addAll(unfinished(tracker.state().get(Checkpoint.Key.UNFINISHED)));
-        return unaccepted(differences);
+        return differences;
     }
 
     private static String describe(String[] words, List<String> missing) {
@@ -167,7 +212,7 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
                         : BOOTED + running + " instead of " + expected.get());
     }
 
-    private List<String> unaccepted(List<String> differences) {
+    List<String> unaccepted(List<String> differences) {
         return differences.stream()
                 .filter(difference ->
                         !tracker.state().get(Checkpoint.Key.DIFFERENCES).contains(difference))

@@ -1,5 +1,8 @@
 package holdfast.operation.maintenance;
 
+import java.util.LinkedHashSet;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import holdfast.model.quorum.Headroom;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
@@ -15,8 +18,6 @@ import java.util.stream.Stream;
 /** The state machine for one node. It continues from any checkpoint, because each step first reads the actual state. */
 final class NodeMaintenance {
 
-    private static final Duration RESTARTING = Duration.ofMinutes(1);
-
     private final MaintainedNode node;
     private final MaintenanceRequest request;
     private final Operations operations;
@@ -24,6 +25,7 @@ final class NodeMaintenance {
     private final Gate gate;
     private final JobRunner jobs;
     private final HaMaintenance ha;
+    private final CephMaintenance ceph;
     private final GuestDrain drain;
     private final GuestReturn guests;
     private final Upgrader upgrader;
@@ -38,6 +40,7 @@ final class NodeMaintenance {
         this.gate = new Gate(operations, request);
         this.jobs = new JobRunner(operations, tracker);
         this.ha = new HaMaintenance(node, operations, tracker);
+        this.ceph = new CephMaintenance(node, operations, tracker);
         this.drain = new GuestDrain(node, request, operations, tracker);
         this.guests = new GuestReturn(node, request, operations, tracker);
         this.upgrader = new Upgrader(node, request, operations, tracker);
@@ -51,10 +54,10 @@ final class NodeMaintenance {
      * @param mayStart checked after the gate, which may have waited for long; if false, it ends at {@link Step#GATE}
      */
     void run(BooleanSupplier mayStart) throws StopException, InterruptedException, NodeException {
-        tracker.lock();
+        tracker.lock(request.waitLimit());
         Step resumed = tracker.state().step();
         if (resumed.holdsNode()) {
-            acceptChanges();
+            comparison.review();
         }
         if (resumed == Step.CLEAR || resumed == Step.MOVE_BACK) {
             comparison.require();
@@ -81,7 +84,7 @@ final class NodeMaintenance {
                     }
                 }
                 case NOOUT -> {
-                    setNoout();
+                    ceph.setNoout();
                     if (request.pause() == MaintenanceRequest.Pause.DRAINED
                             && !tracker.state().has(Checkpoint.Key.PAUSED)) {
                         awaitSafe();
@@ -97,129 +100,40 @@ final class NodeMaintenance {
                 case RUN -> runCommand();
                 case REBOOT -> reboot();
                 case REJOIN -> {
+                    tracker.announce("verify the node and its cluster");
+                    comparison.requireGuests();
                     rejoin();
                     comparison.require();
+                    comparison.requireGuests();
                 }
                 case CLEAR -> {
-                    clearNoout();
+                    ceph.clearNoout();
                     guests.requireSpaceForHa(request.waitLimit());
                     ha.disable(true);
                 }
                 case MOVE_BACK -> {
-                    guests.moveBack();
+                    guests.moveBack(/* isAbort= */ false);
                     comparison.requireStoragesOfGuests();
                     guests.report();
                 }
-                case SCAN -> findings.require();
+                case SCAN -> {
+                    comparison.forgetRepaired();
+                    if (request.inPlace()) {
+                        recordRebootNeeded();
+                    }
+                    findings.require();
+                }
                 case DONE -> throw new IllegalStateException();
             }
-            tracker.save(tracker.state().at(step.next()));
+            tracker.save(tracker.state().at(step.next(request.inPlace())));
         }
     }
 
-    private void acceptChanges() throws StopException, InterruptedException {
-        if (request.acceptChanges()) {
-            // Interfaces and storages of a node that is still booting, and packages of a running upgrade, are no
-            // changes.
-            tracker.await(() -> operations.status(node.name()).notUp());
-            jobs.awaitEarlier(List.of(node.name()));
-            comparison.accept();
-            guests.accept();
-            Set<String> running = status().cephDaemons();
-            List<String> daemons = tracker.state().get(Checkpoint.Key.CEPH_DAEMONS);
-            tracker.add(Checkpoint.Key.DIFFERENCES, stoppedDaemons(running));
-            tracker.save(
-                    Checkpoint.Key.CEPH_DAEMONS,
-                    daemons.stream().filter(running::contains).toList());
-        }
-    }
-
-    private List<String> stoppedDaemons(Set<String> running) {
-        return tracker.state().get(Checkpoint.Key.CEPH_DAEMONS).stream()
-                .filter(daemon -> !running.contains(daemon))
-                .map("the Ceph daemon %s is not running"::formatted)
-                .toList();
-    }
-
-    /** Clears what holdfast set. The guests return only to a node that is up, and that works as before. */
-    void abort() throws StopException, InterruptedException, NodeException {
-        if (!tracker.state().step().holdsNode()) {
-            return;
-        }
-        tracker.lock();
-        tracker.announce("abort the maintenance at this step");
-        boolean reachable = isUp();
-        if (reachable) {
-            jobs.awaitEarlier(List.of(node.name()));
-            drain.awaitQueuedRequests();
-            acceptChanges();
-        }
-        boolean hadHaMaintenance = ha.isOwn();
-        boolean hasGuests = tracker.state().has(Checkpoint.Key.GUESTS);
-        tracker.save(tracker.state().at(Step.CLEAR));
-        clearNoout();
-        List<String> differences =
-                reachable ? comparison.remaining(Collections.min(List.of(RESTARTING, request.waitLimit()))) : List.of();
-        // The end of its maintenance mode would return HA's guests.
-        if (hasGuests && !differences.isEmpty()) {
-            throw new StopException(String.join("\n", differences) + "\n" + NodeComparison.ADVICE);
-        }
-        tracker.add(Checkpoint.Key.DIFFERENCES, differences);
-        if (reachable && hadHaMaintenance) {
-            guests.requireSpaceForHa(RESTARTING);
-        }
-        if (reachable
-                || request.acceptChanges()
-                || tracker.state().guests().stream().noneMatch(GuestMove::isMovedByHa)) {
-            // The cluster's state cannot be read while any member is down, and that must not keep the lock.
-            ha.disable(false);
-        }
-        tracker.save(tracker.state().at(Step.MOVE_BACK));
-        if (hasGuests) {
-            if (!reachable) {
-                throw new StopException("the node is not up, so its guests were not returned; abort again when it is up"
-                        + (ha.isOwn()
-                                ? ", or add --accept-changes to let HA return its guests to the node as it comes back"
-                                : ""));
-            }
-            awaitCompleteCluster();
-            tracker.await(() -> {
-                ClusterStatus cluster = operations.cluster(node);
-                return cluster.faults().isEmpty() ? cluster.haActivity() : cluster.faults();
-            });
-            if (hadHaMaintenance) {
-                ha.awaitMode(false);
-            }
-            guests.moveBack();
-        }
-        if (reachable) {
-            guests.report();
-        }
-        tracker.save(tracker.state().at(Step.GATE));
-    }
-
-    /** Waits only briefly, because the lock keeps out the fixes that the cluster may need. */
-    private void awaitCompleteCluster() throws StopException, InterruptedException {
-        try {
-            // The query fails while a member is absent. Ceph may take longer to recover.
-            tracker.await(RESTARTING, () -> {
-                operations.cluster(node);
-                return List.of();
-            });
-        } catch (StopException e) {
-            throw new StopException(
-                    "the guests were not returned; abort again when the cluster is healthy\n" + e.getMessage());
-        }
-    }
-
-    /** An upgrade restarts sshd and the cluster file system, so one failed query does not show that the node is down. */
-    private boolean isUp() throws InterruptedException {
-        try {
-            tracker.await(RESTARTING, () -> operations.status(node.name()).notUp());
-            return true;
-        } catch (StopException e) {
-            return false;
-        }
+    private void recordRebootNeeded() throws StopException, InterruptedException {
+        tracker.save(
+                Checkpoint.Key.REBOOT_NEEDED,
+                Gate.rebootNeeded(status(), tracker.retry(() -> operations.scan(node, Gate.RUNNING::equals))).stream()
+                        .toList());
     }
 
     private boolean passGate() throws StopException, InterruptedException, NodeException {
@@ -228,8 +142,12 @@ final class NodeMaintenance {
         Simulation simulation = request.upgrade() ? upgrader.simulate() : Simulation.NOTHING;
         if (!tracker.retry(() -> gate.hasWork(node, simulation))) {
             tracker.save(Checkpoint.Key.KEPT_BACK, simulation.keptBack());
+            if (request.inPlace()) {
+ recordRebootNeeded();
+}
             return false;
         }
+        tracker.announce("scan the node and its cluster, to compare them afterward");
         List<OpenFinding> before = findings.before();
         NodePlan plan = awaitPlan(simulation);
         StopException.throwIfAny(plan.refusals());
@@ -244,6 +162,12 @@ final class NodeMaintenance {
                 .with(
                         Checkpoint.Key.GUESTS,
                         plan.guests().stream().map(GuestMove::text).toList())
+                .with(
+                        Checkpoint.Key.GUEST_STORAGES,
+                        new TreeMap<>(plan.storages()).entrySet().stream()
+                                .map(guest -> Stream.concat(Stream.of(guest.getKey()), guest.getValue().stream().filter(storage -> storage.matches("[\\w.-]+")).sorted())
+                                        .collect(Collectors.joining(" ")))
+                                .toList())
                 .with(
                         Checkpoint.Key.SUSPENDED,
                         plan.guests().isEmpty()
@@ -260,7 +184,7 @@ final class NodeMaintenance {
     private NodePlan awaitPlan(Simulation simulation) throws StopException, InterruptedException {
         List<NodePlan> plans = new ArrayList<>();
         tracker.await(() -> {
-            List<String> tasks = operations.tasks(node);
+            List<String> tasks = gate.tasks(node);
             List<String> unready = tasks.isEmpty() ? gate.unready(node) : tasks;
             if (!unready.isEmpty()) {
                 return unready;
@@ -287,37 +211,32 @@ final class NodeMaintenance {
     /** Repeats the essential part of the gate, because hours may have passed since. */
     private void awaitSafe() throws StopException, InterruptedException, NodeException {
         tracker.await(() -> operations.status(node.name()).notUp());
+        if (request.inPlace()) {
+            // The upgrade restarts the cluster file system, which a backup or migration on any member needs.
+            tracker.await(() -> {
+                List<String> tasks = gate.tasks(node);
+                return tasks.isEmpty() ? gate.unready(node) : tasks;
+            });
+            return;
+        }
         if (!status().guests().isEmpty()) {
             drain.drain();
         }
         // One condition, so that no pause separates these queries from each other or from the action.
         tracker.await(() -> {
-            List<String> unmet = new ArrayList<>(operations.tasks(node.withoutPeers()));
-            unmet.addAll(operations.cluster(node).faults());
+            List<String> tasks = gate.tasks(node.withoutPeers());
+            ClusterStatus cluster = operations.cluster(node);
+            Set<String> unmet = new LinkedHashSet<>(cluster.ceph().blockingFlags(ceph.osds()));
+            unmet.addAll(tasks);
+            unmet.addAll(cluster.faults());
             if (unmet.isEmpty()) {
                 unmet.addAll(operations.obstacles(node));
             }
             NodeStatus status = operations.status(node.name());
             GuestDrain.refuseStarted(status.guests());
             unmet.addAll(status.neededElsewhere());
-            return unmet;
+            return List.copyOf(unmet);
         });
-    }
-
-    private void setNoout() throws StopException, InterruptedException, NodeException {
-        List<String> osds = Gate.osds(tracker.state().get(Checkpoint.Key.CEPH_DAEMONS));
-        if (!osds.isEmpty() && !tracker.state().has(Checkpoint.Key.NOOUT)) {
-            // The operator's own flags are not recorded, so they are never cleared.
-            Set<String> flagged = tracker.retry(() -> operations.cluster(node)).noout();
-            tracker.save(
-                    Checkpoint.Key.NOOUT,
-                    osds.stream().filter(osd -> !flagged.contains(osd)).toList());
-        }
-        List<String> own = tracker.state().get(Checkpoint.Key.NOOUT);
-        if (!own.isEmpty()) {
-            tracker.announce("set noout on " + String.join(", ", own));
-            operations.setNoout(node, own, true);
-        }
     }
 
     private void runCommand() throws StopException, InterruptedException, NodeException {
@@ -362,43 +281,31 @@ final class NodeMaintenance {
         awaitSafe();
         tracker.announce("reboot" + reason.map(" (%s)"::formatted).orElse(""));
         operations.reboot(node.name(), status.bootId());
-        tracker.await(() -> {
-            try {
-                return operations.status(node.name()).bootId().equals(status.bootId())
-                        ? List.of("the node is shutting down")
-                        : List.of();
-            } catch (NodeException e) {
-                // The details of a refused connection would mislead here, but not those of a node that is up and
-                // broken.
-                throw e.phase() == Phase.PROBE
-                        ? e
-                        : new NodeException(e, e.phase(), "the node is not back yet\n%s", e.why());
-            }
-        });
+        tracker.await(() -> operations.status(node.name()).bootId().equals(status.bootId())
+                ? List.of("the node is shutting down")
+                : List.of());
     }
 
+    /** Lists the node's own faults first, because they usually cause those of the cluster. */
     private void rejoin() throws StopException, InterruptedException {
-        tracker.announce("verify the node and its cluster");
         tracker.await(() -> {
             NodeStatus status = operations.status(node.name());
             if (!status.notUp().isEmpty()) {
                 return status.notUp();
             }
-            StopException.throwIfAny(status.failedUnits().stream()
-                    .filter(unit ->
-                            !tracker.state().get(Checkpoint.Key.FAILED_UNITS).contains(unit))
-                    .map(unit -> "the unit %s has failed; repair it, or clear its state with 'systemctl reset-failed'"
-                            .formatted(unit))
-                    .toList());
-            ClusterStatus cluster = operations.cluster(node);
-            List<String> unmet = new ArrayList<>(cluster.faults());
-            List<String> daemons = stoppedDaemons(status.cephDaemons());
-            unmet.addAll(daemons);
-            if (!daemons.isEmpty()) {
-                unmet.add(NodeComparison.ADVICE);
+            ClusterStatus cluster;
+            try {
+                cluster = operations.cluster(node);
+            } catch (NodeException e) {
+                return Stream.concat(ownFaults(status, Set.of()).stream(), Stream.of(e.why())).toList();
             }
-            if (!cluster.ha().services().isEmpty()) {
+            List<String> unmet = new ArrayList<>(ownFaults(status, cluster.ceph().down()));
+            boolean hasHa = !cluster.ha().services().isEmpty();
+            if (hasHa) {
                 status.stoppedHaServices().forEach(unit -> unmet.add(unit + " is not running"));
+            }
+            unmet.addAll(cluster.faults());
+            if (hasHa) {
                 String state = cluster.ha().nodes().getOrDefault(node.member(), "unknown");
                 if (!state.equals("online") && !state.equals("maintenance")) {
                     unmet.add("HA reports the node as " + state);
@@ -412,12 +319,14 @@ final class NodeMaintenance {
         });
     }
 
-    private void clearNoout() throws StopException, InterruptedException, NodeException {
-        List<String> osds = tracker.state().get(Checkpoint.Key.NOOUT);
-        if (!osds.isEmpty()) {
-            tracker.announce("clear noout on " + String.join(", ", osds));
-            operations.setNoout(node, osds, false);
-            tracker.save(Checkpoint.Key.NOOUT, List.of());
-        }
+    /** Returns what is still starting on the node, and stops for what has failed. */
+    private List<String> ownFaults(NodeStatus status, Set<String> downOsds) throws StopException {
+        List<String> starting = ceph.starting(status, downOsds);
+        StopException.throwIfAny(status.failedUnits().stream()
+                .filter(unit -> !tracker.state().get(Checkpoint.Key.FAILED_UNITS).contains(unit))
+                .map(unit -> "the unit %s has failed; repair it, or clear its state with 'systemctl reset-failed'"
+                        .formatted(unit))
+                .toList());
+        return starting;
     }
 }

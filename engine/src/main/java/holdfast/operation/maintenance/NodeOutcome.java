@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param reasons why it stopped; for a node that was not started, the pause or deadline that postponed it
  * @param stillSet what holdfast has set and not cleared
  * @param packages the packages that changed
+ * @param lostLock whether the run can only be aborted
  */
 public record NodeOutcome(
         MaintainedNode node,
@@ -23,7 +24,8 @@ public record NodeOutcome(
         List<String> stillSet,
         List<PackageChange> packages,
         Map<Remark, List<String>> remarks,
-        boolean rebooted) {
+        boolean rebooted,
+        boolean lostLock) {
 
     private static final String STOP = "stopped";
 
@@ -39,7 +41,7 @@ public record NodeOutcome(
         /** The node is drained, and waits for the operator. */
         PAUSED,
         NOT_STARTED,
-        /** Everything that holdfast had set was cleared. */
+        /** The maintenance has ended. What holdfast had set was cleared, except for what is listed as still set. */
         ABORTED
     }
 
@@ -58,8 +60,10 @@ public record NodeOutcome(
                         Remark.DIFFERENCES, state.get(Checkpoint.Key.DIFFERENCES),
                         Remark.KEPT_BACK, state.get(Checkpoint.Key.KEPT_BACK),
                         Remark.NEW_FILES, state.get(Checkpoint.Key.NEW_FILES),
+                        Remark.REBOOT_NEEDED, state.get(Checkpoint.Key.REBOOT_NEEDED),
                         Remark.WARNINGS, state.get(Checkpoint.Key.WARNINGS)),
-                state.has(Checkpoint.Key.BOOT_ID) && state.step().compareTo(Step.REBOOT) > 0);
+                state.has(Checkpoint.Key.BOOT_ID) && state.step().compareTo(Step.REBOOT) > 0,
+state.has(Checkpoint.Key.LOCK_LOST));
     }
 
     public boolean failed() {
@@ -80,7 +84,8 @@ public record NodeOutcome(
                 Stream.concat(stillSet.stream(), Stream.of(what)).toList(),
                 packages,
                 remarks,
-                rebooted);
+                rebooted,
+lostLock);
     }
 
     /** Whether a journal entry records that the maintenance stopped on its node. */
@@ -96,7 +101,7 @@ public record NodeOutcome(
             case DONE -> new Entry.Finished(at, node.name(), Entry.State.APPLIED, changed);
             case ABORTED ->
                 new Entry.Finished(
-                        at, node.name(), Entry.State.APPLIED, "the abort cleared what the maintenance had set");
+                        at, node.name(), Entry.State.APPLIED, stillSet.isEmpty() ? "the abort cleared what the maintenance had set" : "the abort left: " + String.join("; ", stillSet));
             case UNCHANGED -> new Entry.Finished(at, node.name(), Entry.State.UNCHANGED, "");
             case REFUSED -> new Entry.Finished(at, node.name(), Entry.State.REFUSED, why);
             case NOT_STARTED -> new Entry.Finished(at, node.name(), Entry.State.NOT_TOUCHED, why);

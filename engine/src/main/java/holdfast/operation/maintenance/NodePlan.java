@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import java.util.Set;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,10 +12,11 @@ import java.util.stream.Stream;
  * @param packages the changes that apt simulates
  * @param removals the removed packages that need a confirmation
  * @param rebootReason why the node already needs a reboot
- * @param osds its running OSDs
+ * @param osds its running OSDs that get {@code noout}
  * @param refusals why it cannot be maintained
  * @param servesQuorum whether it is a QDevice server
- * @param hasWork whether there is any reason to drain it
+ * @param hasWork whether there is any reason to maintain it
+ * @param storages the storages of each guest's disks
  */
 public record NodePlan(
         MaintainedNode node,
@@ -26,7 +28,8 @@ public record NodePlan(
         List<String> refusals,
         Map<Remark, List<String>> remarks,
         boolean servesQuorum,
-        boolean hasWork) {
+        boolean hasWork,
+        Map<String, Set<String>> storages) {
 
     /** A node that cannot be planned. */
     static NodePlan refused(MaintainedNode node, String reason) {
@@ -40,7 +43,8 @@ public record NodePlan(
                 List.of(reason),
                 Map.of(),
                 false,
-                true);
+                true,
+Map.of());
     }
 
     NodePlan refusing(List<String> more) {
@@ -54,12 +58,21 @@ public record NodePlan(
                 Stream.concat(more.stream(), refusals.stream()).distinct().toList(),
                 remarks,
                 servesQuorum,
-                hasWork);
+                hasWork,
+storages);
     }
 
     /** Returns the plan for a run without a prompt, which removes only the packages that an option names. */
     public NodePlan unconfirmed() {
         return refusing(Simulation.refusal(removals, "--yes does not confirm that"));
+    }
+
+    /** Returns {@code GUEST MEMBER} for each guest that holdfast itself moves. */
+    List<String> destinations() {
+        return guests.stream()
+                .filter(move -> !move.managed() && move.action() != GuestMove.Action.SHUTDOWN)
+                .map(move -> move.guest() + " " + move.detail())
+                .toList();
     }
 
     /** What the operator confirms with this plan, such as {@code restart ct:200} and {@code remove chrony}. */

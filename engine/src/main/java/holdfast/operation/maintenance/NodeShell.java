@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param origin the ID of the run that began the maintenance
  */
-record NodeShell(Sessions sessions, ClusterReader clusters, String origin) {
+record NodeShell(ClusterReader clusters, String origin) {
 
     static final Duration LIMIT = Duration.ofMinutes(1);
 
@@ -45,12 +45,12 @@ record NodeShell(Sessions sessions, ClusterReader clusters, String origin) {
         try {
             return JsonMapper.shared().readTree(text);
         } catch (JacksonException e) {
-            throw new NodeException(e, Phase.PROBE, "on %s: the output of pvesh is not valid JSON", node);
+            throw new NodeException(e, Phase.PROBE, "on %s: the output of the API is not valid JSON", node);
         }
     }
 
     RootSession.ScriptResult execute(String node, Duration limit, String command) throws NodeException {
-        try (RootSession session = sessions.open(clusters.assignment(node).target())) {
+        try (RootSession session = clusters.open(node)) {
             return session.query("RUN=%s\n%s\n%s".formatted(Shell.quote(origin), SCRIPT, command), limit, 4 << 20);
         }
     }

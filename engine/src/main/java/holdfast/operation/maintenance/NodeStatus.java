@@ -10,6 +10,7 @@ import java.util.Set;
  * @param system the output of {@code systemctl is-system-running}
  * @param guests its running guests
  * @param cephDaemons its running Ceph daemons
+ * @param cephUnits the Ceph daemons whose service is active or starting
  * @param jobs holdfast's running jobs
  * @param stoppedHaServices the HA daemons that are enabled but not running
  * @param rebootRequested whether a package has created {@code /run/reboot-required}
@@ -23,12 +24,18 @@ public record NodeStatus(
         Set<String> failedUnits,
         Set<String> guests,
         Set<String> cephDaemons,
+        Set<String> cephUnits,
         Set<String> jobs,
         Set<String> stoppedHaServices,
         boolean rebootRequested,
         Optional<QuorumServer> quorumServer,
         boolean isController,
         Set<String> controllerGuests) {
+
+    /** Whether a Ceph daemon neither runs nor starts here. */
+    boolean isDead(String daemon) {
+        return !cephDaemons.contains(daemon) && !cephUnits.contains(daemon);
+    }
 
     /** Returns why another cluster needs this node now. */
     List<String> neededElsewhere() {

@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import holdfast.operation.fix.Recorder;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
@@ -28,6 +29,7 @@ final class NodeTracker {
     private final Pacing pacing;
     private final Duration limit;
     private Checkpoint state;
+    private List<String> awaited = List.of();
 
     NodeTracker(
             MaintainedNode node,
@@ -63,12 +65,21 @@ final class NodeTracker {
         share();
     }
 
+    /** Writes a checkpoint that no action depends on, so the lock need not have it. */
+    void saveInJournal(Checkpoint next) throws StopException {
+        record(next.entry(now(), node.name()));
+        state = next;
+    }
+
     /** Takes the cluster's lock, and stores the progress in it. */
-    void lock() throws StopException, InterruptedException {
-        await(() -> {
+    void lock(Duration atMost) throws StopException, InterruptedException {
+        await(atMost, () -> {
             lock.take(node, state.step());
             return List.of();
         });
+        if (state.has(Checkpoint.Key.LOCK_LOST)) {
+            saveInJournal(state.with(Checkpoint.Key.LOCK_LOST, false));
+        }
         share();
     }
 
@@ -140,40 +151,53 @@ final class NodeTracker {
 
     /** Waits until this time. */
     void sleepUntil(Instant end, String reason) throws StopException, InterruptedException {
-        await(Duration.between(now(), end).plusMinutes(1), () -> now().isBefore(end) ? List.of(reason) : List.of());
+        unmet(Duration.between(now(), end), () -> now().isBefore(end) ? List.of(reason) : List.of());
     }
 
-    /** Polls until the condition holds. A node that cannot be read does not meet any condition. */
     void await(Duration atMost, Condition condition) throws StopException, InterruptedException {
-        Instant deadline = now().plus(atMost);
-        String reported = "";
-        while (true) {
-            pacing.checkInterrupt();
-            int pauses = 1;
-            List<String> unmet;
-            try {
-                unmet = condition.unmet();
-            } catch (NodeException e) {
-                unmet = List.of(e.why());
-                pauses += e.phase() == Phase.AUTHENTICATE || e.phase() == Phase.BECOME ? PAUSES_AFTER_REFUSAL : 0;
-            }
-            if (unmet.isEmpty()) {
-                return;
-            }
-            if (!now().isBefore(deadline)) {
-                throw new StopException("timed out after %s: %s".formatted(duration(atMost), String.join("\n", unmet)));
-            }
-            // A changed count is not worth another line.
-            String first = unmet.getFirst().lines().findFirst().orElse("");
-            String kind = first.replaceAll(" \\d+ |^\\d+ ", " ");
-            if (!kind.equals(reported)) {
-                listener.progress(node.name(), state.step(), "waiting: " + first);
-                reported = kind;
-            }
-            for (int i = 0; i < pauses; i++) {
-                pacing.pause();
-            }
+        List<String> unmet = unmet(atMost, condition);
+        if (!unmet.isEmpty()) {
+            throw new StopException("timed out after %s: %s".formatted(duration(atMost), String.join("\n", unmet)));
         }
+    }
+
+    /**
+     * Polls until the condition holds, and returns what is still missing after this time. A node that cannot be read does
+     * not meet any condition.
+     */
+    @CanIgnoreReturnValue
+    List<String> unmet(Duration atMost, Condition condition) throws StopException, InterruptedException {
+        Instant deadline = now().plus(atMost);
+        awaited = List.of();
+        try {
+            while (true) {
+                pacing.checkInterrupt();
+                int pauses = 1;
+                List<String> unmet;
+                try {
+                    unmet = condition.unmet();
+                } catch (NodeException e) {
+                    unmet = List.of(e.why());
+                    pauses += e.phase() == Phase.AUTHENTICATE || e.phase() == Phase.BECOME ? PAUSES_AFTER_REFUSAL : 0;
+                }
+                if (unmet.isEmpty() || !now().isBefore(deadline)) {
+                    awaited = List.of();
+                    return unmet;
+                }
+                awaited = unmet.stream().flatMap(String::lines).toList();
+                listener.waiting(node.name(), state.step(), awaited, deadline);
+                for (int i = 0; i < pauses; i++) {
+                    pacing.pause();
+                }
+            }
+        } finally {
+            listener.waiting(node.name(), state.step(), List.of(), deadline);
+        }
+    }
+
+    /** What was still missing when a wait was interrupted. */
+    List<String> awaited() {
+        return awaited;
     }
 
     /** Repeats an attempt until the node responds. */

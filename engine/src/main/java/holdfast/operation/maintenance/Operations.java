@@ -35,6 +35,18 @@ public interface Operations {
     /** Returns the rows {@code up NAME}, {@code carrier NAME} and {@code port NAME MASTER} of the configured interfaces. */
     Set<String> interfaces(String node) throws NodeException;
 
+    /** Returns a row {@code PORT BRIDGE} for each port of a bridge, including those of guests. */
+    Set<String> ports(String node) throws NodeException;
+
+    /** Returns the packages whose upgrade would interrupt a network that is in use. */
+    Set<String> networkPackages(String node) throws NodeException;
+
+    /** Whether HA moves guests by itself to balance the load. */
+    boolean balancesLoad(String node) throws NodeException;
+
+    /** Describes the running tasks of a Proxmox Backup Server on the node. */
+    List<String> backupServerTasks(String node) throws NodeException;
+
     /** Returns the packages that are not fully installed. */
     Set<String> unfinished(String node) throws NodeException;
 

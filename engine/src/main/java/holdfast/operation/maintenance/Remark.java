@@ -12,5 +12,7 @@ public enum Remark {
     KEPT_BACK,
     /** A package's version of a modified configuration file. */
     NEW_FILES,
+    /** Why the node needs a reboot after an upgrade in place. */
+    REBOOT_NEEDED,
     WARNINGS
 }

@@ -1,5 +1,8 @@
 package holdfast.operation.maintenance;
 
+import holdfast.model.proxmox.ClusterFiles;
+import holdfast.remote.probe.SourceReader;
+import java.util.Locale;
 import holdfast.audit.check.Check;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
@@ -38,16 +41,17 @@ import tools.jackson.databind.JsonNode;
 /** Performs the operations on real nodes. */
 public final class SshOperations implements Operations {
 
-    static final Probe<Set<String>> INTERFACES = Probe.command(
-            "maintenance.interfaces",
-            Perl.command(ScriptFile.beside(SshOperations.class, "interfaces.pl")),
+    static final Probe<Set<String>> INTERFACES = rows("interfaces", "working");
+    static final Probe<Set<String>> PORTS = rows("ports", "ports");
+
+    private static final Probe<String> SCHEDULING = Probe.command(
+            "maintenance.scheduling",
+            Perl.command(ClusterFiles.COMMON + SourceReader.code(SourceReader.DATACENTER) + """
+                    mounted();
+                    section("crs", datacenter_value(needed("/etc/pve/datacenter.cfg"), "crs"));
+                    """),
             Duration.ofSeconds(20),
-            output -> Sections.parse(output.stdout())
-                    .finished()
-                    .required("working")
-                    .lines()
-                    .filter(line -> !line.isEmpty())
-                    .collect(Collectors.toSet()));
+            output -> Sections.parse(output.stdout()).required("crs"));
 
     private static final Duration APT_LIMIT = Duration.ofMinutes(10);
 
@@ -91,8 +95,21 @@ public final class SshOperations implements Operations {
         this.clusters = clusters;
         this.settings = settings;
         this.status = StatusProbe.of(settings.controller());
-        this.shell = new NodeShell(sessions, clusters, settings.origin());
+        this.shell = new NodeShell(clusters, settings.origin());
         this.planner = new GuestPlanner(clusters, shell);
+    }
+
+    private static Probe<Set<String>> rows(String script, String section) {
+        return Probe.command(
+                "maintenance." + script,
+                Perl.command(ScriptFile.beside(SshOperations.class, script + ".pl")),
+                Duration.ofSeconds(20),
+                output -> Sections.parse(output.stdout())
+                        .finished()
+                        .required(section)
+                        .lines()
+                        .filter(line -> !line.isEmpty())
+                        .collect(Collectors.toSet()));
     }
 
     @Override
@@ -110,7 +127,7 @@ public final class SshOperations implements Operations {
             throws NodeException, InterruptedException {
         return shell.call(node.name(), "[ -d /etc/pve ] || echo other").isBlank()
                 ? planner.plan(node, ha, copiesDisks)
-                : new GuestPlan(List.of(), Map.of(), List.of());
+                : GuestPlan.NONE;
     }
 
     @Override
@@ -138,6 +155,40 @@ public final class SshOperations implements Operations {
     @Override
     public Set<String> interfaces(String node) throws NodeException {
         return clusters.read(node, INTERFACES);
+    }
+
+    @Override
+    public Set<String> ports(String node) throws NodeException {
+        return clusters.read(node, PORTS);
+    }
+
+    @Override
+    public Set<String> networkPackages(String node) throws NodeException {
+        return Simulation.rows(shell.call(node, "network_packages"), "Network").keySet();
+    }
+
+    @Override
+    public boolean balancesLoad(String node) throws NodeException {
+        return isBalancing(clusters.read(node, SCHEDULING));
+    }
+
+    /** The basic scheduler does not balance (pve-ha-manager, Manager.pm). */
+    static boolean isBalancing(String crs) {
+        List<String> options = List.of(crs.strip().toLowerCase(Locale.ROOT).split("\\s*,\\s*"));
+        return options.stream().anyMatch(option -> option.matches("ha-auto-rebalance=(?:1|on|yes|true)"))
+                && options.stream().anyMatch(option -> option.matches("ha=(?:static|dynamic)"));
+    }
+
+    @Override
+    public List<String> backupServerTasks(String node) throws NodeException {
+        return backupServerTasks(node, shell.call(node, "backup_server_tasks"));
+    }
+
+    /** Parses a list of {@code TaskListItem} (proxmox-backup, pbs-api-types). */
+    static List<String> backupServerTasks(String node, String output) throws NodeException {
+        return running(node, output, "worker_", type -> !CONSOLE.matcher(type).matches()).stream()
+                .map(task -> "the Proxmox Backup Server task %s is running on %s".formatted(task, node))
+                .toList();
     }
 
     @Override
@@ -181,22 +232,23 @@ public final class SshOperations implements Operations {
             return List.of("run %s holds the lock on %s"
                     .formatted(output.substring(4).lines().findFirst().orElse(""), member));
         }
+        return running(member, output, "", all ? CONSOLE.asMatchPredicate().negate() : CLUSTER_TASK.asMatchPredicate())
+                .stream()
+                .map(task -> "the task %s is running on %s".formatted(task, member))
+                .toList();
+    }
+
+    /** Returns the type and ID of the running tasks of these types. The prefix is that of the two fields. */
+    private static List<String> running(String member, String output, String prefix, Predicate<String> types)
+            throws NodeException {
         JsonNode list = NodeShell.json(member, output);
         if (!list.isArray()) {
             throw new NodeException(Phase.PROBE, "the active tasks of %s are not a JSON array", member);
         }
-        List<String> tasks = new ArrayList<>();
-        for (JsonNode task : list) {
-            String type = task.path("type").asString("");
-            if (!task.has("endtime")
-                    && (all
-                            ? !CONSOLE.matcher(type).matches()
-                            : CLUSTER_TASK.matcher(type).matches())) {
-                tasks.add("the task %s is running on %s"
-                        .formatted((type + " " + task.path("id").asString("")).strip(), member));
-            }
-        }
-        return tasks;
+        return list.valueStream()
+                .filter(task -> !task.has("endtime") && types.test(task.path(prefix + "type").asString("")))
+                .map(task -> (task.path(prefix + "type").asString("") + " " + task.path(prefix + "id").asString("")).strip())
+                .toList();
     }
 
     @Override

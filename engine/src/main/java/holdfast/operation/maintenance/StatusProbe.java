@@ -31,6 +31,7 @@ final class StatusProbe {
                 section system systemctl is-system-running
                 section failed units --state=failed
                 section jobs units 'holdfast-job-*'
+                section ceph units --state=active,activating,reloading 'ceph-*@*'
                 section ha ha
                 section qnetd qnetd
                 section pve test -d /etc/pve
@@ -64,6 +65,9 @@ final class StatusProbe {
                                 .collect(Collectors.toSet())
                         : Set.of(),
                 isProxmox ? load.orThrow().cephRunning() : Set.of(),
+                firstWords(sections.required("ceph")).stream()
+                        .map(unit -> unit.replaceFirst("^ceph-(\\w+)@(.*)\\.service$", "$1.$2"))
+                        .collect(Collectors.toSet()),
                 firstWords(sections.required("jobs")).stream()
                         .map(unit -> unit.replaceAll("^holdfast-job-|\\.service$", ""))
                         .collect(Collectors.toSet()),

@@ -21,8 +21,9 @@ public enum Step {
         return this != GATE && compareTo(SCAN) < 0;
     }
 
-    Step next() {
-        List<Step> all = List.of(values());
+    /** An upgrade in place has only the steps that leave the guests alone. */
+    Step next(boolean inPlace) {
+        List<Step> all = inPlace ? List.of(GATE, UPGRADE, REJOIN, SCAN, DONE) : List.of(values());
         return all.get(all.indexOf(this) + 1);
     }
 

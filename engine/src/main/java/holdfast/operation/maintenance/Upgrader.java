@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Upgrades a drained node. */
+/** Upgrades a node. */
 record Upgrader(MaintainedNode node, MaintenanceRequest request, Operations operations, NodeTracker tracker) {
 
     /** An older simulation is repeated, because a timer may have updated the package lists. */
@@ -58,7 +58,10 @@ record Upgrader(MaintainedNode node, MaintenanceRequest request, Operations oper
             safe.await();
         } while (tracker.now().isAfter(simulated.plus(SIMULATION_AGE)) && !simulation.equals(simulate()));
         tracker.save(Checkpoint.Key.KEPT_BACK, simulation.keptBack());
-        tracker.announce("upgrade " + Plural.count(simulation.changes().size(), "package"));
+        if (request.inPlace()) {
+            prepareInPlace(simulation);
+        }
+        tracker.announce(simulation.changes().isEmpty() ? "no package is left to upgrade" : "upgrade " + Plural.count(simulation.changes().size(), "package"));
         try {
             jobs.finish(
                     node.name(),
@@ -82,6 +85,11 @@ record Upgrader(MaintainedNode node, MaintenanceRequest request, Operations oper
         }
     }
 
+    private void prepareInPlace(Simulation simulation) throws StopException, InterruptedException {
+        StopException.throwIfAny(tracker.retry(() -> NetworkPackages.refusal(operations, node, simulation)));
+        new RunningGuests(node, operations, tracker).record();
+    }
+
     /** Records what has changed, and describes the packages that are not fully installed. */
     private List<String> recordResult() throws NodeException, StopException, InterruptedException {
         tracker.save(tracker.state()
@@ -91,6 +99,7 @@ record Upgrader(MaintainedNode node, MaintenanceRequest request, Operations oper
                                 .map(PackageChange::text)
                                 .toList())
                 .with(Checkpoint.Key.NEW_FILES, operations.newFiles(node.name())));
-        return new NodeComparison(node, request, operations, tracker).unfinished(List.of());
+        NodeComparison comparison = new NodeComparison(node, request, operations, tracker);
+        return comparison.unaccepted(comparison.unfinished(List.of()));
     }
 }

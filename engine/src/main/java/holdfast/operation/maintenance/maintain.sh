@@ -88,6 +88,37 @@ tasks() {
     list /nodes/localhost/tasks --source active --limit 1000
 }
 
+# Prints the running tasks of a Proxmox Backup Server as JSON. The command needs its proxy, and so do the tasks.
+backup_server_tasks() {
+    if command -v proxmox-backup-manager >/dev/null; then
+        { error=$(timeout 50 proxmox-backup-manager task list --limit 1000 --output-format json 2>&1 >&3) && return; } 3>&1
+        ! systemctl is-active --quiet proxmox-backup-proxy || die "proxmox-backup-manager task list failed: $error"
+    fi
+    echo '[]'
+}
+
+# Prints the packages whose upgrade restarts a network service that is in use. A service that cannot be queried is in use.
+network_packages() {
+    if systemctl is-active --quiet ovs-vswitchd && [ -n "$(timeout 10 ovs-vsctl list-br || echo unknown)" ]; then
+        printf 'Network %s\n' openvswitch-switch openvswitch-switch-dpdk
+    fi
+    if systemctl is-active --quiet frr &&
+        { timeout 10 vtysh -c 'show running-config' || echo 'router unknown'; } | grep -qE '^ *(router|(ip|ipv6) (route|address)) '; then
+        echo Network frr
+    fi
+    if systemctl is-active --quiet bird bird6; then printf 'Network %s\n' bird bird2 bird3; fi
+    if ip xfrm policy 2>&1 | grep -q tmpl; then printf 'Network %s\n' strongswan-starter charon-systemd libreswan; fi
+    # A tunnel matters only if corosync uses it.
+    [ -r /etc/corosync/corosync.conf ] || return 0
+    awk '$1 ~ /^ring[0-7]_addr:$/ { print $2 }' /etc/corosync/corosync.conf | while read -r member; do
+        address=$(getent ahosts "$member" | awk '{ print $1; exit }')
+        link=/sys/class/net/$(ip -o route get "$address" 2>&1 | sed -n 's/.* dev \([^ ]*\).*/\1/p')
+        if [ -e "$link/tun_flags" ] || grep -qs DEVTYPE=wireguard "$link/uevent"; then
+            printf 'Network %s\n' wireguard-tools openvpn tinc tailscale zerotier-one netbird nebula
+        fi
+    done
+}
+
 # api PATH [OPTION...]: prints the JSON result, or the error. Exits with 124 after a timeout.
 api() {
     { error=$(timeout 50 pvesh get "$@" --output-format json 2>&1 >&3) && return; } 3>&1

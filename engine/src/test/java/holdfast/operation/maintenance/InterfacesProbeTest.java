@@ -2,6 +2,7 @@ package holdfast.operation.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.testkit.FakeSource;
 import java.io.IOException;
@@ -21,6 +22,10 @@ class InterfacesProbeTest {
     private Path root;
 
     private Set<String> working(String links) throws IOException {
+return rows(SshOperations.INTERFACES, "maintenance.interfaces", links);
+}
+
+    private Set<String> rows(Probe<Set<String>> probe, String name, String links) throws IOException {
         Files.writeString(root.resolve("interfaces"), "source interfaces.d/*\n");
         Files.writeString(
                 Files.createDirectories(root.resolve("interfaces.d")).resolve("guests"),
@@ -28,7 +33,7 @@ class InterfacesProbeTest {
         for (int bridge = 1; bridge <= 4; bridge++) {
             Files.createDirectories(root.resolve("vmbr" + bridge).resolve("bridge"));
         }
-        String script = SshOperations.INTERFACES
+        String script = probe
                 .commands()
                 .findFirst()
                 .orElseThrow()
@@ -40,9 +45,16 @@ class InterfacesProbeTest {
                         "\"cat\", \"%s\"".formatted(Files.writeString(root.resolve("links"), links)));
         Process shell = new ProcessBuilder("/bin/sh", "-c", script).start();
         String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return SshOperations.INTERFACES
-                .read(new FakeSource().outputs("maintenance.interfaces", output))
+        return probe
+                .read(new FakeSource().outputs(name, output))
                 .orThrow();
+    }
+
+    @Test
+    void portsOfGuestsNeedBothEndsUp() throws IOException {
+        assertThat(rows(SshOperations.PORTS, "maintenance.ports", LINKS)).contains("veth100i0 vmbr3", "bond0 vmbr1");
+        assertThat(rows(SshOperations.PORTS, "maintenance.ports", LINKS.replace("vmbr3: <BROADCAST,MULTICAST,UP,", "vmbr3: <")))
+                .doesNotContain("veth100i0 vmbr3");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import holdfast.audit.check.ChecksVersion;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding.Status;
@@ -34,7 +35,7 @@ class NodeOutputTest {
 
     @Test
     void cephIsCleanDespiteNoout() {
-        assertThat(CephRecovery.parse(CEPH, OSDS)).isEqualTo(new CephRecovery(List.of(), Set.of("osd.2")));
+        assertThat(CephRecovery.parse(CEPH, OSDS)).isEqualTo(new CephRecovery(List.of(), List.of(), Set.of(), Set.of("noout osd.2")));
         assertThat(CephRecovery.parse(CEPH.replace("active+clean", "active+clean+scrubbing+deep"), OSDS)
                         .faults())
                 .isEmpty();
@@ -71,6 +72,26 @@ class NodeOutputTest {
         assertThat(CephRecovery.parse(status.replace("\"OSD_OUT_OF_ORDER_FULL\"", checks), OSDS)
                         .faults())
                 .isEqualTo(fault == null ? List.of() : List.of("Ceph reports " + fault + "; see ceph health detail"));
+    }
+
+    @Test
+    void likelyCauseComesBeforePlacementGroups() {
+        CephRecovery ceph = CephRecovery.parse(
+                CEPH.replace("active+clean", "active+undersized+degraded"),
+                "flags noout,norecover,sortbitwise\n" + OSDS.replace("osd.1 up", "osd.1 down"));
+
+        assertThat(ceph.faults()).satisfiesExactly(
+                flag -> assertThat(flag).endsWith("ceph osd unset norecover"),
+                osd -> assertThat(osd).isEqualTo("osd.1 is down"),
+                groups -> assertThat(groups).contains("17 placement groups"));
+        assertThat(ceph.unavailable()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"undersized+degraded+peered", "stale+active+clean", "unknown"})
+    void placementGroupsAreNotActive(String state) {
+        assertThat(CephRecovery.parse(CEPH.replace("active+clean", state), OSDS).unavailable())
+                .containsExactly("Ceph has 17 placement groups that are not active");
     }
 
     @Test
@@ -117,6 +138,7 @@ class NodeOutputTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             Remv proxmox-ve [9.0.0]                                      | would remove proxmox-ve
+            Remv proxmox-backup-server [4.0.14-1]                        | would remove proxmox-backup-server
             Inst base-files [12.4+deb12u5] (13.8 Debian:13/stable [all]) | major release of base-files
             Inst ceph-base [18.2.4-pve3] (19.2.0-pve2 Proxmox [amd64])   | major release of ceph-base
             """)

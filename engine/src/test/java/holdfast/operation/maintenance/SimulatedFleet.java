@@ -76,6 +76,16 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         String kernel = "6.1";
         boolean bootsOldKernel;
         boolean hasOsd = true;
+        boolean osdIsStarting;
+        /** Whether Ceph still waits for the OSD after it has stopped. */
+        boolean osdIsIn;
+
+        boolean hasQuorum = true;
+        boolean refusesLogin;
+        String haState = "online";
+        Set<String> stoppedHaServices = Set.of();
+        Set<String> networkPackages = Set.of();
+        final List<String> backupServerTasks = new ArrayList<>();
         /** Whether guests fail to start on this node and to migrate to it. */
         boolean rejectsGuests;
 
@@ -111,6 +121,8 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         StartupOrder startup = StartupOrder.NONE;
         Map<String, Long> disks = Map.of();
         String lock;
+        String storage = "local";
+        boolean isOnBridge = true;
         boolean paused;
         boolean onboot;
         /** The storage that this guest provides to its node. */
@@ -145,6 +157,14 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     final Map<String, Instant> startedAt = new HashMap<>();
     final Map<String, Job> lastJobs = new HashMap<>();
     int operations;
+    boolean inPlace;
+    boolean balancesLoad;
+    boolean cephIsInactive;
+    boolean cephHasQuorum = true;
+    boolean jobsHang;
+    boolean prefersLastPeer;
+    Instant interruptAt = Instant.MAX;
+    final Set<String> cephFlags = new HashSet<>();
 
     private final List<Event> events = new ArrayList<>();
     final Map<String, Instant> cephCleanAt = new HashMap<>();
@@ -244,9 +264,9 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                 .filter(peer -> !peer.available())
                 .forEach(peer ->
                         violations.add("%s of %s while %s is unavailable".formatted(what, node.name, peer.name)));
-        runningOn(node.name)
+        runningOn(node.name).filter(guest -> !inPlace)
                 .forEach(guest -> violations.add("%s of %s while it runs %s".formatted(what, node.name, guest.id)));
-        if (!node.noout || !locks.containsKey(node.cluster)) {
+        if (node.noout == inPlace || !locks.containsKey(node.cluster)) {
             violations.add("%s of %s without noout or the lock".formatted(what, node.name));
         }
         if (now.isBefore(cephCleanAt.getOrDefault(node.cluster, now))) {
@@ -303,6 +323,9 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         if (nodes.get(name).system.equals("off")) {
             throw new NodeException(Phase.CONNECT, "%s is unreachable", name);
         }
+        if (nodes.get(name).refusesLogin) {
+            throw ClusterReader.explained(name, new NodeException(Phase.AUTHENTICATE, "the key was refused"));
+        }
         return nodes.get(name);
     }
 
@@ -316,11 +339,10 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                     Set.copyOf(node.failedUnits),
                     runningOn(name).map(guest -> guest.id).collect(Collectors.toSet()),
                     node.hasOsd ? Set.of("osd." + name.replaceAll("\\D", "")) : Set.of(),
+node.osdIsStarting ? Set.of(osd(name)) : Set.of(),
                     node.jobs.keySet().stream()
                             .filter(job -> node.jobs.get(job).isEmpty())
-                            .collect(Collectors.toSet()),
-                    Set.of(),
-                    false,
+                            .collect(Collectors.toSet()), node.stoppedHaServices, false,
                     Optional.ofNullable(node.serves).map(this::quorumServer),
                     node.isController,
                     node.controllerGuests);
@@ -334,8 +356,59 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                 .toList());
     }
 
+    private static String osd(String node) {
+        return "osd." + node.replaceAll("\\D", "");
+    }
+
+    private Set<String> downOsds(String cluster) {
+        return nodes.values().stream()
+                .filter(node -> node.cluster.equals(cluster) && !node.hasOsd && node.osdIsIn)
+                .map(node -> osd(node.name))
+                .collect(Collectors.toSet());
+    }
+
     private List<String> cephFaults(String cluster) {
-        return now.isBefore(cephCleanAt.getOrDefault(cluster, now)) ? List.of("Ceph is recovering") : List.of();
+        return now.isBefore(cephCleanAt.getOrDefault(cluster, now)) || cephIsInactive || !downOsds(cluster).isEmpty()
+                ? List.of("Ceph is recovering")
+                : List.of();
+    }
+
+    /** Changes of the cluster's files need a member with quorum. */
+    private void requireQuorum(MaintainedNode node) throws NodeException {
+        if (node.members().stream()
+                .map(nodes::get)
+                .noneMatch(member -> member.hasQuorum && !member.system.equals("off"))) {
+            throw new NodeException(Phase.PROBE, "no quorum");
+        }
+    }
+
+    private void requireCeph() throws NodeException {
+        if (!cephHasQuorum) {
+            throw new NodeException(Phase.PROBE, "Ceph timed out");
+        }
+    }
+
+    @Override
+    public Set<String> ports(String node) throws NodeException {
+        return operation(() -> runningOn(reach(node).name)
+                .filter(guest -> guest.isOnBridge)
+                .map(guest -> "tap%di0 vmbr1".formatted(Job.id(guest.id)))
+                .collect(Collectors.toSet()));
+    }
+
+    @Override
+    public Set<String> networkPackages(String node) throws NodeException {
+        return operation(() -> reach(node).networkPackages);
+    }
+
+    @Override
+    public boolean balancesLoad(String node) throws NodeException {
+        return operation(() -> balancesLoad);
+    }
+
+    @Override
+    public List<String> backupServerTasks(String node) throws NodeException {
+        return operation(() -> List.copyOf(reach(node).backupServerTasks));
     }
 
     @Override
@@ -343,14 +416,15 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         return operation(() -> {
             Map<String, String> states = new HashMap<>();
             Map<String, String> running = new HashMap<>();
-            Set<String> noout = new HashSet<>();
+            Set<String> flags = new HashSet<>(cephFlags);
+requireCeph();
             for (String member : node.members()) {
-                if (!reach(member).system.equals("running")) {
+                if (!reach(member).system.equals("running") || !reach(member).hasQuorum) {
                     throw new NodeException(Phase.PROBE, "%s is %s", member, reach(member).system);
                 }
-                states.put(member, reach(member).haMaintenance ? "maintenance" : "online");
+                states.put(member, reach(member).haMaintenance && reach(member).haState.equals("online") ? "maintenance" : reach(member).haState);
                 runningOn(member).forEach(guest -> running.put(guest.id, member));
-                noout.addAll(reach(member).noout ? List.of("osd." + member.replaceAll("\\D", "")) : List.of());
+                flags.addAll(reach(member).noout ? List.of("noout " + osd(member)) : List.of());
             }
             List<HighAvailability.Service> services = guests.values().stream()
                     .filter(guest -> guest.managed && node.members().contains(guest.node))
@@ -360,10 +434,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                             guest.haError ? "error" : guest.moving ? "migrate" : guest.running ? "started" : "stopped"))
                     .toList();
             return new ClusterStatus(
-                    cephFaults(node.cluster()),
-                    running,
-                    new HighAvailability(Optional.empty(), states, services, Map.of(), false, 0),
-                    noout);
+                    new CephRecovery(cephFaults(node.cluster()), cephIsInactive ? List.of("placement groups are not active") : List.of(), downOsds(node.cluster()), flags), running, new HighAvailability(Optional.empty(), states, services, Map.of(), false, 0));
         });
     }
 
@@ -379,14 +450,15 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                                     guest.obstacle,
                                     guest.startup,
                                     Map.of());
-                            return guest.movable ? move.to(node.peers().getFirst(), guest.disks) : move;
+                            return guest.movable ? move.to(prefersLastPeer ? node.peers().getLast() : node.peers().getFirst(), guest.disks) : move;
                         })
                         .sorted(GuestMove.START_ORDER)
                         .toList(),
                 runningOn(node.name())
                         .filter(guest -> guest.lock != null)
                         .collect(Collectors.toMap(guest -> guest.id, guest -> guest.lock)),
-                stoppedWithOnboot(node.name()).map(guest -> guest.id).toList()));
+                stoppedWithOnboot(node.name()).map(guest -> guest.id).toList(),
+runningOn(node.name()).collect(Collectors.toMap(guest -> guest.id, guest -> Set.of(guest.storage)))));
     }
 
     private Stream<Guest> stoppedWithOnboot(String node) {
@@ -519,6 +591,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     @Override
     public boolean storeProgress(MaintainedNode node, String text) throws NodeException {
         return operation(() -> {
+            requireQuorum(node);
             boolean isHeld = "own".equals(locks.get(node.cluster()));
             if (isHeld) {
                 progress.put(node.cluster(), text);
@@ -529,17 +602,20 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
 
     @Override
     public void unlock(MaintainedNode node) throws NodeException {
-        change(() -> locks.remove(node.cluster(), "own"));
+        change(() -> {requireQuorum(node);
+return locks.remove(node.cluster(), "own");});
     }
 
     @Override
     public void testWrite(String node) throws NodeException {
-        change(() -> reach(node));
+        change(() -> {requireQuorum(new MaintainedNode(reach(node).name, node, "", List.of()));
+return null;});
     }
 
     @Override
     public void setHaMaintenance(MaintainedNode node, boolean enabled) throws NodeException {
         change(() -> {
+            requireQuorum(node);
             after(10, () -> nodes.get(node.name()).haMaintenance = enabled);
             return null;
         });
@@ -547,7 +623,8 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
 
     @Override
     public void setNoout(MaintainedNode node, List<String> osds, boolean enabled) throws NodeException {
-        change(() -> nodes.get(node.name()).noout = enabled);
+        change(() -> {requireCeph();
+return nodes.get(node.name()).noout = enabled;});
     }
 
     @Override
@@ -566,6 +643,9 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
             started.add(job.name());
             startedAt.put(job.name(), now);
             lastJobs.put(job.name(), job);
+ if (jobsHang) {
+return null;
+}
             if (job instanceof Job.Migrate migrate && migrate.guest().startsWith("ct:")) {
                 Guest container = guests.get(migrate.guest());
                 container.running = false;
@@ -642,6 +722,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
             Node node = reach(name);
             if (bootId.equals("boot-" + node.boots) && node.system.equals("running")) {
                 takeDown(node, "reboot");
+node.backupServerTasks.forEach(task -> violations.add("reboot during " + task));
                 reboots.add(name);
                 node.system = "stopping";
                 after(30, () -> node.system = "off");
@@ -681,5 +762,9 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     }
 
     @Override
-    public void checkInterrupt() {}
+    public void checkInterrupt() throws InterruptedException {
+if (now().isAfter(interruptAt)) {
+throw new InterruptedException();
+}
+}
 }

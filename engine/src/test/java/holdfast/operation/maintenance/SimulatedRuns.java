@@ -2,6 +2,8 @@ package holdfast.operation.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
+import java.util.concurrent.CopyOnWriteArrayList;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.maintenance.MaintenanceRequest.Pause;
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
@@ -17,9 +19,26 @@ abstract class SimulatedRuns {
 
     static final MaintenanceRequest EVERYTHING = request(Reboot.IF_NEEDED, "true", true, Unmovable.SHUTDOWN);
 
-    private static final Maintenance.Listener NONE = new Maintenance.Listener() {
+    /** Every list of unmet conditions that was shown. */
+    final List<List<String>> waits = new CopyOnWriteArrayList<>();
+
+    final List<String> messages = new CopyOnWriteArrayList<>();
+    boolean isWatched = true;
+
+    private final Maintenance.Listener listener = new Maintenance.Listener() {
         @Override
-        public void progress(String node, Step step, String message) {}
+        public void progress(String node, Step step, String message) {
+            if (isWatched) {
+                messages.add(message);
+            }
+        }
+
+        @Override
+        public void waiting(String node, Step step, List<String> unmet, Instant deadline) {
+            if (isWatched && !unmet.isEmpty()) {
+                waits.add(unmet);
+            }
+        }
 
         @Override
         public void finished(NodeOutcome outcome) {}
@@ -40,7 +59,8 @@ abstract class SimulatedRuns {
                 Pause.NEVER,
                 Optional.empty(),
                 false,
-                List.of());
+                List.of(),
+false);
     }
 
     static MaintenanceRequest plain() {
@@ -58,7 +78,7 @@ abstract class SimulatedRuns {
     /** Returns no outcomes if the controller was killed, or could not write its plan. */
     List<NodeOutcome> run(MaintenanceState state) {
         try {
-            return new Maintenance(state, fleet, fleet, NONE, fleet, 4).run();
+            return new Maintenance(state, fleet, fleet, listener, fleet, 4).run();
         } catch (SimulatedFleet.Killed | JournalException e) {
             return List.of();
         } catch (IllegalStateException e) {

@@ -1,0 +1,102 @@
+package holdfast.cli.maintain;
+
+import holdfast.base.text.Shell;
+import holdfast.cli.options.RunOptions;
+import holdfast.operation.maintenance.MaintainedNode;
+import holdfast.operation.maintenance.MaintenanceState;
+import holdfast.operation.maintenance.NodeOutcome;
+import holdfast.operation.maintenance.NodePlan;
+import holdfast.operation.maintenance.Remark;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The commands that continue or end a maintenance, and those that reboot afterward. */
+final class NextSteps {
+
+    private NextSteps() {}
+
+    static String command(String option, String run) {
+        return "%s maintain %s %s".formatted(Shell.word(RunOptions.program()), option, Shell.word(run));
+    }
+
+    /** Whether the operator must resume or abort the run. */
+    static boolean isUnfinished(MaintenanceState state, List<NodeOutcome> outcomes) {
+        boolean hasEnded = state.wasAborted() && state.request().acceptChanges();
+        return outcomes.stream()
+                .anyMatch(outcome -> outcome.status() == NodeOutcome.Status.STOPPED
+                        || (!hasEnded
+                                && !outcome.stillSet().isEmpty()
+                                && outcome.status() != NodeOutcome.Status.PAUSED));
+    }
+
+    /** Whether an abort has ended the run without restoring everything. */
+    static boolean leftSomething(MaintenanceState state, List<NodeOutcome> outcomes) {
+        return state.wasAborted()
+                && outcomes.stream()
+                        .anyMatch(outcome -> !outcome.stillSet().isEmpty()
+                                || !outcome.reasons().isEmpty());
+    }
+
+    static List<String> after(MaintenanceState state, List<NodeOutcome> outcomes, boolean yes) {
+        String confirmed = yes ? " --yes" : "";
+        String abort = command("--abort", state.origin()) + confirmed;
+        boolean isUnfinished = isUnfinished(state, outcomes);
+        if (state.wasAborted()) {
+            return isUnfinished
+                    ? List.of("to try again:  " + abort, "to end the run in any case:  " + abort + " --accept-changes")
+                    : List.of(
+                            leftSomething(state, outcomes)
+                                    ? "The maintenance is aborted. holdfast does not clear what is still set; run those commands on a node."
+                                    : outcomes.stream().anyMatch(outcome -> outcome.status() == NodeOutcome.Status.ABORTED)
+                                            ? "The maintenance is aborted, and its flags and lock are cleared."
+                                            : "The maintenance is aborted, and its lock is released.");
+        }
+        List<String> lines = new ArrayList<>();
+        if (outcomes.stream().noneMatch(NodeOutcome::lostLock)
+                && outcomes.stream()
+                        .anyMatch(outcome -> outcome.failed()
+                                || outcome.isPaused()
+                                || outcome.status() == NodeOutcome.Status.NOT_STARTED)) {
+            lines.add("to continue:  " + command("--resume", state.origin()) + confirmed);
+        }
+        if (isUnfinished || outcomes.stream().anyMatch(outcome -> !outcome.stillSet().isEmpty())) {
+            lines.add("to abort:     " + abort);
+        }
+        return lines;
+    }
+
+    /**
+     * Returns the commands that reboot the nodes which need that after an upgrade in place.
+     *
+     * @param target the options that reach the inventory, each with a leading space
+     */
+    static List<String> reboots(List<NodePlan> plans, List<NodeOutcome> outcomes, String target) {
+        List<MaintainedNode> nodes = Stream.concat(
+                        plans.stream()
+                                .filter(plan -> !plan.remarks().getOrDefault(Remark.REBOOT_NEEDED, List.of()).isEmpty())
+                                .map(NodePlan::node),
+                        outcomes.stream()
+                                .filter(outcome -> !outcome.remarks().getOrDefault(Remark.REBOOT_NEEDED, List.of()).isEmpty())
+                                .map(NodeOutcome::node))
+                .toList();
+        List<String> lines = new ArrayList<>();
+        for (boolean isAlone : List.of(false, true)) {
+            String names = nodes.stream()
+                    .filter(node -> node.peers().isEmpty() == isAlone)
+                    .map(MaintainedNode::name)
+                    .collect(Collectors.joining(","));
+            if (!names.isEmpty()) {
+                lines.add("to reboot%s:  %s maintain --reboot if-needed%s -l %s%s"
+                        .formatted(
+                                isAlone ? ", with a shutdown of the guests" : "",
+                                Shell.word(RunOptions.program()),
+                                isAlone ? " --unmovable shutdown" : "",
+                                Shell.word(names),
+                                target));
+            }
+        }
+        return lines;
+    }
+}

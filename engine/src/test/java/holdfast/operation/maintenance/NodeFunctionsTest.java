@@ -1,0 +1,90 @@
+package holdfast.operation.maintenance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.ScriptFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs functions of {@code maintain.sh} with stand-ins for the programs that they query. */
+class NodeFunctionsTest {
+
+    /** Written from the source of Proxmox Backup Server, not recorded. */
+    private static final String TASKS = """
+            [{"node":"localhost","pid":901,"pstart":1,"starttime":1798326077,"upid":"UPID:pbs:","user":"root@pam",\
+            "worker_id":"store:vm/100","worker_type":"backup"},\
+            {"node":"localhost","pid":902,"pstart":1,"starttime":1798326078,"upid":"UPID:pbs:","user":"root@pam",\
+            "worker_id":null,"worker_type":"termproxy"}]""";
+
+    @TempDir
+    private Path root;
+
+    private void program(String name, String body) throws IOException {
+        assertThat(Files.writeString(root.resolve(name), "#!/bin/sh\n" + body + "\n")
+                        .toFile()
+                        .setExecutable(true))
+                .isTrue();
+    }
+
+    private String call(String function, String activeUnit) throws IOException {
+        program("systemctl", "case \" $* \" in *' %s '*) ;; *) exit 3 ;; esac".formatted(activeUnit));
+        String script = ScriptFile.beside(NodeShell.class, "maintain.sh")
+                .replace("/etc/corosync", root.toString())
+                .replace("/sys/class/net", root.toString());
+        Process shell = new ProcessBuilder("/bin/sh", "-c", "%s\nPATH=%s:$PATH\n%s".formatted(script, root, function))
+                .redirectErrorStream(true)
+                .start();
+        return new String(shell.getInputStream().readAllBytes(), UTF_8);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ovs-vswitchd | ovs-vsctl | echo vmbr0                          | openvswitch-switch
+            ovs-vswitchd | ovs-vsctl | exit 1                              | openvswitch-switch
+            ovs-vswitchd | ovs-vsctl | true                                |
+            none         | ovs-vsctl | echo vmbr0                          |
+            frr          | vtysh     | echo router openfabric 1            | frr
+            frr          | vtysh     | echo ip route 10.0.0.0/8 10.1.1.1   | frr
+            frr          | vtysh     | exit 1                              | frr
+            frr          | vtysh     | echo frr version 10.3; echo end     |
+            none         | vtysh     | echo router bgp 65000               |
+            bird         | birdc     | true                                | bird2
+            none         | ip        | echo tmpl src 10.0.0.1 dst 10.0.0.2 | strongswan-starter
+            none         | ip        | echo 127.0.0.1 dev tun0 src 1.1.1.1 | tailscale
+            none         | ip        | echo 127.0.0.1 dev eth0 src 1.1.1.1 |
+            """)
+    void networkServiceCountsOnlyIfItIsInUse(String unit, String program, String body, String expected)
+            throws IOException {
+        Files.writeString(root.resolve("corosync.conf"), "node {\n  ring0_addr: 127.0.0.1\n}\n");
+        Files.createFile(Files.createDirectory(root.resolve("tun0")).resolve("tun_flags"));
+        program("ip", "true");
+        program(program, body);
+
+        assertThat(Simulation.rows(call("network_packages", unit), "Network").keySet())
+                .matches(packages -> expected == null ? packages.isEmpty() : packages.contains(expected));
+    }
+
+    @Test
+    void backupServerTasksAreListedWithoutConsoles() throws IOException, NodeException {
+        assertThat(call("backup_server_tasks", "none")).isEqualTo("[]\n");
+        program("proxmox-backup-manager", "echo a warning >&2; echo '%s'".formatted(TASKS));
+
+        assertThat(SshOperations.backupServerTasks("pbs", call("backup_server_tasks", "none")))
+                .containsExactly("the Proxmox Backup Server task backup store:vm/100 is running on pbs");
+    }
+
+    @Test
+    void runningBackupServerThatCannotBeQueriedIsNotIdle() throws IOException {
+        program("proxmox-backup-manager", "echo connection refused >&2; exit 255");
+
+        assertThat(call("backup_server_tasks", "proxmox-backup-proxy")).contains("failed: connection refused");
+        assertThat(call("backup_server_tasks", "none")).isEqualTo("[]\n");
+    }
+}

@@ -1,0 +1,124 @@
+package holdfast.operation.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
+import holdfast.operation.maintenance.MaintenanceRequest.Unmovable;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The operator's Ceph flags, HA's load balancer and a Backup Server. */
+@NullUnmarked
+class OthersAtWorkTest extends SimulatedRuns {
+
+    private static final MaintenanceRequest UPGRADE = request(Reboot.NEVER, null, false, Unmovable.REFUSE);
+
+    @ParameterizedTest
+    @CsvSource({
+        "norecover, ceph osd unset norecover",
+        "nobackfill, ceph osd unset nobackfill",
+        "noup, ceph osd unset noup",
+        "noup osd.1, ceph osd unset-group noup osd.1",
+        "noup osd.2,",
+        "noout,",
+        "norebalance,",
+        "nodown,",
+        "noin,",
+        "noscrub,"
+    })
+    void onlyFlagsThatPreventRecoveryAreRefused(String flag, String command) throws InterruptedException {
+        MaintenanceState state = confirmed(plain());
+        fleet.cephFlags.add(flag);
+
+        assertThat(String.join("", plan(plain()).getFirst().refusals()))
+                .matches(text -> command == null ? text.isEmpty() : text.endsWith(command));
+        assertThat(plan(with(UPGRADE, Checkpoint.Key.IN_PLACE, "true")))
+                .allMatch(plan -> plan.refusals().isEmpty());
+        assertThat(statuses(run(state))).startsWith(command == null ? "DONE" : "REFUSED GATE");
+    }
+
+    @Test
+    void flagsDoNotRefuseNodeWithoutOsds() throws InterruptedException {
+        fleet.cephFlags.add("norecover");
+        fleet.nodes.get("a1").hasOsd = false;
+
+        assertThat(plan(plain()).getFirst().refusals()).isEmpty();
+    }
+
+    @Test
+    void flagThatIsSetDuringRunPreventsRebootButNotAbort() throws InterruptedException {
+        busyCluster();
+        fleet.nodes.get("a1").afterUpgrade = () -> fleet.cephFlags.add("norecover");
+
+        assertThat(reasons(start(EVERYTHING))).contains("ceph osd unset norecover");
+        assertThat(fleet.reboots).isEmpty();
+
+        fleet.cephCleanAt.put("a", Instant.MAX);
+        assertThat(statuses(resume(EVERYTHING, true))).startsWith("ABORTED");
+        assertRestored("");
+    }
+
+    @Test
+    void planOmitsNooutThatOperatorHasSet() throws InterruptedException {
+        fleet.nodes.get("a1").noout = true;
+
+        assertThat(plan(plain())).extracting(NodePlan::osds).startsWith(List.of(), List.of("osd.2"));
+    }
+
+    @Test
+    void planWarnsOfLoadBalancer() throws InterruptedException {
+        fleet.addGuest("vm:100", "a2", true);
+        assertThat(plan(plain()).getFirst().remarks().get(Remark.WARNINGS)).isEmpty();
+
+        fleet.balancesLoad = true;
+
+        assertThat(plan(plain()).getFirst().remarks().get(Remark.WARNINGS))
+                .singleElement()
+                .asString()
+                .contains("ha-auto-rebalance", "restarts containers");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ha=dynamic,ha-auto-rebalance=1       | true
+            ha-auto-rebalance=yes,ha=static      | true
+            ha=static,ha-auto-rebalance=0        | false
+            ha-auto-rebalance=1                  | false
+            ha=static,ha-rebalance-on-start=1    | false
+            """)
+    void loadBalancerNeedsItsScheduler(String crs, boolean isOn) {
+        assertThat(SshOperations.isBalancing(crs + "\n")).isEqualTo(isOn);
+    }
+
+    @Test
+    void backupServerTaskDelaysOnlyReboot() throws InterruptedException {
+        SimulatedFleet.Node first = fleet.nodes.get("a1");
+        first.afterUpgrade = () -> {
+            first.backupServerTasks.add("backup");
+            fleet.after(900, first.backupServerTasks::clear);
+        };
+        assertThat(statuses(start(plain()))).containsOnly("DONE");
+        assertThat(waits).contains(List.of("backup"));
+        assertRestored("");
+
+        fleet = new SimulatedFleet().withCluster("a");
+        fleet.nodes.get("a1").backupServerTasks.add("verify");
+        assertThat(statuses(start(plain()))).startsWith("REFUSED GATE");
+        assertThat(statuses(start(UPGRADE))).containsOnly("DONE");
+    }
+
+    @Test
+    void changedDestinationIsReported() throws InterruptedException {
+        fleet.addGuest("vm:101", "a1", false);
+        MaintenanceState state = confirmed(plain());
+        fleet.prefersLastPeer = true;
+
+        run(state);
+
+        assertThat(messages).anyMatch(message -> message.startsWith("migrate vm:101 to a3 instead of a2"));
+    }
+}
