@@ -71,18 +71,36 @@ public final class MaintenanceState {
         String origin = origin(run.entries())
                 .orElseThrow(() -> new JournalException(
                         "run %s did not start any maintenance (see 'holdfast history')", run.id()));
-        List<List<Entry>> journals = new ArrayList<>();
-        for (RecordedRun.Summary other : runs.all(unreadable -> {})) {
-            if (other.started().command().equals(COMMAND)) {
-                List<Entry> entries = runs.read(other.id()).entries();
-                if (origin(entries).equals(Optional.of(origin))) {
-                    journals.add(entries);
-                }
+        return after(origin, journals(runs, runs.all(unreadable -> {})).getOrDefault(origin, List.of()));
+    }
+
+    /** Returns the journals of each maintenance in order, by the ID of its first run. */
+    static Map<String, List<RecordedRun>> journals(JournalDirectory runs, List<RecordedRun.Summary> summaries)
+            throws JournalException {
+        Map<String, List<RecordedRun>> journals = new LinkedHashMap<>();
+        for (RecordedRun.Summary summary : summaries) {
+            if (summary.started().command().equals(COMMAND)) {
+                RecordedRun run = runs.read(summary.id());
+                origin(run.entries())
+                        .ifPresent(origin -> journals.computeIfAbsent(origin, first -> new ArrayList<>())
+                                .add(run));
             }
         }
         // The controller's clock may have been set back between two runs.
-        journals.sort(Comparator.comparingInt(entries -> replay(entries).attempt()));
-        MaintenanceState state = replay(journals.stream().flatMap(List::stream).toList());
+        journals.values()
+                .forEach(parts -> parts.sort(
+                        Comparator.comparingInt(part -> replay(part.entries()).attempt())));
+        return journals;
+    }
+
+    /**
+     * Returns the state after all journals of a maintenance.
+     *
+     * @throws JournalException if one is missing
+     */
+    static MaintenanceState after(String origin, List<RecordedRun> journals) throws JournalException {
+        MaintenanceState state = replay(
+                journals.stream().flatMap(part -> part.entries().stream()).toList());
         if (state.attempt() != journals.size() - 1) {
             throw new JournalException(
                     "a journal of maintenance %s is missing or corrupt; check with 'holdfast history verify'", origin);
