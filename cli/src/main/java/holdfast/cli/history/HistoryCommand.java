@@ -11,6 +11,8 @@ import holdfast.cli.options.StoreOptions;
 import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
+import holdfast.operation.maintenance.MaintenanceState;
+import holdfast.operation.maintenance.RecordedMaintenance;
 import holdfast.output.store.RunFilter;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
@@ -116,7 +118,8 @@ public final class HistoryCommand implements Callable<Integer> {
         List<StoredRun> stored = opened.isPresent()
                 ? opened.get().list(new RunFilter(Optional.empty(), Optional.empty(), Optional.empty(), 1))
                 : List.of();
-        List<HistoryEntry> all = HistoryEntry.of(runs.all(broken -> {}), stored);
+        // The parts stay separate here, so that a maintenance is the last run after it was resumed.
+        List<HistoryEntry> all = HistoryEntry.of(runs.all(broken -> {}), stored, List.of());
         if (all.isEmpty()) {
             throw new UsageError("no runs recorded in " + runs.directory());
         }
@@ -155,13 +158,22 @@ public final class HistoryCommand implements Callable<Integer> {
         List<RecordedRun.Summary> recorded = runs.all(broken -> note(broken.why())).stream()
                 .filter(one -> command == null || one.started().command().equals(command))
                 .toList();
+        List<RecordedMaintenance> maintenances =
+                MaintenanceLock.maintenances(environment, recorded, broken -> note(broken.why()));
         List<StoredRun> stored = List.of();
         if (opened.isPresent()) {
-            RunFilter filter =
-                    new RunFilter(Optional.ofNullable(series), Optional.ofNullable(command), Optional.empty(), last);
+            // The later parts of a maintenance are stored as runs, but get no line.
+            long hidden = maintenances.stream()
+                    .mapToLong(one -> one.parts().size() - 1L)
+                    .sum();
+            RunFilter filter = new RunFilter(
+                    Optional.ofNullable(series),
+                    Optional.ofNullable(command),
+                    Optional.empty(),
+                    Math.clamp(last + hidden, 1, Integer.MAX_VALUE));
             stored = opened.get().list(filter);
         }
-        List<HistoryEntry> all = HistoryEntry.of(recorded, stored).stream()
+        List<HistoryEntry> all = HistoryEntry.of(recorded, stored, maintenances).stream()
                 // Only stored runs have a series.
                 .filter(one -> series == null || one.stored().isPresent())
                 .toList();
@@ -228,12 +240,34 @@ public final class HistoryCommand implements Callable<Integer> {
         }
         Optional<StoredRun> same =
                 stored.stream().filter(one -> one.id().equals(id)).findFirst();
+        Optional<RecordedMaintenance> maintenance = Optional.empty();
+        if (recorded.started().command().equals(MaintenanceState.COMMAND)) {
+            maintenance = MaintenanceLock.maintenances(environment, runs.all(broken -> {}), broken -> {}).stream()
+                    .filter(one -> one.includes(id))
+                    .findFirst();
+        }
+        if (maintenance.isPresent()) {
+            recorded = maintenance.get().joined();
+            same = opened.isPresent() ? latestStored(opened.get(), maintenance.get()) : Optional.empty();
+        }
         if (format.json()) {
-            terminal.out().print(HistoryJson.one(recorded, same));
+            terminal.out().print(HistoryJson.one(recorded, same, maintenance));
         } else {
             new HistoryView(terminal, store.typed())
-                    .one(environment.builtInChecks().get(), recorded, runs.undone(recorded), same);
+                    .one(environment.builtInChecks().get(), recorded, runs.undone(recorded), same, maintenance);
         }
+    }
+
+    /** A part that was killed or is still running is not stored. */
+    private static Optional<StoredRun> latestStored(Store opened, RecordedMaintenance maintenance)
+            throws StoreException {
+        for (RecordedRun part : maintenance.parts().reversed()) {
+            Optional<StoredRun> stored = opened.findByPrefix(part.id()).stream().findFirst();
+            if (stored.isPresent()) {
+                return stored;
+            }
+        }
+        return Optional.empty();
     }
 
     private void show(StoredRun run) {

@@ -1,33 +1,55 @@
 package holdfast.cli.history;
 
 import holdfast.operation.journal.RecordedRun;
+import holdfast.operation.maintenance.RecordedMaintenance;
 import holdfast.output.store.StoredRun;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A run from its journal, from the history database, or from both.
  *
  * @param id the run ID
  * @param recorded the journal's summary
- * @param stored the database record
+ * @param stored the database record; for a maintenance, that of its latest stored part
  */
-record HistoryEntry(String id, Optional<RecordedRun.Summary> recorded, Optional<StoredRun> stored) {
+record HistoryEntry(
+        String id,
+        Optional<RecordedRun.Summary> recorded,
+        Optional<StoredRun> stored,
+        Optional<RecordedMaintenance> maintenance) {
 
-    /** Merges both lists, oldest first. */
-    static List<HistoryEntry> of(List<RecordedRun.Summary> recorded, List<StoredRun> stored) {
+    /** Merges the lists, oldest first. The parts of a maintenance become one entry. */
+    static List<HistoryEntry> of(
+            List<RecordedRun.Summary> recorded, List<StoredRun> stored, List<RecordedMaintenance> maintenances) {
         Map<String, StoredRun> byId = new HashMap<>();
         stored.forEach(run -> byId.put(run.id(), run));
         List<HistoryEntry> all = new ArrayList<>();
-        for (RecordedRun.Summary run : recorded) {
-            all.add(new HistoryEntry(run.id(), Optional.of(run), Optional.ofNullable(byId.remove(run.id()))));
+        Set<String> parts = new HashSet<>();
+        for (RecordedMaintenance run : maintenances) {
+            Optional<StoredRun> latest = Optional.empty();
+            for (RecordedRun part : run.parts()) {
+                parts.add(part.id());
+                latest = byId.containsKey(part.id()) ? Optional.ofNullable(byId.remove(part.id())) : latest;
+            }
+            all.add(new HistoryEntry(run.id(), Optional.of(run.joined().summary()), latest, Optional.of(run)));
         }
-        byId.values().forEach(run -> all.add(new HistoryEntry(run.id(), Optional.empty(), Optional.of(run))));
+        for (RecordedRun.Summary run : recorded) {
+            if (!parts.contains(run.id())) {
+                all.add(new HistoryEntry(
+                        run.id(), Optional.of(run), Optional.ofNullable(byId.remove(run.id())), Optional.empty()));
+            }
+        }
+        byId.values()
+                .forEach(run ->
+                        all.add(new HistoryEntry(run.id(), Optional.empty(), Optional.of(run), Optional.empty())));
         all.sort(Comparator.comparing(HistoryEntry::startedAt).thenComparing(HistoryEntry::id));
         return List.copyOf(all);
     }

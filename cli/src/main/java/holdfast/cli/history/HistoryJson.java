@@ -7,6 +7,7 @@ import holdfast.base.text.Clean;
 import holdfast.cli.options.RunOptions;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.RecordedRun;
+import holdfast.operation.maintenance.RecordedMaintenance;
 import holdfast.output.store.StoredRun;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -31,6 +32,7 @@ final class HistoryJson {
                             recorded -> summary(json, recorded),
                             () -> run.stored().ifPresent(stored -> unrecorded(json, stored)));
             run.stored().ifPresent(stored -> stored(json, stored));
+            run.maintenance().ifPresent(maintenance -> maintenance(json, maintenance));
         });
         return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(array) + "\n";
     }
@@ -99,7 +101,7 @@ final class HistoryJson {
     }
 
     /** Returns the summary fields and all details of one run. */
-    static String one(RecordedRun run, Optional<StoredRun> stored) {
+    static String one(RecordedRun run, Optional<StoredRun> stored, Optional<RecordedMaintenance> maintenance) {
         ObjectNode json = JsonMapper.shared().createObjectNode();
         Entry.Started started = run.started();
         summary(json, run.summary());
@@ -115,9 +117,23 @@ final class HistoryJson {
         json.put("undoes", started.undoes().map(HistoryJson::line).orElse(null));
         stored.ifPresent(known -> stored(json.putObject("stored"), known));
         json.put("undo", run.canBeUndone() ? RunOptions.program() + " undo " + line(run.id()) : null);
+        maintenance.ifPresent(known -> maintenance(json, known));
         ArrayNode targets = json.putArray("targets");
         run.targets().forEach(target -> target(targets.addObject(), run, target));
         return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(json) + "\n";
+    }
+
+    private static void maintenance(ObjectNode json, RecordedMaintenance run) {
+        json.put("state", run.state().label());
+        ArrayNode parts = json.putArray("parts");
+        for (RecordedRun part : run.parts()) {
+            ObjectNode one = parts.addObject()
+                    .put("id", line(part.id()))
+                    .put("startedAt", time(part.started().at()))
+                    .put("finishedAt", part.ended().map(end -> time(end.at())).orElse(null))
+                    .put("exitCode", part.ended().map(Entry.Ended::exitCode).orElse(null));
+            strings(one.putArray("arguments"), part.started().arguments());
+        }
     }
 
     private static void summary(ObjectNode json, RecordedRun.Summary run) {

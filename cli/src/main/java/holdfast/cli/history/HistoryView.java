@@ -15,6 +15,8 @@ import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.operation.maintenance.MaintenanceState;
 import holdfast.operation.maintenance.NodeOutcome;
+import holdfast.operation.maintenance.RecordedMaintenance;
+import holdfast.operation.maintenance.RecordedMaintenance.State;
 import holdfast.output.store.StoredRun;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -50,7 +52,9 @@ final class HistoryView {
                         clean(run.id()),
                         time(run.startedAt()),
                         clean(run.command()) + (run.check() ? " --check" : ""),
-                        run.recorded().map(RecordedRun.Summary::description).orElse("-"),
+                        run.recorded()
+                                .map(recorded -> outcome(recorded, run.maintenance()))
+                                .orElse("-"),
                         clean(run.operator()),
                         run.recorded()
                                 .map(HistoryView::nodes)
@@ -201,23 +205,37 @@ final class HistoryView {
             CheckRegistry builtIn,
             RecordedRun run,
             Map<String, JournalDirectory.UndoneTarget> undone,
-            Optional<StoredRun> stored) {
+            Optional<StoredRun> stored,
+            Optional<RecordedMaintenance> maintenance) {
         Entry.Started started = run.started();
         field("run", run.id() + (started.check() ? " (dry run: nothing was changed)" : ""));
-        field("outcome", run.summary().description());
+        field("outcome", outcome(run.summary(), maintenance));
         field(
                 "started",
                 "%s by %s on %s, holdfast %s"
                         .formatted(time(started.at()), started.operator(), started.controller(), started.version()));
-        field(
-                "ended",
-                run.ended()
-                        .map(ended -> "%s, exit code %d".formatted(time(ended.at()), ended.exitCode()))
-                        .orElse("not recorded: the run was interrupted or is still in progress"));
+        Optional<State> state = maintenance.map(RecordedMaintenance::state);
+        if (!state.equals(Optional.of(State.RUNNING))) {
+            field(
+                    state.filter(one -> !one.hasEnded()).isPresent() ? "stopped" : "ended",
+                    run.ended()
+                            .map(ended -> "%s, exit code %d".formatted(time(ended.at()), ended.exitCode()))
+                            .orElse("not recorded: the run was interrupted"
+                                    + (state.isPresent() ? "" : " or is still in progress")));
+        }
         if (run.torn()) {
             field("journal", "the last line is incomplete: the controller stopped while writing it");
         }
         field("command", "holdfast " + command(started.arguments()));
+        maintenance.stream()
+                .flatMap(one -> one.parts().stream().skip(1))
+                .forEach(part -> field(
+                        "continued",
+                        "%s as %s: holdfast %s"
+                                .formatted(
+                                        time(part.started().at()),
+                                        part.id(),
+                                        command(part.started().arguments()))));
         field("inventory", String.join(", ", started.inventory()));
         if (!started.limit().isEmpty()) {
             field("limit", started.limit());
@@ -230,10 +248,17 @@ final class HistoryView {
         MaintenanceState.continuedBy(run).ifPresent(origin -> field("continues", origin));
         undone.forEach((target, undoRecord) -> field("undone", "%s, by %s".formatted(target, undoRecord.undo())));
         stored.ifPresent(this::stored);
-        run.targets().forEach(target -> target(run, target));
+        run.targets().forEach(target -> target(run, target, maintenance));
         println("");
         if (run.targets().isEmpty()) {
             println("no changes recorded");
+        }
+        Optional<RecordedMaintenance> open =
+                maintenance.filter(one -> one.state() == State.PAUSED || one.state() == State.UNFINISHED);
+        if (open.isPresent()) {
+            println("next: %s maintain %s %s"
+                    .formatted(RunOptions.program(), open.get().needsAbort() ? "--abort" : "--resume", clean(run.id())));
+            return;
         }
         println(
                 run.canBeUndone() && !undone.keySet().containsAll(run.planned().keySet())
@@ -241,24 +266,39 @@ final class HistoryView {
                         : "nothing to undo");
     }
 
-    private void target(RecordedRun run, String target) {
+    private static String outcome(RecordedRun.Summary run, Optional<RecordedMaintenance> maintenance) {
+        return maintenance
+                .map(RecordedMaintenance::state)
+                .filter(state -> state != State.DONE)
+                .map(State::label)
+                .orElseGet(run::description);
+    }
+
+    private void target(RecordedRun run, String target, Optional<RecordedMaintenance> maintenance) {
         println("");
         Optional<Entry.Finished> finished = run.finished(target);
         println(clean(target) + ": "
                 + finished.map(end ->
                                 end.state().label() + (end.message().isEmpty() ? "" : ", " + clean(end.message())))
-                        .orElseGet(() -> unfinished(run, target)));
+                        .orElseGet(() -> unfinished(run, target, maintenance)));
         Optional.ofNullable(run.planned().get(target)).ifPresent(plan -> plan(target, plan));
         for (Entry.Step step : run.steps(target)) {
             detail(time(step.at()), step.displayName() + (step.message().isEmpty() ? "" : ": " + step.message()));
         }
     }
 
-    private static String unfinished(RecordedRun run, String target) {
+    private static String unfinished(RecordedRun run, String target, Optional<RecordedMaintenance> maintenance) {
         if (run.started().check()) {
             return "planned";
         }
-        return run.steps(target).stream().anyMatch(NodeOutcome::isStop)
+        if (maintenance.isPresent() && maintenance.get().state() == State.RUNNING) {
+            return "at step " + maintenance.get().step(target).label();
+        }
+        if (maintenance.isPresent() && maintenance.get().isPaused(target)) {
+            return "paused";
+        }
+        List<Entry.Step> steps = run.steps(target);
+        return !steps.isEmpty() && NodeOutcome.isStop(steps.getLast())
                 ? "stopped"
                 : "interrupted, outcome not recorded";
     }

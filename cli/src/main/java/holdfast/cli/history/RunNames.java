@@ -27,9 +27,7 @@ public final class RunNames {
     public static Map<String, String> newest(Environment environment) {
         Map<String, String> names = new LinkedHashMap<>();
         names.put(RunLookup.LAST, "latest run");
-        List<StoredRun> stored = stored(environment);
-        List<HistoryEntry> entries = HistoryEntry.of(recorded(environment), stored);
-        for (HistoryEntry entry : entries.reversed()) {
+        for (HistoryEntry entry : entries(environment).reversed()) {
             names.put(
                     entry.id(),
                     "%s%s at %s"
@@ -56,6 +54,16 @@ public final class RunNames {
             }
         }
         return names;
+    }
+
+    private static List<HistoryEntry> entries(Environment environment) {
+        List<RecordedRun.Summary> recorded = recorded(environment);
+        try {
+            return HistoryEntry.of(
+                    recorded, stored(environment), MaintenanceLock.maintenances(environment, recorded, broken -> {}));
+        } catch (JournalException e) {
+            return List.of();
+        }
     }
 
     private static List<RecordedRun.Summary> recorded(Environment environment) {

@@ -2,6 +2,8 @@ package holdfast.cli.status;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.cli.console.Environment;
+import holdfast.cli.history.MaintenanceLock;
 import holdfast.model.access.TemporaryRole;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalDirectory;
@@ -10,7 +12,8 @@ import holdfast.operation.journal.Outcome;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.MaintenanceState;
-import holdfast.operation.maintenance.Step;
+import holdfast.operation.maintenance.RecordedMaintenance;
+import holdfast.operation.maintenance.RecordedMaintenance.State;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,26 +38,25 @@ record OpenWork(List<Unfinished> unfinished, List<TemporaryRole> grants) {
     /**
      * A run that has not reached all of its nodes.
      *
-     * @param next the arguments of the command that continues it
+     * @param next the arguments of the command that continues it, or shows it while it is running
      */
-    record Unfinished(String run, String command, List<String> nodes, String next) {}
+    record Unfinished(String run, String command, List<String> nodes, State state, String next) {}
 
-    static OpenWork read(JournalDirectory runs, Instant now, Predicate<String> isInFleet, Consumer<String> notices)
+    static OpenWork read(Environment environment, Predicate<String> isInFleet, Consumer<String> notices)
             throws JournalException {
+        JournalDirectory runs = environment.runs();
+        Instant now = environment.now();
         List<RecordedRun.Summary> changes = runs.all(broken -> notices.accept(broken.why())).stream()
                 .filter(run -> !run.started().check())
                 .toList();
         List<Unfinished> unfinished = new ArrayList<>();
-        for (RecordedRun.Summary summary : changes.reversed()) {
-            if (summary.started().command().equals(MaintenanceState.COMMAND)) {
-                RecordedRun run = runs.read(summary.id());
-                // A run that was declined or had nothing to do has no checkpoint.
-                if (run.entries().stream().anyMatch(Entry.Checkpoint.class::isInstance)) {
-                    maintenance(runs, run).ifPresent(unfinished::add);
-                    break;
-                }
-            }
-        }
+        MaintenanceLock.maintenances(environment, changes, broken -> notices.accept(broken.why())).reversed().stream()
+                .filter(run -> !run.state().hasEnded())
+                // The first ones may have a cluster's lock, which the others need.
+                .sorted(Comparator.comparing((RecordedMaintenance run) -> run.state() != State.RUNNING)
+                        .thenComparing(run -> !run.holdsNode()))
+                .map(OpenWork::maintenance)
+                .forEach(unfinished::add);
         unfinished.addAll(incomplete(runs, changes, isInFleet));
         return new OpenWork(
                 unfinished,
@@ -83,7 +85,7 @@ record OpenWork(List<Unfinished> unfinished, List<TemporaryRole> grants) {
                     .filter(node -> isInFleet.test(node) && !isCovered(started, node, later))
                     .toList();
             if (!left.isEmpty() && runs.undone(runs.read(run.id())).isEmpty()) {
-                found.put(task, new Unfinished(run.id(), started.command(), left, next(started)));
+                found.put(task, new Unfinished(run.id(), started.command(), left, State.UNFINISHED, next(started)));
             }
             later.add(started);
         }
@@ -117,21 +119,14 @@ record OpenWork(List<Unfinished> unfinished, List<TemporaryRole> grants) {
                 : run.arguments().stream().map(Clean::line).map(Shell::word).collect(Collectors.joining(" "));
     }
 
-    private static Optional<Unfinished> maintenance(JournalDirectory runs, RecordedRun run) throws JournalException {
-        MaintenanceState state = MaintenanceState.read(runs, run);
-        List<String> nodes = state.nodes().stream()
-                .filter(node -> state.step(node) != Step.DONE)
-                .map(MaintainedNode::name)
-                .toList();
-        boolean isClosed = state.wasAborted()
-                && run.ended().filter(end -> end.exitCode() == 0).isPresent();
-        return nodes.isEmpty() || isClosed
-                ? Optional.empty()
-                : Optional.of(new Unfinished(
-                        run.id(),
-                        MaintenanceState.COMMAND,
-                        nodes,
-                        "maintain %s %s".formatted(state.wasAborted() ? "--abort" : "--resume", run.id())));
+    private static Unfinished maintenance(RecordedMaintenance run) {
+        String next = run.needsAbort() ? "maintain --abort " : "maintain --resume ";
+        return new Unfinished(
+                run.id(),
+                MaintenanceState.COMMAND,
+                run.remaining().stream().map(MaintainedNode::name).toList(),
+                run.state(),
+                (run.state() == State.RUNNING ? "history " : next) + run.id());
     }
 
     /** Replays the steps that created and deleted the roles of grants. */

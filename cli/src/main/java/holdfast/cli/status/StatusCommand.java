@@ -147,10 +147,7 @@ public final class StatusCommand implements Callable<Integer> {
                 .map(NodeResult::name)
                 .collect(Collectors.toSet());
         return OpenWork.read(
-                environment.runs(),
-                environment.now(),
-                node -> last.isEmpty() || nodes.contains(node),
-                new Notices(environment, false));
+                environment, node -> last.isEmpty() || nodes.contains(node), new Notices(environment, false));
     }
 
     /** Completes the suggested command with the options that select the same fleet. */

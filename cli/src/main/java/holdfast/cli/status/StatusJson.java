@@ -1,6 +1,7 @@
 package holdfast.cli.status;
 
 import holdfast.audit.result.Finding;
+import holdfast.cli.options.RunOptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -67,6 +68,8 @@ final class StatusJson {
                 (json, run) -> run.nodes()
                         .forEach(json.put("run", run.run())
                                 .put("command", run.command())
+                                .put("state", run.state().label())
+                                .put("next", RunOptions.program() + " " + run.next())
                                 .putArray("nodes")::add));
         list(
                 root,

@@ -7,11 +7,15 @@ import holdfast.cli.console.Sparkline;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.schedule.TimerState;
+import holdfast.operation.maintenance.MaintenanceState;
+import holdfast.operation.maintenance.RecordedMaintenance.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Prints a status on one screen: long lists are cut, and clean clusters are only counted. */
 record StatusView(Terminal terminal, Status status) {
@@ -55,24 +59,43 @@ record StatusView(Terminal terminal, Status status) {
                                         role.label(),
                                         Plural.duration(Duration.between(status.now(), role.end()))))
                         .toList());
-        rows(
-                "unfinished",
-                status.work().unfinished().stream()
-                        .map(run -> "%s %s on %s".formatted(run.command(), run.run(), Plural.list(run.nodes(), NAMES)))
-                        .toList());
+        work();
         rows(
                 "timer",
                 status.timers().isEmpty()
                         ? List.of("none on this machine")
                         : status.timers().stream().map(StatusView::timer).toList());
-        rows(
-                "scope",
-                List.of(
-                        "only this machine's runs; for those of others, use 'history --from-nodes' and 'access grants'"));
+        scope();
         terminal.out()
                 .println(Text.pad("next", 12)
                         + (status.policyErrors().isEmpty() ? "" : "correct the policy, then: ")
                         + next.orElse("nothing to do"));
+    }
+
+    private void work() {
+        Map<Boolean, List<String>> running = status.work().unfinished().stream()
+                .collect(Collectors.partitioningBy(
+                        run -> run.state() == State.RUNNING, Collectors.mapping(StatusView::run, Collectors.toList())));
+        rows("running", running.getOrDefault(true, List.of()));
+        rows("unfinished", running.getOrDefault(false, List.of()));
+    }
+
+    private static String run(OpenWork.Unfinished run) {
+        return run.command() + " " + run.run()
+                + (run.nodes().isEmpty() ? "" : " on " + Plural.list(run.nodes(), NAMES))
+                + (run.state() == State.PAUSED ? " (paused)" : "")
+                + (run.next().startsWith("maintain --abort ") ? " (can only be aborted)" : "");
+    }
+
+    private void scope() {
+        List<String> scope = new ArrayList<>(
+                List.of("only this machine's runs; for those of others, use 'history --from-nodes' and 'access grants'"));
+        if (status.work().unfinished().stream()
+                .anyMatch(run -> run.command().equals(MaintenanceState.COMMAND) && run.state() != State.RUNNING)) {
+            scope.add(
+                    "if another person has aborted a maintenance, 'history --from-nodes' lists their later maintain run; then abort it here too");
+        }
+        rows("scope", scope);
     }
 
     private void results() {

@@ -236,6 +236,11 @@ final class FromNodesTest {
         as("ann", 4, "maintain --yes --resume " + id);
         assertThat(node.has(LOCK)).isFalse();
         assertThat(Files.readAllLines(log)).hasSize(1);
+
+        assertThat(as("ann", 0, "history --from-nodes --format json").json().findValuesAsString("command"))
+                .containsExactly("maintain", "maintain");
+        as("ann", 0, "maintain --yes --abort " + id);
+        assertThat(Program.in(directory.resolve("ann")).run("status").out()).doesNotContain("unfinished");
     }
 
     @Test
