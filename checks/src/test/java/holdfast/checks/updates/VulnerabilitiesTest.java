@@ -58,7 +58,7 @@ final class VulnerabilitiesTest {
         check(OLD, "", 90, 31, 90)
                 .fails("more than 30 days: openssl")
                 .showing("fixed in " + CURRENT)
-                .advising("maintain --upgrade --reboot if-needed");
+                .advising("maintain --upgrade --in-place");
         check(FeedSamples.data(8, "[]"), FeedSamples.node(OLD, ""), 31, 31, 31).fails("openssl");
     }
 
