@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Checks Ceph's own health, forgotten flags, and the redundancy of its pools. */
 @CheckInfo(
@@ -52,6 +54,7 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
     record Report(CephStatus status, List<CephStatus.HealthCheck> checks) {}
 
     private static final Pattern MONITORS = Pattern.compile("([1-9]\\d{0,3}) (none|running|stopped)");
+    private static final Pattern FLAGS = Pattern.compile("([a-z][a-z_,-]*) flag\\(s\\) set");
 
     static final Probe<Optional<Facts>> PROBE = Probe.command(
             "ceph.state",
@@ -123,6 +126,18 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
                 .advice("find the cause on these nodes: systemctl status 'ceph-mon@*'");
     }
 
+    /** Ceph lists pauserd and pausewr, but sets and unsets them together as pause. */
+    private static String advice(CephStatus.HealthCheck check) {
+        Matcher flags = FLAGS.matcher(check.message());
+        if (!check.code().equals("OSDMAP_FLAGS") || !flags.matches()) {
+            return Authentication.advice(check.code());
+        }
+        return Stream.of(flags.group(1).split(","))
+                .map(flag -> "ceph osd unset " + flag.replaceFirst("^pause(?:rd|wr)$", "pause"))
+                .distinct()
+                .collect(Collectors.joining("; ", "when the maintenance is done: ", ""));
+    }
+
     private static Verdict evaluate(Report report) {
         Faults faults = new Faults();
         for (CephStatus.HealthCheck check : report.checks()) {
@@ -133,9 +148,7 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
                 faults.add(
                         FaultId.of("health", check.code()),
                         "%s: %s".formatted(check.code(), check.message()),
-                        isFlag && check.code().equals("OSDMAP_FLAGS")
-                                ? "when the maintenance is done: ceph osd unset noout"
-                                : Authentication.advice(check.code()));
+                        advice(check));
             }
         }
         for (CephStatus.Pool pool : report.status().pools()) {

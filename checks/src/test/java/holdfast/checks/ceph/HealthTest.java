@@ -53,4 +53,22 @@ final class HealthTest {
         bench(new Health(), member("erasure-coded"))
                 .fails("pool ec has size 3 and min_size 2, so it accepts writes without redundancy");
     }
+
+    @Test
+    void adviceUnsetsEveryFlag() {
+        bench(new Health(), flagged("noout,nobackfill,norebalance,norecover"))
+                .fails("flag(s) set")
+                .advising(
+                        "ceph osd unset noout; ceph osd unset nobackfill; ceph osd unset norebalance; ceph osd unset norecover");
+        bench(new Health(), flagged("pauserd,pausewr,nodeep-scrub"))
+                .fails("flag(s) set")
+                .advising("done: ceph osd unset pause; ceph osd unset nodeep-scrub");
+    }
+
+    private static FakeSource flagged(String flags) {
+        return new FakeSource()
+                .outputs(
+                        "ceph.state",
+                        Transcripts.read("ceph-pve9/state-degraded.txt").replace("noout flag", flags + " flag"));
+    }
 }
