@@ -54,13 +54,15 @@ section("mappings", $mapped);
 # A guest that is migrating to this node has no configuration here yet. Snapshots start at the first [.
 for (@running) {
     my ($guest, $file) = @$_;
-    next unless -e "/etc/pve/local/$file";
-    my ($current) = split /^\[/m, slurp("/etc/pve/local/$file") // give_up("/etc/pve/local/$file: $!"), 2;
+    # Only ENOENT from the read itself is reliable: a migration can move the file after any earlier test.
+    my $config = slurp("/etc/pve/local/$file") // ($! == 2 ? next : give_up("/etc/pve/local/$file: $!"));
+    my ($current) = split /^\[/m, $config, 2;
     section("guest $guest", join "", map { /^(?:memory|balloon|rootfs|(?:ide|sata|scsi|virtio|efidisk|tpmstate|mp|net|hostpci|usb|serial|parallel|virtiofs|dev)\d+):/ ? "$_\n" : () } split /\n/, $current // "");
 }
 section("finished");
 }
 $time_limit = 2;
-my ($text, $status) = output(\&configured);
-if ($status) { print STDERR $status == 124 ? "timed out\n" : $text =~ /([^\n]*\n)$/; exit 1 }
+# Without buffering, an error follows the last complete section.
+my ($text, $status) = output(sub { local $| = 1; configured() });
+give_up($status == 124 ? "timed out" : $text =~ s/.*^#= \d+\n//msr) if $status;
 print $text;

@@ -14,8 +14,12 @@ sub mount_of {
     return -e ($path =~ s/\\040/ /gr) ? $mount || "/" : ();
 }
 
-# The lines of a configuration file, without snapshots and pending changes.
-sub current { my ($file) = @_; my ($text) = split /^\[/m, needed($file), 2; return split /\n/, $text // "" }
+# The lines of a configuration file, without snapshots and pending changes. A migration can move the file at any time (ENOENT).
+sub current {
+    my ($file) = @_;
+    my ($text) = split /^\[/m, slurp($file) // ($! == 2 ? "" : give_up("$file: $!")), 2;
+    return split /\n/, $text // "";
+}
 
 # The paths that a container needs on any member: raw mount entries, and bind mounts that are marked as shared.
 sub sources {
@@ -47,6 +51,7 @@ sub configured {
     return section("finished");
 }
 $time_limit = 2;
-my ($text, $status) = output(\&configured);
-give_up($status == 124 ? "timed out" : $text =~ /([^\n]*)\n$/) if $status;
+# Without buffering, an error follows the last complete section.
+my ($text, $status) = output(sub { local $| = 1; configured() });
+give_up($status == 124 ? "timed out" : $text =~ s/.*^#= \d+\n//msr) if $status;
 print $text;

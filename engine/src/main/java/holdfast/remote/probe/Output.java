@@ -54,10 +54,6 @@ public record Output(int exit, String stdout, String stderr, boolean truncated) 
 
     /** Returns a one-line error message. */
     public String errorMessage() {
-        return stderr.lines()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty())
-                .findFirst()
-                .orElse("exit status " + exit);
+        return Sections.firstMessage(stderr).orElse("exit status " + exit);
     }
 }

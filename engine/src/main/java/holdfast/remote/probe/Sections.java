@@ -47,12 +47,25 @@ public record Sections(Map<String, Section> all) {
         public String error() {
             return exit == 124
                     ? "timed out"
-                    : text.lines().filter(line -> !line.isBlank()).findFirst().orElse("no output");
+                    : firstMessage(text).orElse("no output");
         }
     }
 
     public Sections {
         all = Map.copyOf(all);
+    }
+
+    /** Returns the first line that is not blank, a marker or part of a section, such as the clocks on standard error. */
+    static Optional<String> firstMessage(String text) {
+        boolean inside = false;
+        for (String line : text.lines().toList()) {
+            if (line.startsWith("#: ") || isEnd(line, 0, line.length())) {
+                inside = line.startsWith("#: ");
+            } else if (!inside && !line.isBlank()) {
+                return Optional.of(line.strip());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Parses an output, omitting an unterminated section. */

@@ -77,6 +77,15 @@ final class SectionsTest {
     }
 
     @Test
+    void markersAndClocksAreNeverAnErrorMessage() {
+        String clocks = "\n" + SectionOutput.section("uptime", "12.5 20.1");
+        assertThat(new Output(1, "", clocks).errorMessage()).isEqualTo("exit status 1");
+        assertThat(new Output(1, "", "#= 0\n").errorMessage()).isEqualTo("exit status 1");
+        assertThat(new Output(1, "", clocks + "no such file\n").errorMessage()).isEqualTo("no such file");
+        assertThat(new Sections.Section("#: inner", 1).error()).isEqualTo("no output");
+    }
+
+    @Test
     void arbitraryTextNeverThrows() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             assertThat(Sections.parse(text)).isNotNull();
