@@ -14,9 +14,11 @@ import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.MemberState;
+import holdfast.model.quorum.VoteAdvice;
 import holdfast.model.quorum.Votes.CriticalVoter;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -52,17 +54,24 @@ public final class Margin implements Check.OfCluster<MemberState> {
         ClusterState.RespondingMember responder = reference.get();
         if (responder.count().quorate()
                 && cluster.names().size() == 1
-                && !responder.count().device()) {
+                && responder.count().deviceVotes() == 0) {
             return notApplicable("%s is the only member, so no other node's quorum depends on it", responder.node());
         }
         int wanted = policy.cluster().minMargin();
         int margin = cluster.margin(responder, Set.of());
         String voteSummary = Views.votes(responder.count());
-        return tooFewVotes(cluster, responder, margin, wanted, voteSummary)
+        String shared = cluster.deviceMember()
+                .map(member -> "; " + VoteAdvice.deviceOn(member))
+                .orElse("");
+        return tooFewVotes(cluster, responder, margin, wanted, voteSummary + shared)
+                .or(() -> twoNode(cluster, voteSummary))
                 .or(() -> wanted > 0 ? criticalVoters(cluster, voteSummary) : Optional.empty())
                 .or(() -> Views.unreachable(cluster))
                 .or(() -> Views.configUnread(cluster))
-                .orElseGet(() -> pass("%s; spare votes: %s", voteSummary, margin == 0 ? "none" : "%d".formatted(margin))
+                .or(() -> cluster.votes() instanceof Reading.Unknown<?>(var why)
+                        ? Optional.of(Verdict.unknown("%s", why))
+                        : Optional.empty())
+                .orElseGet(() -> pass("%s%s; spare votes: %s", voteSummary, shared, margin == 0 ? "none" : margin)
                         .evidence(voteSummary, "pvecm status"));
     }
 
@@ -87,9 +96,42 @@ public final class Margin implements Check.OfCluster<MemberState> {
                 .remedy(Views.refused(
                         "another member or a QDevice is needed to gain %s"
                                 .formatted(Plural.count(Math.max(1, wanted - margin), "more spare vote")),
-                        "restore the missing votes: see cluster.votes",
-                        "add a QDevice on a machine outside the cluster: pvecm qdevice setup ADDRESS",
-                        "or add another member by running this on the new node: pvecm add ADDRESS")));
+                        advice(cluster).toArray(String[]::new))));
+    }
+
+    private static List<String> advice(ClusterState cluster) {
+        String restore = "restore the missing votes: see cluster.votes";
+        if (cluster.deviceMember().isEmpty() && twoNodeMembers(cluster).isEmpty()) {
+            return List.of(
+                    restore,
+                    VoteAdvice.ADD_DEVICE,
+                    "or add another member by running this on the new node: pvecm add ADDRESS");
+        }
+        List<String> steps = new ArrayList<>(cluster.incomplete().isEmpty() ? List.of() : List.of(restore));
+        steps.addAll(cluster.deviceMember().isPresent() ? VoteAdvice.MOVE_DEVICE : VoteAdvice.REPLACE_TWO_NODE);
+        return steps;
+    }
+
+    private static List<String> twoNodeMembers(ClusterState cluster) {
+        return cluster.responding().stream()
+                .filter(member -> member.count().twoNode())
+                .map(ClusterState.RespondingMember::node)
+                .toList();
+    }
+
+    /** Fails whatever margin the policy requires: a cluster that may stop must still not split. */
+    private static Optional<Verdict> twoNode(ClusterState cluster, String voteSummary) {
+        List<String> members = twoNodeMembers(cluster);
+        if (members.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(fail("%s, because %s", voteSummary, VoteAdvice.TWO_NODE)
+                .comparedOn("two-node", members)
+                .expected("at most one partition has quorum")
+                .actual("two_node: 1")
+                .evidence(Views.evidence(cluster))
+                .remedy(Views.refused(
+                        "a third vote from another machine is needed", advice(cluster).toArray(String[]::new))));
     }
 
     /** Fails if the margin is sufficient, but a single voter has more votes than the margin. */

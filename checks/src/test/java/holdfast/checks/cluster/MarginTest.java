@@ -4,9 +4,14 @@ import static holdfast.checks.cluster.MemberFixture.hung;
 import static holdfast.checks.cluster.MemberFixture.in;
 import static holdfast.checks.cluster.MemberFixture.stopped;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.audit.check.Severity;
+import holdfast.testkit.FakeSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class MarginTest {
 
@@ -29,6 +34,22 @@ final class MarginTest {
                     text -> text.replaceFirst("quorum_votes: 1", "quorum_votes: 3"),
                     text -> text.replace("node.0.quorum_votes (u32) = 1", "node.0.quorum_votes (u32) = 3"));
 
+    /** Returns pve2 with a running corosync-qnetd, and with this result of resolving the QDevice host. */
+    private static FakeSource withQnetd(String resolved, int status) {
+        MemberFixture member = in("device-ffsplit-seen-by-2");
+        return member.source()
+                .outputs(
+                        "cluster.corosync",
+                        section("map", member.map())
+                                + section("links", member.links())
+                                + section("qnetd-host", resolved + "        STREAM arbiter.example", status)
+                                + section("qnetd-addresses", """
+                                        2: vmbr0    inet 192.0.2.200/24 scope global vmbr0
+                                        2: vmbr0    inet6 fd81::42/64 scope global nodad
+                                        """)
+                                + finished());
+    }
+
     // ------------------------------------------------------------------ pass
 
     @Test
@@ -48,9 +69,9 @@ final class MarginTest {
     }
 
     @Test
-    void twoNodeOptionAllowsLosingOne() {
-        bench(new Margin(), in("two-node").source(), in("two-node").as(2).source())
-                .passes("2 of 2 votes, 1 needed; spare votes: 1");
+    void qnetdThatServesAnotherClusterIsNoFault() {
+        bench(new Margin(), in("device-ffsplit").source(), withQnetd("192.0.2.20", 0))
+                .passes("QDevice included; spare votes: 1");
     }
 
     @Test
@@ -77,6 +98,36 @@ final class MarginTest {
                 .advising("pvecm qdevice setup")
                 .refusesToFix("holdfast does not force quorum")
                 .refusesToFix("another member or a QDevice is needed to gain 1 more spare vote");
+    }
+
+    @Test
+    void twoNodeOptionFailsWhateverMarginIsRequired() {
+        bench(new Margin(), in("two-node").source(), in("two-node").as(2).source())
+                .fails("two_node is set: if the network between the members fails, both stay quorate")
+                .advising("remove two_node")
+                .advising("pvecm qdevice setup");
+        bench(new Margin(), in("two-node").source())
+                .under("cluster: { min_margin: 0 }")
+                .fails("two_node is set");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"192.0.2.200", "fd81::42", "127.0.1.1"})
+    void qdeviceOnAnyAddressOfMemberIsNoSpareVote(String address) {
+        bench(new Margin(), in("device-ffsplit").source(), withQnetd(address, 0))
+                .fails("has 0 spare votes")
+                .fails("the QDevice runs on pve2")
+                .advising("pvecm qdevice remove");
+    }
+
+    @Test
+    void qdeviceOnLinkAddressIsRecognizedWithoutQueryingItsMember() {
+        bench(
+                        new Margin(),
+                        in("device-ffsplit")
+                                .map(text -> text.replace("192.0.2.20", "192.0.2.12"))
+                                .source())
+                .fails("the QDevice runs on pve2");
     }
 
     @Test
@@ -144,6 +195,12 @@ final class MarginTest {
     void unreachableMemberMakesResultUnknown() {
         bench(new Margin(), in("quorate").source(), stopped()).isUnknown("pve2 could not be queried");
         bench(new Margin(), stopped()).isUnknown("no member reported its quorum state");
+    }
+
+    @Test
+    void unresolvedQdeviceHostOnMemberWithQnetdIsUnknown() {
+        bench(new Margin(), in("device-ffsplit").source(), withQnetd("", 2))
+                .isUnknown("could not determine whether the QDevice runs on pve2");
     }
 
     @Test

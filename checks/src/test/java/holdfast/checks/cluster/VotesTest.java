@@ -4,8 +4,10 @@ import static holdfast.checks.cluster.MemberFixture.hung;
 import static holdfast.checks.cluster.MemberFixture.in;
 import static holdfast.checks.cluster.MemberFixture.stopped;
 import static holdfast.testkit.CheckBench.bench;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
+import holdfast.model.proxmox.Quorum;
 import holdfast.testkit.SectionOutput;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -197,5 +199,15 @@ final class VotesTest {
                                                 + SectionOutput.finished()))
                 .isUnknown(
                         "the running corosync configuration could not be read on pve1 (map: Failed to initialize the cmap API");
+    }
+
+    /** The flag and the row are those of Proxmox VE 9.2 after {@code pvecm qdevice remove}. */
+    @Test
+    void removedQdeviceIsNotMentioned() {
+        MemberFixture removed = in("quorate")
+                .count(text -> text.replaceFirst("(Flags: +Quorate)", "$1 Qdevice")
+                        + "         0          0            Qdevice (votes 0)\n");
+        bench(new Votes(), removed.source()).passes("3 of 3 votes are present");
+        assertThat(Views.votes(Quorum.PROBE.read(removed.source()).orThrow())).isEqualTo("3 of 3 votes, 2 needed");
     }
 }

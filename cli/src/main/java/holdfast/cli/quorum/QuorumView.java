@@ -233,7 +233,7 @@ final class QuorumView {
                             step.master() ? "HA master" : "")
                     .filter(text -> !text.isEmpty())
                     .collect(Collectors.joining(", "));
-            String text = !step.present()
+            String text = !step.present() && step.possible()
                     ? "already offline"
                     : step.possible()
                             ? "%s%s"

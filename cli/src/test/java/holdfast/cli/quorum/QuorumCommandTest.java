@@ -100,6 +100,26 @@ final class QuorumCommandTest {
     }
 
     @Test
+    void qdeviceOnMemberIsLostWithIt() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2).device("ffsplit")) {
+            cluster.node(2).file("/state/pids/corosync-qnetd", "700\n");
+            assertThat(reason(cluster, 3, "--without", "pve2"))
+                    .contains("could not determine whether the QDevice runs on pve2");
+
+            // The server has none of the QDevice's addresses, so it serves other clusters.
+            cluster.node(2).file("/state/hosts/192.0.2.20", "192.0.2.20      STREAM 192.0.2.20\n");
+            cluster.node(2).file("/state/addresses.700", "2: eth0    inet 192.0.2.200/24 scope global eth0\n");
+            assertThat(reason(cluster, 0, "--without", "pve2")).contains("QDevice included");
+
+            cluster.node(2).file("/state/addresses.700", "2: eth0    inet 192.0.2.20/24 scope global eth0\n");
+            golden("device-on-member", cluster, "--plan");
+            assertThat(json(cluster).at("/votes/margin").asInt()).isZero();
+            assertThat(reason(cluster, 1, "--without", "pve2")).contains("the QDevice runs on pve2");
+            assertThat(reason(cluster, 0, "--without", "pve1")).contains("QDevice included");
+        }
+    }
+
+    @Test
     void partitionIsReportedFromBothSides() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(5)) {
             cluster.partition(cluster.node(4), cluster.node(5));

@@ -16,6 +16,8 @@ import holdfast.model.proxmox.ConfigFiles;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.model.proxmox.Quorum;
+import holdfast.model.quorum.ClusterState;
+import holdfast.model.quorum.MemberState;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
@@ -210,7 +212,20 @@ final class Assessor {
                         ? Boolean.compare(one.quorate(), other.quorate())
                         : Integer.compare(one.total(), other.total()))
                 .map(best -> new ClusterResult.Count(
-                        best.quorate(), best.total(), best.expected(), best.needed(), best.margin()));
+                        best.quorate(),
+                        best.total(),
+                        best.expected(),
+                        best.needed(),
+                        ClusterState.margin(best, best.deviceVotes() > 0 && hasDeviceOnMember(members))));
+    }
+
+    private static boolean hasDeviceOnMember(List<Evaluator.Read> members) {
+        return new ClusterState(members.stream()
+                        .map(member -> new ClusterState.MemberView(
+                                member.name(), member.source().then(MemberState.PROBE::read)))
+                        .toList())
+                .deviceMember()
+                .isPresent();
     }
 
     private static Optional<ConfigSnapshot> config(List<Evaluator.Read> members) {

@@ -69,7 +69,17 @@ public record Quorum(
         return total - needed;
     }
 
-    /** Whether a QDevice is configured and registered. */
+    /** Returns the QDevice's votes that this member counts. */
+    public int deviceVotes() {
+        return members.stream().filter(row -> row.id() == 0).mapToInt(Voter::votes).sum();
+    }
+
+    /** Whether one of two members has quorum on its own ({@code two_node}). */
+    public boolean twoNode() {
+        return flags.contains("2Node");
+    }
+
+    /** Whether a QDevice is registered. The flag remains after {@code pvecm qdevice remove} until corosync restarts. */
     public boolean device() {
         return flags.contains("Qdevice");
     }

@@ -4,6 +4,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * The QDevice's client on one member ({@code corosync-qdevice-tool -s}).
@@ -17,6 +18,24 @@ public record QuorumDevice(String state, String host, String algorithm) {
     /** Whether this member talks to qnetd. */
     public boolean connected() {
         return state.equals("Connected");
+    }
+
+    /** Whether the QDevice host resolves to an address of a local corosync-qnetd. Without one, the sections are absent. */
+    static Reading<Boolean> isServedLocally(Sections sections) {
+        if (sections.section("qnetd-host").isEmpty()) {
+            return Reading.known(false);
+        }
+        if (!sections.text("qnetd-host").isKnown()) {
+            return Reading.unknown("the QDevice host could not be resolved");
+        }
+        return sections.text("qnetd-addresses")
+                .map(own -> sections.required("qnetd-host")
+                        .lines()
+                        .map(line -> line.split("[\\s%]", 2)[0])
+                        .anyMatch(address -> address.startsWith("127.")
+                                || Pattern.compile("inet6? " + Pattern.quote(address) + "[/ ]")
+                                        .matcher(own)
+                                        .find()));
     }
 
     static Reading<QuorumDevice> of(Sections sections) {

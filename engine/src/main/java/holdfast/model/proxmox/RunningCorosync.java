@@ -14,8 +14,10 @@ import java.util.OptionalInt;
  * @param settings the effective settings, or why they could not be read
  * @param links the links, or why they could not be read
  * @param device the QDevice client; unknown if it is not running or not installed
+ * @param servesDevice whether the server of this cluster's own QDevice runs on the member, or in one of its containers
  */
-public record RunningCorosync(Reading<Settings> settings, Reading<Links> links, Reading<QuorumDevice> device) {
+public record RunningCorosync(
+        Reading<Settings> settings, Reading<Links> links, Reading<QuorumDevice> device, Reading<Boolean> servesDevice) {
 
     /**
      * The running settings.
@@ -52,13 +54,24 @@ public record RunningCorosync(Reading<Settings> settings, Reading<Links> links, 
     /**
      * The prefixes exclude {@code totem.key}, which can contain the cluster's shared secret. Each tool takes a few
      * milliseconds, so running them in sequence is cheaper than an extra process for each.
+     *
+     * <p>A corosync-qnetd on the member may serve only other clusters, so the addresses that it can have are compared
+     * with the QDevice host. That host is read from the file, because the server also votes while corosync is stopped.
      */
     private static final Probe<RunningCorosync> STATE = Probe.command(
             "cluster.corosync",
             Sections.SHELL + """
                     section map corosync-cmapctl totem.c totem.secauth totem.transport nodelist. quorum. runtime.votequorum.
                     section links corosync-cfgtool -s
-                    if command -v corosync-qdevice-tool >/dev/null; then section device corosync-qdevice-tool -s; fi
+                    addresses() { ip -o addr show || return; for pid in $servers; do nsenter -t "$pid" -n ip -o addr show || return; done; }
+                    if command -v corosync-qdevice-tool >/dev/null; then
+                        section device corosync-qdevice-tool -s
+                        if servers=$(pgrep -x corosync-qnetd) || [ $? != 1 ]; then
+                            host=$(sed -n 's/^[[:space:]]*host[[:space:]]*:[[:space:]]*\\([^[:space:]]*\\).*/\\1/p' /etc/corosync/corosync.conf)
+                            section qnetd-host timeout 2 getent ahosts -- "$host"
+                            section qnetd-addresses addresses
+                        fi
+                    fi
                     """ + Sections.LAST,
             Duration.ofSeconds(5),
             output -> of(Sections.parse(output.stdout()).finished()));
@@ -76,7 +89,8 @@ public record RunningCorosync(Reading<Settings> settings, Reading<Links> links, 
                 parsed(sections.text("links"), Links::parse),
                 sections.section("device").isEmpty()
                         ? Reading.unknown("corosync-qdevice is not installed")
-                        : QuorumDevice.of(sections));
+                        : QuorumDevice.of(sections),
+                QuorumDevice.isServedLocally(sections));
     }
 
     private static <T> Reading<T> parsed(Reading<String> text, java.util.function.Function<String, T> parser) {

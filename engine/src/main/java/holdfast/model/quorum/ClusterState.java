@@ -153,7 +153,7 @@ public final class ClusterState {
             return conf().flatMap(CorosyncConf::device)
                             .filter(device -> device.votes() > 0)
                             .isPresent()
-                    && count.members().stream().noneMatch(row -> row.id() == 0 && row.votes() > 0);
+                    && count.deviceVotes() == 0;
         }
 
         /** Returns the configured votes, or the expected votes if that is more. */
@@ -303,7 +303,28 @@ public final class ClusterState {
                     boolean agreed =
                             counts.stream().allMatch(count -> count.needed() == needed && count.expected() == expected);
                     return responder.state().votes().map(votes -> agreed ? votes : votes.disputed(expected, needed));
-                });
+                })
+                .then(this::withDeviceMember);
+    }
+
+    /** Only a member itself knows all of its addresses. */
+    private Reading<Votes> withDeviceMember(Votes votes) {
+        Reading<Votes> result = Reading.known(votes);
+        if (votes.device().isPresent() && votes.deviceMember().isEmpty()) {
+            for (MemberState state : states().toList()) {
+                Reading<Boolean> serves = state.servesDevice();
+                if (serves.matches(known -> known)) {
+                    return Reading.known(votes.withDeviceOn(Optional.of(state.name())));
+                }
+                result = result.then(known -> serves.map(ignored -> known));
+            }
+        }
+        return result;
+    }
+
+    /** Returns the member that runs the server of the cluster's own QDevice. */
+    public Optional<String> deviceMember() {
+        return votes().toOptional().flatMap(Votes::deviceMember);
     }
 
     /** Returns the partitions among the responding members; a healthy cluster has one. */
@@ -539,17 +560,23 @@ public final class ClusterState {
 
     /**
      * Returns how many more votes can be lost, by the most conservative count among the members with the same quorum
-     * state as this one.
+     * state as this one. The votes of a QDevice on a member are not spare, because they are lost with that member.
      *
      * @param without the IDs of members to ignore
      */
     public int margin(RespondingMember responder, Set<Integer> without) {
+        boolean shared = deviceMember().isPresent();
         return responding().stream()
                 .filter(other -> other.count().quorate() == responder.count().quorate()
                         && idOf(other.node()).stream().noneMatch(without::contains))
-                .mapToInt(other -> other.count().margin())
+                .mapToInt(other -> margin(other.count(), shared))
                 .min()
-                .orElse(responder.count().margin());
+                .orElse(margin(responder.count(), shared));
+    }
+
+    /** Returns the spare votes in one member's count; negative only without quorum. */
+    public static int margin(Quorum count, boolean deviceOnMember) {
+        return count.margin() - (deviceOnMember ? Math.min(count.deviceVotes(), Math.max(0, count.margin())) : 0);
     }
 
     /** The members whose corosync counts fewer votes than are configured, or than it expects. */

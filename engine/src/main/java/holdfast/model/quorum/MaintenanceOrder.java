@@ -25,6 +25,7 @@ public record MaintenanceOrder(List<Step> steps) {
      * @param guests how many guests must migrate or wait; empty if unknown
      * @param services its HA resources; empty if unknown
      * @param master whether it is the HA master
+     * @param servesDevice whether it runs the QDevice's server, which votes even if the member is absent
      */
     public record Step(
             String name,
@@ -32,11 +33,12 @@ public record MaintenanceOrder(List<Step> steps) {
             Forecast forecast,
             Optional<Integer> guests,
             Optional<List<HighAvailability.Service>> services,
-            boolean master) {
+            boolean master,
+            boolean servesDevice) {
 
         /** Whether quorum survives it. */
         public boolean possible() {
-            return !present || forecast.quorate();
+            return (!present && !servesDevice) || forecast.quorate();
         }
     }
 
@@ -68,7 +70,8 @@ public record MaintenanceOrder(List<Step> steps) {
                     ha.map(services -> services.on(voter.name())),
                     ha.flatMap(HighAvailability::master)
                             .filter(voter.name()::equals)
-                            .isPresent()));
+                            .isPresent(),
+                    votes.servesDevice(voter)));
         }
         // Members that cannot be taken down come last, so that the earlier steps can still be done.
         steps.sort(Comparator.comparingInt((Step step) -> step.possible() ? 0 : 1)

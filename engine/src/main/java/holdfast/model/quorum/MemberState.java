@@ -85,7 +85,30 @@ public record MemberState(
 
     /** The votes as this member's corosync counts them. */
     public Reading<Votes> votes() {
-        return count.then(known -> settings().map(settings -> votes(known, settings)));
+        return count.then(known -> settings().map(settings -> votes(known, settings)))
+                .then(votes -> votes.device().isEmpty()
+                        ? Reading.known(votes)
+                        : servesDevice()
+                                .map(serves -> votes.withDeviceOn(serves ? Optional.of(name()) : deviceAddressOwner())));
+    }
+
+    /** Whether the server of the cluster's QDevice runs on this member. */
+    Reading<Boolean> servesDevice() {
+        return switch (corosync.then(RunningCorosync::servesDevice)) {
+            case Reading.Known<Boolean> known -> known;
+            case Reading.Unknown<Boolean>(var why) ->
+                Reading.unknown("could not determine whether the QDevice runs on %s: %s", name(), why);
+        };
+    }
+
+    /** Returns the member whose name or link address is the QDevice host. That member need not be queried. */
+    private Optional<String> deviceAddressOwner() {
+        return settings().toOptional().map(RunningCorosync.Settings::conf).flatMap(conf -> conf.device()
+                .flatMap(device -> conf.nodes().stream()
+                        .filter(node -> node.name().equalsIgnoreCase(device.host())
+                                || node.addresses().contains(device.host()))
+                        .map(CorosyncConf.ConfNode::name)
+                        .findFirst()));
     }
 
     private static Votes votes(Quorum count, RunningCorosync.Settings settings) {
@@ -124,7 +147,7 @@ public record MemberState(
     private static Votes.Rules rules(Quorum count, RunningCorosync.Settings settings, List<Votes.Voter> voters) {
         CorosyncConf.Rules configured = settings.conf().rules();
         return new Votes.Rules(
-                count.flags().contains("2Node"),
+                count.twoNode(),
                 count.flags().contains("WaitForAll"),
                 count.flags().contains("LastManStanding"),
                 configured.lastManStandingWindowMillis(),

@@ -163,6 +163,9 @@ public final class QuorumAssessment {
             links();
             clocks();
             device(votes);
+            if (reference.get().count().twoNode()) {
+                notes.add(VoteAdvice.TWO_NODE + ". Replace it with a QDevice: holdfast checks cluster.margin");
+            }
             highAvailability(forecast, votes);
         }
         Decision decision =
@@ -356,12 +359,11 @@ public final class QuorumAssessment {
     /** The responding members must form a quorum and be a majority of the members they see. */
     private void enough(ClusterState.RespondingMember reference, Optional<Votes> votes) {
         if (votes.isEmpty()) {
-            unknown.add("%s did not report its running corosync configuration: %s"
-                    .formatted(
-                            reference.node(),
-                            reference.state().settings() instanceof Reading.Unknown<?>(var why)
-                                    ? why
-                                    : "reason unknown"));
+            if (reference.state().settings() instanceof Reading.Unknown<?>(var why)) {
+                unknown.add("%s did not report its running corosync configuration: %s".formatted(reference.node(), why));
+            } else if (cluster.votes() instanceof Reading.Unknown<?>(var why)) {
+                unknown.add(why);
+            }
             return;
         }
         if (!reference.count().quorate()) {
@@ -448,6 +450,9 @@ public final class QuorumAssessment {
             return;
         }
         String sum = "%d of %d votes present, %d needed".formatted(count.present(), count.configured(), count.needed());
+        String shared = cluster.deviceMember()
+                .map(member -> "; " + VoteAdvice.deviceOn(member))
+                .orElse("");
         if (votes.filter(Votes::single).isPresent()) {
             arithmetic.add("%s; this is the only member, so no other node depends on its vote".formatted(sum));
             return;
@@ -459,7 +464,7 @@ public final class QuorumAssessment {
                             conservativeCount(reference, count.margin()),
                             spareVotes(count.margin()),
                             query.minMargin(),
-                            missing()));
+                            shared + missing()));
             suggestSpareVotes(votes);
             return;
         }
@@ -478,7 +483,7 @@ public final class QuorumAssessment {
                 return;
             }
         }
-        arithmetic.add("%s, %s".formatted(sum, spareVotes(count.margin())));
+        arithmetic.add("%s, %s%s".formatted(sum, spareVotes(count.margin()), shared));
     }
 
     /** If one member counts fewer votes than the others, its count applies. */
@@ -510,6 +515,9 @@ public final class QuorumAssessment {
             if (!notCounting.isEmpty()) {
                 next.add("on %s: systemctl restart corosync-qdevice".formatted(String.join(", ", notCounting)));
                 next.add("if the problem persists, on the QDevice host: systemctl status corosync-qnetd");
+            }
+            if (known.deviceMember().isPresent()) {
+                next.addAll(VoteAdvice.MOVE_DEVICE);
             }
             // A cluster with two votes can never spare one.
             if (known.configured() < 3 && !known.rules().twoNode()) {

@@ -39,8 +39,15 @@ public record Votes(
      * The QDevice.
      *
      * @param votes its votes, in addition to the members'
+     * @param member the member that runs its server, and with which its votes are lost
      */
-    public record Device(int votes, Algorithm algorithm) {}
+    public record Device(int votes, Algorithm algorithm, Optional<String> member) {
+
+        /** Creates a QDevice outside the cluster. */
+        public Device(int votes, Algorithm algorithm) {
+            this(votes, algorithm, Optional.empty());
+        }
+    }
 
     /** How qnetd decides which partition gets the QDevice's votes. */
     public enum Algorithm {
@@ -126,6 +133,26 @@ public record Votes(
                 new Rules(rules.twoNode(), rules.waitForAll(), false, rules.windowMillis(), new TieBreaker.None()));
     }
 
+    /** Returns a copy whose QDevice is lost with this member. */
+    Votes withDeviceOn(Optional<String> member) {
+        return new Votes(
+                voters,
+                device.map(known -> new Device(known.votes(), known.algorithm(), member)),
+                quorate,
+                expected,
+                needed,
+                rules);
+    }
+
+    /** Returns the member that runs the QDevice's server. */
+    public Optional<String> deviceMember() {
+        return device.flatMap(Device::member);
+    }
+
+    boolean servesDevice(Voter voter) {
+        return deviceMember().filter(voter.name()::equalsIgnoreCase).isPresent();
+    }
+
     /** Whether the cluster has a single member and no QDevice. */
     public boolean single() {
         return voters.size() == 1 && device.isEmpty();
@@ -205,6 +232,26 @@ public record Votes(
      * @param lost member IDs; absent members have no effect
      */
     public Forecast without(Set<Integer> lost) {
+        if (present().stream().noneMatch(Voter::deviceVote)
+                || voters.stream().noneMatch(voter -> lost.contains(voter.id()) && servesDevice(voter))) {
+            return withoutMembers(lost);
+        }
+        // The server votes even while corosync on its member is stopped, so this also applies to an absent member.
+        List<Voter> left =
+                present().stream().filter(voter -> !lost.contains(voter.id())).toList();
+        return new Forecast(
+                quorate && own(left) >= needed,
+                own(left),
+                needed,
+                "%s would remain, %s needed; %s"
+                        .formatted(
+                                votesOf(own(left), expected),
+                                are(needed),
+                                VoteAdvice.deviceOn(deviceMember().orElseThrow())),
+                false);
+    }
+
+    private Forecast withoutMembers(Set<Integer> lost) {
         List<Voter> before = present();
         List<Voter> left =
                 before.stream().filter(voter -> !lost.contains(voter.id())).toList();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.quorum.Votes.TieBreaker;
 import java.util.HashSet;
+import holdfast.remote.probe.Reading;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -253,5 +254,32 @@ final class VotesTest {
         Votes two = withDevice(2, new Votes.Device(1, Votes.Algorithm.OTHER), Set.of(1, 2));
         assertThat(two.without(Set.of(2)).quorate()).isFalse();
         assertThat(two.without(Set.of(2)).because()).contains("the QDevice's vote cannot be predicted");
+    }
+
+    @Test
+    void deviceOnMemberIsLostWithIt() {
+        Votes.Device device = new Votes.Device(1, Votes.Algorithm.FFSPLIT, Optional.of("n2"));
+        Votes two = withDevice(2, device, Set.of(1, 2));
+        assertThat(two.without(Set.of(1)).quorate()).isTrue();
+        assertThat(two.criticalVoters()).extracting(Votes.CriticalVoter::name).containsExactly("n2");
+        Votes four = withDevice(4, device, Set.of(1, 2, 3, 4));
+        assertThat(four.without(Set.of(2)).quorate()).isTrue();
+        assertThat(four.without(Set.of(3, 4)).quorate()).isTrue();
+        assertThat(four.without(Set.of(2, 3)).quorate()).isFalse();
+    }
+
+    @Test
+    void memberWithStoppedCorosyncIsStillNeededForItsDevice() {
+        Votes votes = new Votes(
+                List.of(new Votes.Voter(1, "n1", 1, true, true, false), new Votes.Voter(2, "n2", 1, false, false, false)),
+                Optional.of(new Votes.Device(1, Votes.Algorithm.FFSPLIT, Optional.of("n2"))),
+                true,
+                3,
+                2,
+                Votes.Rules.NONE);
+        assertThat(votes.without(Set.of(2)).quorate()).isFalse();
+        assertThat(MaintenanceOrder.of(votes, Reading.unknown("not read"), Reading.unknown("not read"))
+                        .steps())
+                .noneMatch(MaintenanceOrder.Step::possible);
     }
 }
