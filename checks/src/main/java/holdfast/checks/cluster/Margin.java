@@ -131,7 +131,8 @@ public final class Margin implements Check.OfCluster<MemberState> {
                 .actual("two_node: 1")
                 .evidence(Views.evidence(cluster))
                 .remedy(Views.refused(
-                        "a third vote from another machine is needed", advice(cluster).toArray(String[]::new))));
+                        "a third vote from another machine is needed",
+                        advice(cluster).toArray(String[]::new))));
     }
 
     /** Fails if the margin is sufficient, but a single voter has more votes than the margin. */

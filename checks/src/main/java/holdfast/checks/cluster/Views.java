@@ -100,7 +100,11 @@ final class Views {
 
     static String votes(Quorum count) {
         return "%d of %d votes, %d needed%s"
-                .formatted(count.total(), count.expected(), count.needed(), count.deviceVotes() > 0 ? ", QDevice included" : "");
+                .formatted(
+                        count.total(),
+                        count.expected(),
+                        count.needed(),
+                        count.deviceVotes() > 0 ? ", QDevice included" : "");
     }
 
     static String names(List<ClusterState.RespondingMember> responding) {

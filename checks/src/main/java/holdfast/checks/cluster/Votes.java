@@ -53,7 +53,9 @@ public final class Votes implements Check.OfCluster<MemberState> {
                     Quorum count = cluster.responding().get(0).count();
                     return pass(
                                     "%d of %d votes are present%s",
-                                    count.total(), count.expected(), count.deviceVotes() > 0 ? ", including the QDevice" : "")
+                                    count.total(),
+                                    count.expected(),
+                                    count.deviceVotes() > 0 ? ", including the QDevice" : "")
                             .evidence(Views.votes(count), "pvecm status");
                 });
     }

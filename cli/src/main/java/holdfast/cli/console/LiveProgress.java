@@ -1,6 +1,5 @@
 package holdfast.cli.console;
 
-import java.util.stream.IntStream;
 import holdfast.audit.scan.Progress;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -62,7 +61,11 @@ public final class LiveProgress implements Progress, RolloutListener, AutoClosea
     /** Starts drawing these lines instead, wrapped to the terminal's width. */
     public synchronized void start(Supplier<List<String>> lines) {
         content = () -> lines.get().stream()
-                .flatMap(line -> Text.wrap(line.substring(0, line.length() - line.stripLeading().length()), line.stripLeading(), terminal.columns() - 1).stream())
+                .flatMap(line -> Text.wrap(
+                        line.substring(0, line.length() - line.stripLeading().length()),
+                        line.stripLeading(),
+                        terminal.columns() - 1)
+                        .stream())
                 .map(this::clipped)
                 .limit(MOST_ROWS)
                 .toList();
@@ -222,7 +225,10 @@ public final class LiveProgress implements Progress, RolloutListener, AutoClosea
     }
 
     private void erase() {
-        if (!drawn.isEmpty()) { terminal.err().print(erasure()); drawn = List.of(); }
+        if (!drawn.isEmpty()) {
+            terminal.err().print(erasure());
+            drawn = List.of();
+        }
     }
 
     @Override

@@ -257,7 +257,8 @@ final class HistoryView {
                 maintenance.filter(one -> one.state() == State.PAUSED || one.state() == State.UNFINISHED);
         if (open.isPresent()) {
             println("next: %s maintain %s %s"
-                    .formatted(RunOptions.program(), open.get().needsAbort() ? "--abort" : "--resume", clean(run.id())));
+                    .formatted(
+                            RunOptions.program(), open.get().needsAbort() ? "--abort" : "--resume", clean(run.id())));
             return;
         }
         println(

@@ -29,7 +29,10 @@ record ForeignAbort(LockTakeover takeover, String run, MaintainView console, Not
                                 "a command or a person may still be working on this node, and its guests will return to it; contact the holder first"));
             }
             if (lock.mayBeActive()) {
-                console.lines("warning", List.of("the run has made progress recently, so it may still be active; contact the holder first"));
+                console.lines(
+                        "warning",
+                        List.of(
+                                "the run has made progress recently, so it may still be active; contact the holder first"));
             }
         }
         takeover.unread().forEach(why -> notices.error("the lock could not be read on " + Clean.line(why, 500)));

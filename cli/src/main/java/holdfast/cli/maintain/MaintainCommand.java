@@ -1,10 +1,9 @@
 package holdfast.cli.maintain;
 
-import holdfast.base.text.Shell;
-import java.util.stream.Collectors;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.checks.host.NextKernel;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -59,6 +58,7 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -289,8 +289,8 @@ public final class MaintainCommand implements Callable<Integer> {
                     || (foreign.isPresent() && !foreign.get().takeLocks(settings))) {
                 console.result(Optional.empty(), plans, List.of(), isFinished ? code : 1);
                 if (state.nodes().isEmpty()) {
-console.next(NextSteps.reboots(plans, List.of(), target()));
-}
+                    console.next(NextSteps.reboots(plans, List.of(), target()));
+                }
                 return isFinished ? code : 1;
             }
             guard.acquire();
@@ -303,9 +303,9 @@ console.next(NextSteps.reboots(plans, List.of(), target()));
                 code = run.exitCode(code, archive);
                 console.result(Optional.of(state.origin()), plans, outcomes, code);
                 console.next(NextSteps.after(state, outcomes, confirmation.isGiven()));
-if (state.wasAborted() || !NextSteps.isUnfinished(state, outcomes)) {
-console.next(NextSteps.reboots(plans, outcomes, target()));
-}
+                if (state.wasAborted() || !NextSteps.isUnfinished(state, outcomes)) {
+                    console.next(NextSteps.reboots(plans, outcomes, target()));
+                }
                 foreign.ifPresent(ForeignAbort::showRemaining);
                 return code;
             }

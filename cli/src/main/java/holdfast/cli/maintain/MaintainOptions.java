@@ -161,7 +161,7 @@ final class MaintainOptions {
                 Optional.empty(),
                 false,
                 List.of(),
-inPlace);
+                inPlace);
     }
 
     /** Returns the request for a resumed run. Its actions are fixed, so that all nodes get the same. */
@@ -188,7 +188,9 @@ inPlace);
                 Optional.ofNullable(deadline).map(text -> deadline(text, now)),
                 acceptChanges,
                 Stream.concat(base.allowedRemovals().stream(), allowedRemovals.stream())
-                        .distinct().toList(), base.inPlace());
+                        .distinct()
+                        .toList(),
+                base.inPlace());
         if (request.inPlace() && request.mayReboot()) {
             throw new UsageError(
                     "--in-place cannot be combined with --reboot, --run or --pause drained, which drain the node; upgrade in place first, and then start a second run");

@@ -1,7 +1,7 @@
 package holdfast.cli.maintain;
 
-import holdfast.cli.console.LiveProgress;
 import holdfast.base.text.Clean;
+import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.operation.journal.JournalException;
@@ -56,9 +56,9 @@ final class MaintainRun implements Maintenance.Listener, Pacing {
             run.begin(scope, /* isDryRun= */ false);
             // Printed first, because a killed process prints nothing.
             progress.interrupt("if this run is interrupted: " + again);
-if (isLive) {
-progress.start(waits::lines);
-}
+            if (isLive) {
+                progress.start(waits::lines);
+            }
             run.onInterrupt(
                     () -> {
                         interrupted.countDown();

@@ -2,10 +2,8 @@ package holdfast.cli.maintain;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.cli.options.RunOptions;
 import holdfast.model.quorum.Headroom;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.MaintainedNode;

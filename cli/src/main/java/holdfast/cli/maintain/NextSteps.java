@@ -49,7 +49,8 @@ final class NextSteps {
                     : List.of(
                             leftSomething(state, outcomes)
                                     ? "The maintenance is aborted. holdfast does not clear what is still set; run those commands on a node."
-                                    : outcomes.stream().anyMatch(outcome -> outcome.status() == NodeOutcome.Status.ABORTED)
+                                    : outcomes.stream()
+                                                    .anyMatch(outcome -> outcome.status() == NodeOutcome.Status.ABORTED)
                                             ? "The maintenance is aborted, and its flags and lock are cleared."
                                             : "The maintenance is aborted, and its lock is released.");
         }
@@ -61,7 +62,8 @@ final class NextSteps {
                                 || outcome.status() == NodeOutcome.Status.NOT_STARTED)) {
             lines.add("to continue:  " + command("--resume", state.origin()) + confirmed);
         }
-        if (isUnfinished || outcomes.stream().anyMatch(outcome -> !outcome.stillSet().isEmpty())) {
+        if (isUnfinished
+                || outcomes.stream().anyMatch(outcome -> !outcome.stillSet().isEmpty())) {
             lines.add("to abort:     " + abort);
         }
         return lines;
@@ -75,10 +77,14 @@ final class NextSteps {
     static List<String> reboots(List<NodePlan> plans, List<NodeOutcome> outcomes, String target) {
         List<MaintainedNode> nodes = Stream.concat(
                         plans.stream()
-                                .filter(plan -> !plan.remarks().getOrDefault(Remark.REBOOT_NEEDED, List.of()).isEmpty())
+                                .filter(plan -> !plan.remarks()
+                                        .getOrDefault(Remark.REBOOT_NEEDED, List.of())
+                                        .isEmpty())
                                 .map(NodePlan::node),
                         outcomes.stream()
-                                .filter(outcome -> !outcome.remarks().getOrDefault(Remark.REBOOT_NEEDED, List.of()).isEmpty())
+                                .filter(outcome -> !outcome.remarks()
+                                        .getOrDefault(Remark.REBOOT_NEEDED, List.of())
+                                        .isEmpty())
                                 .map(NodeOutcome::node))
                 .toList();
         List<String> lines = new ArrayList<>();

@@ -67,7 +67,8 @@ final class WaitDisplay {
     }
 
     private List<String> lines(Wait wait) {
-        long left = Math.max(0, Duration.between(time.instant(), wait.deadline()).toSeconds());
+        long left =
+                Math.max(0, Duration.between(time.instant(), wait.deadline()).toSeconds());
         List<String> lines = new ArrayList<>();
         lines.add("%s  waiting, %s left: %s"
                 .formatted(

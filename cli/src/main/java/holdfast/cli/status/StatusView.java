@@ -88,8 +88,8 @@ record StatusView(Terminal terminal, Status status) {
     }
 
     private void scope() {
-        List<String> scope = new ArrayList<>(
-                List.of("only this machine's runs; for those of others, use 'history --from-nodes' and 'access grants'"));
+        List<String> scope = new ArrayList<>(List.of(
+                "only this machine's runs; for those of others, use 'history --from-nodes' and 'access grants'"));
         if (status.work().unfinished().stream()
                 .anyMatch(run -> run.command().equals(MaintenanceState.COMMAND) && run.state() != State.RUNNING)) {
             scope.add(

@@ -271,7 +271,18 @@ final class MaintenanceHistoryTest {
                         assertThat(run.get("parts")).hasSize(3);
                         assertThat(run.get("digest")).isEqualTo(history(first).at("/stored/digest"));
                     });
-            assertThat(run("history", "--from-nodes", "--format", "json", "-i", "pve1,", "-F", start.getLast(), "-u", "ops", "-b")
+            assertThat(run(
+                                    "history",
+                                    "--from-nodes",
+                                    "--format",
+                                    "json",
+                                    "-i",
+                                    "pve1,",
+                                    "-F",
+                                    start.getLast(),
+                                    "-u",
+                                    "ops",
+                                    "-b")
                             .json()
                             .findValuesAsString("id"))
                     .containsExactly(first);

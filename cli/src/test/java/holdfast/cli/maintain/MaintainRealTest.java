@@ -94,7 +94,7 @@ class MaintainRealTest {
             String resumed = expect(0, failed.program().run("maintain", "--resume", "last", "--yes", "-v"))
                     .out();
             assertThat(resumed).contains("example 1 -> 2", "/etc/example.conf.dpkg-dist", "(run " + id + ")");
-            
+
             assertThat(node.sh("dpkg-query -W -f '${Status} ${Version} ' example; cat /etc/example.conf; [ ! -e %s ]"
                                     .formatted(LOCK))
                             .strip())
@@ -102,15 +102,21 @@ class MaintainRealTest {
             assertThat(expect(0, run(cluster, "maintain", "--upgrade", "--yes")).out())
                     .contains("nothing to do");
             assertThat(expect(0, failed.program().run("history", id)).out())
-                    .contains("pve1: applied", "continued", "upgrade 1 package", "nothing to undo").doesNotContain("\nchecks");
+                    .contains("pve1: applied", "continued", "upgrade 1 package", "nothing to undo")
+                    .doesNotContain("\nchecks");
             expect(0, failed.program().run("history", "verify"));
         }
     }
 
     /** Runs the command that an earlier one has printed after this label. */
     private static Invocation follow(Invocation earlier, String label) {
-        String line = earlier.out().lines().filter(one -> one.startsWith(label)).findFirst().orElseThrow();
-        List<String> words = List.of(line.substring(line.indexOf(" maintain ") + 1).split(" "));
+        String line = earlier.out()
+                .lines()
+                .filter(one -> one.startsWith(label))
+                .findFirst()
+                .orElseThrow();
+        List<String> words =
+                List.of(line.substring(line.indexOf(" maintain ") + 1).split(" "));
         return earlier.program().run(words);
     }
 
@@ -122,8 +128,10 @@ class MaintainRealTest {
 
             Invocation upgraded = expect(0, run(cluster, "maintain", "--upgrade", "--in-place", "--yes"));
 
-            assertThat(upgraded.out()).contains("pve1: done", "needed: ", "maintain --reboot if-needed --unmovable shutdown -l pve1 -i ");
-            assertThat(expect(0, run(cluster, "maintain", "--upgrade", "--in-place", "--yes")).out())
+            assertThat(upgraded.out())
+                    .contains("pve1: done", "needed: ", "maintain --reboot if-needed --unmovable shutdown -l pve1 -i ");
+            assertThat(expect(0, run(cluster, "maintain", "--upgrade", "--in-place", "--yes"))
+                            .out())
                     .contains("nothing to do", "to reboot");
 
             node.sh(ScriptFile.beside(MaintainRealTest.class, "osd.sh"));
@@ -132,9 +140,11 @@ class MaintainRealTest {
 
             Invocation stopped = expect(4, follow(paused, "to continue:"));
             Invocation refused = expect(4, follow(stopped, "to abort:"));
-            assertThat(List.of(stopped.out(), refused.out())).allMatch(out -> out.contains("systemctl status ceph-osd@0"));
+            assertThat(List.of(stopped.out(), refused.out()))
+                    .allMatch(out -> out.contains("systemctl status ceph-osd@0"));
             assertThat(refused.program().run("status").out()).contains("unfinished");
-            assertThat(expect(0, follow(refused, "to end the run")).out()).contains("pve1: aborted", "osd.0 is not running");
+            assertThat(expect(0, follow(refused, "to end the run")).out())
+                    .contains("pve1: aborted", "osd.0 is not running");
             assertThat(refused.program().run("status").out()).doesNotContain("unfinished");
             node.sh("[ ! -e %s ]".formatted(LOCK));
         }

@@ -71,7 +71,10 @@ public record Quorum(
 
     /** Returns the QDevice's votes that this member counts. */
     public int deviceVotes() {
-        return members.stream().filter(row -> row.id() == 0).mapToInt(Voter::votes).sum();
+        return members.stream()
+                .filter(row -> row.id() == 0)
+                .mapToInt(Voter::votes)
+                .sum();
     }
 
     /** Whether one of two members has quorum on its own ({@code two_node}). */

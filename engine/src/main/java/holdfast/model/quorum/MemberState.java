@@ -89,7 +89,8 @@ public record MemberState(
                 .then(votes -> votes.device().isEmpty()
                         ? Reading.known(votes)
                         : servesDevice()
-                                .map(serves -> votes.withDeviceOn(serves ? Optional.of(name()) : deviceAddressOwner())));
+                                .map(serves ->
+                                        votes.withDeviceOn(serves ? Optional.of(name()) : deviceAddressOwner())));
     }
 
     /** Whether the server of the cluster's QDevice runs on this member. */
@@ -103,12 +104,15 @@ public record MemberState(
 
     /** Returns the member whose name or link address is the QDevice host. That member need not be queried. */
     private Optional<String> deviceAddressOwner() {
-        return settings().toOptional().map(RunningCorosync.Settings::conf).flatMap(conf -> conf.device()
-                .flatMap(device -> conf.nodes().stream()
-                        .filter(node -> node.name().equalsIgnoreCase(device.host())
-                                || node.addresses().contains(device.host()))
-                        .map(CorosyncConf.ConfNode::name)
-                        .findFirst()));
+        return settings()
+                .toOptional()
+                .map(RunningCorosync.Settings::conf)
+                .flatMap(conf -> conf.device()
+                        .flatMap(device -> conf.nodes().stream()
+                                .filter(node -> node.name().equalsIgnoreCase(device.host())
+                                        || node.addresses().contains(device.host()))
+                                .map(CorosyncConf.ConfNode::name)
+                                .findFirst()));
     }
 
     private static Votes votes(Quorum count, RunningCorosync.Settings settings) {

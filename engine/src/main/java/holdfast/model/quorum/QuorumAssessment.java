@@ -360,7 +360,8 @@ public final class QuorumAssessment {
     private void enough(ClusterState.RespondingMember reference, Optional<Votes> votes) {
         if (votes.isEmpty()) {
             if (reference.state().settings() instanceof Reading.Unknown<?>(var why)) {
-                unknown.add("%s did not report its running corosync configuration: %s".formatted(reference.node(), why));
+                unknown.add(
+                        "%s did not report its running corosync configuration: %s".formatted(reference.node(), why));
             } else if (cluster.votes() instanceof Reading.Unknown<?>(var why)) {
                 unknown.add(why);
             }

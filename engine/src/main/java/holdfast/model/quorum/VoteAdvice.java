@@ -8,8 +8,8 @@ public final class VoteAdvice {
     public static final String ADD_DEVICE =
             "add a QDevice on a machine outside the cluster: pvecm qdevice setup ADDRESS";
 
-    public static final List<String> MOVE_DEVICE = List.of(
-            "while all members are online, remove the QDevice: pvecm qdevice remove", "then " + ADD_DEVICE);
+    public static final List<String> MOVE_DEVICE =
+            List.of("while all members are online, remove the QDevice: pvecm qdevice remove", "then " + ADD_DEVICE);
 
     public static final String TWO_NODE =
             "two_node is set: if the network between the members fails, both stay quorate and accept changes."

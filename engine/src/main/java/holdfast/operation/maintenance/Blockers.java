@@ -1,8 +1,8 @@
 package holdfast.operation.maintenance;
 
-import java.util.ArrayList;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.HighAvailability;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -26,7 +26,8 @@ record Blockers(
 
     List<String> all() {
         if (request.inPlace()) {
-            return Stream.concat(haDisarmed().stream(), simulation.refusals().stream()).toList();
+            return Stream.concat(haDisarmed().stream(), simulation.refusals().stream())
+                    .toList();
         }
         return Stream.of(
                         controllerIsNode(),
@@ -109,7 +110,8 @@ record Blockers(
 
     private List<String> haDisarmed() {
         return ha.disarmed() && !ha.services().isEmpty()
-                ? List.of("HA is disarmed, so it neither moves nor recovers guests; arm it first: ha-manager crm-command arm-ha")
+                ? List.of(
+                        "HA is disarmed, so it neither moves nor recovers guests; arm it first: ha-manager crm-command arm-ha")
                 : List.of();
     }
 

@@ -1,17 +1,17 @@
 package holdfast.operation.maintenance;
 
-import java.util.Collection;
-import java.util.stream.Stream;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.CephStatus;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Probe;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -36,7 +36,8 @@ public record CephRecovery(List<String> faults, List<String> unavailable, Set<St
             Set.of("active", "clean", "scrubbing", "deep", "snaptrim", "snaptrim_wait");
 
     /** A destroyed OSD has no UUID after its state (Ceph, OSDMap.cc). */
-    static final String OSD_COLUMNS = "awk '/^flags / { print } /^osd\\./ { print $1, $2, $3, ($NF ~ /exists/ ? $NF : $(NF - 1)) }'";
+    static final String OSD_COLUMNS =
+            "awk '/^flags / { print } /^osd\\./ { print $1, $2, $3, ($NF ~ /exists/ ? $NF : $(NF - 1)) }'";
 
     /** The JSON form of the OSD map is too large for big clusters. */
     static final Probe<CephRecovery> PROBE = Probe.both(
@@ -146,8 +147,10 @@ public record CephRecovery(List<String> faults, List<String> unavailable, Set<St
     private static List<String> blocking(Set<String> flags, Collection<String> osds) {
         return Stream.concat(BLOCKING.stream(), osds.stream().map("noup "::concat))
                 .filter(flags::contains)
-                .map(flag -> "the Ceph flag %s is set, so Ceph cannot recover from the restart of an OSD; to clear it: ceph osd %s %s"
-                        .formatted(flag.replace(" ", " of "), flag.contains(" ") ? "unset-group" : "unset", flag))
+                .map(flag ->
+                        "the Ceph flag %s is set, so Ceph cannot recover from the restart of an OSD; to clear it: ceph osd %s %s"
+                                .formatted(
+                                        flag.replace(" ", " of "), flag.contains(" ") ? "unset-group" : "unset", flag))
                 .toList();
     }
 }

@@ -220,7 +220,9 @@ public final class ClusterReader {
     /** Polls the node's cluster, which must have all its members, except those that were left out. */
     QuorumPoll.Polled complete(MaintainedNode node) throws NodeException, InterruptedException {
         QuorumPoll.Result polled = poll(members(node));
-        if (node.isPartial() && polled.clusters().size() == 1 && polled.unplaced().isEmpty()) {
+        if (node.isPartial()
+                && polled.clusters().size() == 1
+                && polled.unplaced().isEmpty()) {
             return polled.clusters().getFirst();
         }
         List<String> faults = reasons(evaluate(polled, List.of()));

@@ -63,12 +63,16 @@ record Gate(Operations operations, MaintenanceRequest request) {
         List<String> warnings = new ArrayList<>();
         remarks.put(Remark.WARNINGS, warnings);
         if (findings.stream().anyMatch(finding -> finding.faults().contains("no-proxmox-repository="))) {
-            warnings.add("no Proxmox VE repository is enabled, so Proxmox VE gets no updates; see the check " + REPOSITORIES);
+            warnings.add("no Proxmox VE repository is enabled, so Proxmox VE gets no updates; see the check "
+                    + REPOSITORIES);
         }
         if (!hasWork(simulation, reboot)) {
-            remarks.put(Remark.REBOOT_NEEDED, request.inPlace() ? rebootNeeded(status, findings).stream().toList() : List.of());
+            remarks.put(
+                    Remark.REBOOT_NEEDED,
+                    request.inPlace() ? rebootNeeded(status, findings).stream().toList() : List.of());
             return new NodePlan(
-                    node, List.of(), List.of(), List.of(), reboot, List.of(), List.of(), remarks, false, false, Map.of());
+                    node, List.of(), List.of(), List.of(), reboot, List.of(), List.of(), remarks, false, false,
+                    Map.of());
         }
         ClusterStatus cluster = operations.cluster(node);
         HighAvailability ha = cluster.ha();
@@ -82,16 +86,17 @@ record Gate(Operations operations, MaintenanceRequest request) {
         boolean shutsDown = guests.moves().stream().anyMatch(move -> move.action() == GuestMove.Action.SHUTDOWN);
         List<String> refusals = new ArrayList<>(cluster.ceph().blockingFlags(osds));
         refusals.addAll(new Blockers(
-                node,
-                request,
-                status,
-                ha,
-                guests,
-                shutsDown ? operations.suspended(node.name()) : Map.of(),
-                !guests.locks().isEmpty()
-                        && !operations.tasks(node.withoutPeers()).isEmpty(),
-                findings,
-                simulation).all());
+                        node,
+                        request,
+                        status,
+                        ha,
+                        guests,
+                        shutsDown ? operations.suspended(node.name()) : Map.of(),
+                        !guests.locks().isEmpty()
+                                && !operations.tasks(node.withoutPeers()).isEmpty(),
+                        findings,
+                        simulation)
+                .all());
         if (request.inPlace()) {
             refusals.addAll(NetworkPackages.refusal(operations, node, simulation));
         }

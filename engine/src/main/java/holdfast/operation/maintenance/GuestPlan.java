@@ -1,8 +1,8 @@
 package holdfast.operation.maintenance;
 
-import java.util.Set;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The guests of a node before its maintenance.
@@ -12,7 +12,11 @@ import java.util.Map;
  * @param startedAtBoot the stopped guests that a boot starts
  * @param storages the storages of each running guest's disks
  */
-public record GuestPlan(List<GuestMove> moves, Map<String, String> locks, List<String> startedAtBoot, Map<String, Set<String>> storages) {
+public record GuestPlan(
+        List<GuestMove> moves,
+        Map<String, String> locks,
+        List<String> startedAtBoot,
+        Map<String, Set<String>> storages) {
 
     static final GuestPlan NONE = new GuestPlan(List.of(), Map.of(), List.of(), Map.of());
 }

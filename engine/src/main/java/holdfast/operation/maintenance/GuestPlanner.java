@@ -66,8 +66,9 @@ record GuestPlanner(ClusterReader clusters, NodeShell shell) {
                 moves.stream().sorted(GuestMove.START_ORDER).toList(),
                 locks,
                 facts.startedAtBoot().stream()
-                        .filter(guest -> !running.contains(guest) && !managed.contains(guest)).toList(),
-guests.stream().collect(Collectors.toMap(GuestConfig::id, GuestConfig::storages)));
+                        .filter(guest -> !running.contains(guest) && !managed.contains(guest))
+                        .toList(),
+                guests.stream().collect(Collectors.toMap(GuestConfig::id, GuestConfig::storages)));
     }
 
     private List<GuestMove> place(

@@ -99,8 +99,8 @@ final class GuestReturn {
             jobs.finish(node.name(), new Job.Start(move.guest()));
         } catch (StopException e) {
             tracker.add(Checkpoint.Key.NOT_RETURNED, List.of(move.guest()));
-            throw new StopException(
-                    e.getMessage() + "\n--resume and --abort try again, or with --accept-changes leave the guest stopped");
+            throw new StopException(e.getMessage()
+                    + "\n--resume and --abort try again, or with --accept-changes leave the guest stopped");
         }
     }
 

@@ -1,7 +1,7 @@
 package holdfast.operation.maintenance;
 
-import holdfast.remote.node.NodeException;
 import holdfast.base.text.Shell;
+import holdfast.remote.node.NodeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,9 @@ final class Leftovers {
         if (state.has(Checkpoint.Key.NOOUT)) {
             List<String> osds = state.get(Checkpoint.Key.NOOUT);
             left.add("noout on %s; to clear it: ceph osd unset-group noout %s"
-                    .formatted(String.join(", ", osds), osds.stream().map(Shell::word).collect(Collectors.joining(" "))));
+                    .formatted(
+                            String.join(", ", osds),
+                            osds.stream().map(Shell::word).collect(Collectors.joining(" "))));
         }
         boolean isInMaintenance = state.has(Checkpoint.Key.HA_MAINTENANCE);
         if (isInMaintenance) {

@@ -3,7 +3,6 @@ package holdfast.operation.maintenance;
 import holdfast.base.text.Shell;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
-import holdfast.remote.session.Sessions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,12 +1,11 @@
 package holdfast.operation.maintenance;
 
-import java.util.stream.Stream;
-import java.time.Instant;
 import holdfast.operation.fix.Recorder;
 import holdfast.operation.journal.JournalException;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.session.Lanes;
 import holdfast.remote.session.Parallel;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Maintains a fleet: one canary node, then all clusters in parallel, each until its first failure. */
 public final class Maintenance {
@@ -161,7 +161,7 @@ public final class Maintenance {
         MaintenanceRequest request = state.request();
         NodeTracker tracker = new NodeTracker(
                 node, lock(node), state.checkpoint(node.name()), journal, listener, pacing, request.waitLimit());
-        
+
         String reason;
         try {
             if (state.wasAborted() && state.step(node) != Step.DONE) {
@@ -172,7 +172,8 @@ public final class Maintenance {
             }
             if (state.step(node) != Step.DONE
                     && (state.step(node) != Step.GATE || postponement().isEmpty())) {
-                new NodeMaintenance(node, request, operations, tracker).run(() -> postponement().isEmpty());
+                new NodeMaintenance(node, request, operations, tracker)
+                        .run(() -> postponement().isEmpty());
             }
             return ended(node, tracker.state());
         } catch (StopException | NodeException e) {
@@ -255,7 +256,10 @@ public final class Maintenance {
         } catch (NodeException e) {
             outcomes.put(
                     lane.getLast().name(),
-                    outcome(lane.getLast()).alsoSet("the maintenance lock, which could not be released (%s); to release it later, on this machine: holdfast maintain --abort %s".formatted(e.why(), state.origin())));
+                    outcome(lane.getLast())
+                            .alsoSet(
+                                    "the maintenance lock, which could not be released (%s); to release it later, on this machine: holdfast maintain --abort %s"
+                                            .formatted(e.why(), state.origin())));
         }
     }
 }

@@ -1,8 +1,8 @@
 package holdfast.operation.maintenance;
 
-import java.util.Collections;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -96,7 +96,7 @@ public record MaintenanceRequest(
                         deadline.map(Instant::toString).stream().toList())
                 .with(Checkpoint.Key.ACCEPT_CHANGES, acceptChanges)
                 .with(Checkpoint.Key.ALLOWED_REMOVALS, allowedRemovals)
-.with(Checkpoint.Key.IN_PLACE, inPlace);
+                .with(Checkpoint.Key.IN_PLACE, inPlace);
     }
 
     static MaintenanceRequest of(Checkpoint saved) {
@@ -116,6 +116,6 @@ public record MaintenanceRequest(
                 saved.first(Checkpoint.Key.DEADLINE).map(Instant::parse),
                 saved.has(Checkpoint.Key.ACCEPT_CHANGES),
                 saved.get(Checkpoint.Key.ALLOWED_REMOVALS),
-saved.has(Checkpoint.Key.IN_PLACE));
+                saved.has(Checkpoint.Key.IN_PLACE));
     }
 }

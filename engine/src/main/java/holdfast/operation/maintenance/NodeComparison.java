@@ -97,7 +97,9 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
             // changes.
             tracker.await(() -> operations.status(node.name()).notUp());
             new JobRunner(operations, tracker).awaitEarlier(List.of(node.name()));
-            tracker.add(Checkpoint.Key.DIFFERENCES, tracker.retry(() -> all(tracker.state().step() == Step.MOVE_BACK)));
+            tracker.add(
+                    Checkpoint.Key.DIFFERENCES,
+                    tracker.retry(() -> all(tracker.state().step() == Step.MOVE_BACK)));
             tracker.add(Checkpoint.Key.IGNORED, tracker.state().get(Checkpoint.Key.NOT_RETURNED));
         }
     }

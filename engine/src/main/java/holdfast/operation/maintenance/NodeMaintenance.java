@@ -1,18 +1,15 @@
 package holdfast.operation.maintenance;
 
-import java.util.LinkedHashSet;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import holdfast.model.quorum.Headroom;
 import holdfast.remote.node.NodeException;
-import holdfast.remote.node.Phase;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The state machine for one node. It continues from any checkpoint, because each step first reads the actual state. */
@@ -143,8 +140,8 @@ final class NodeMaintenance {
         if (!tracker.retry(() -> gate.hasWork(node, simulation))) {
             tracker.save(Checkpoint.Key.KEPT_BACK, simulation.keptBack());
             if (request.inPlace()) {
- recordRebootNeeded();
-}
+                recordRebootNeeded();
+            }
             return false;
         }
         tracker.announce("scan the node and its cluster, to compare them afterward");
@@ -164,10 +161,15 @@ final class NodeMaintenance {
                         plan.guests().stream().map(GuestMove::text).toList())
                 .with(
                         Checkpoint.Key.GUEST_STORAGES,
-                        new TreeMap<>(plan.storages()).entrySet().stream()
-                                .map(guest -> Stream.concat(Stream.of(guest.getKey()), guest.getValue().stream().filter(storage -> storage.matches("[\\w.-]+")).sorted())
-                                        .collect(Collectors.joining(" ")))
-                                .toList())
+                        new TreeMap<>(plan.storages())
+                                .entrySet().stream()
+                                        .map(guest -> Stream.concat(
+                                                        Stream.of(guest.getKey()),
+                                                        guest.getValue().stream()
+                                                                .filter(storage -> storage.matches("[\\w.-]+"))
+                                                                .sorted())
+                                                .collect(Collectors.joining(" ")))
+                                        .toList())
                 .with(
                         Checkpoint.Key.SUSPENDED,
                         plan.guests().isEmpty()
@@ -297,9 +299,11 @@ final class NodeMaintenance {
             try {
                 cluster = operations.cluster(node);
             } catch (NodeException e) {
-                return Stream.concat(ownFaults(status, Set.of()).stream(), Stream.of(e.why())).toList();
+                return Stream.concat(ownFaults(status, Set.of()).stream(), Stream.of(e.why()))
+                        .toList();
             }
-            List<String> unmet = new ArrayList<>(ownFaults(status, cluster.ceph().down()));
+            List<String> unmet =
+                    new ArrayList<>(ownFaults(status, cluster.ceph().down()));
             boolean hasHa = !cluster.ha().services().isEmpty();
             if (hasHa) {
                 status.stoppedHaServices().forEach(unit -> unmet.add(unit + " is not running"));
@@ -323,7 +327,8 @@ final class NodeMaintenance {
     private List<String> ownFaults(NodeStatus status, Set<String> downOsds) throws StopException {
         List<String> starting = ceph.starting(status, downOsds);
         StopException.throwIfAny(status.failedUnits().stream()
-                .filter(unit -> !tracker.state().get(Checkpoint.Key.FAILED_UNITS).contains(unit))
+                .filter(unit ->
+                        !tracker.state().get(Checkpoint.Key.FAILED_UNITS).contains(unit))
                 .map(unit -> "the unit %s has failed; repair it, or clear its state with 'systemctl reset-failed'"
                         .formatted(unit))
                 .toList());

@@ -63,7 +63,7 @@ public record NodeOutcome(
                         Remark.REBOOT_NEEDED, state.get(Checkpoint.Key.REBOOT_NEEDED),
                         Remark.WARNINGS, state.get(Checkpoint.Key.WARNINGS)),
                 state.has(Checkpoint.Key.BOOT_ID) && state.step().compareTo(Step.REBOOT) > 0,
-state.has(Checkpoint.Key.LOCK_LOST));
+                state.has(Checkpoint.Key.LOCK_LOST));
     }
 
     public boolean failed() {
@@ -85,7 +85,7 @@ state.has(Checkpoint.Key.LOCK_LOST));
                 packages,
                 remarks,
                 rebooted,
-lostLock);
+                lostLock);
     }
 
     /** Whether a journal entry records that the maintenance stopped on its node. */
@@ -101,7 +101,12 @@ lostLock);
             case DONE -> new Entry.Finished(at, node.name(), Entry.State.APPLIED, changed);
             case ABORTED ->
                 new Entry.Finished(
-                        at, node.name(), Entry.State.APPLIED, stillSet.isEmpty() ? "the abort cleared what the maintenance had set" : "the abort left: " + String.join("; ", stillSet));
+                        at,
+                        node.name(),
+                        Entry.State.APPLIED,
+                        stillSet.isEmpty()
+                                ? "the abort cleared what the maintenance had set"
+                                : "the abort left: " + String.join("; ", stillSet));
             case UNCHANGED -> new Entry.Finished(at, node.name(), Entry.State.UNCHANGED, "");
             case REFUSED -> new Entry.Finished(at, node.name(), Entry.State.REFUSED, why);
             case NOT_STARTED -> new Entry.Finished(at, node.name(), Entry.State.NOT_TOUCHED, why);

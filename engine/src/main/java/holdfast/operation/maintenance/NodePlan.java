@@ -1,9 +1,9 @@
 package holdfast.operation.maintenance;
 
-import java.util.Set;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +44,7 @@ public record NodePlan(
                 Map.of(),
                 false,
                 true,
-Map.of());
+                Map.of());
     }
 
     NodePlan refusing(List<String> more) {
@@ -59,7 +59,7 @@ Map.of());
                 remarks,
                 servesQuorum,
                 hasWork,
-storages);
+                storages);
     }
 
     /** Returns the plan for a run without a prompt, which removes only the packages that an option names. */

@@ -5,7 +5,6 @@ import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.session.RootSession;
-import holdfast.remote.session.Sessions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

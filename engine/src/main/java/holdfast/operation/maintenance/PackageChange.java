@@ -24,8 +24,14 @@ public record PackageChange(String name, String before, String after) {
     private static final Pattern SUMMARY = Pattern.compile("(?m)^\\d+ upgraded, \\d+ newly installed.*");
 
     /** Without these, the node is no Proxmox VE node or Backup Server, or holdfast cannot log in. */
-    private static final Set<String> ESSENTIAL =
-            Set.of("proxmox-ve", "pve-manager", "pve-cluster", "proxmox-backup", "proxmox-backup-server", "openssh-server", "sudo");
+    private static final Set<String> ESSENTIAL = Set.of(
+            "proxmox-ve",
+            "pve-manager",
+            "pve-cluster",
+            "proxmox-backup",
+            "proxmox-backup-server",
+            "openssh-server",
+            "sudo");
 
     /** A new major version of these is a release upgrade, which has its own procedure. */
     private static final Set<String> RELEASES = Set.of("proxmox-ve", "pve-manager", "base-files", "ceph-base");

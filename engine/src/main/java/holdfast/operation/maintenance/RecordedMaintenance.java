@@ -147,7 +147,8 @@ public final class RecordedMaintenance {
     /** Each resume repeats the checkpoints, so the first one counts. Other fleets can use the same node names. */
     private Optional<Instant> doneAt(MaintainedNode node) {
         if (progress.nodes().stream()
-                .noneMatch(own -> own.name().equals(node.name()) && own.cluster().equals(node.cluster()))) {
+                .noneMatch(
+                        own -> own.name().equals(node.name()) && own.cluster().equals(node.cluster()))) {
             return Optional.empty();
         }
         return parts.stream()
@@ -177,9 +178,11 @@ public final class RecordedMaintenance {
                         entries.add(end);
                     }
                     // The next part tried the node again, so only the reason is still of interest.
-                    case Entry.Finished end when !isLast -> {
+                    case Entry.Finished end
+                    when !isLast -> {
                         if (!end.message().isEmpty()) {
-                            entries.add(new Entry.Step(end.at(), end.target(), end.state().label(), end.message()));
+                            entries.add(new Entry.Step(
+                                    end.at(), end.target(), end.state().label(), end.message()));
                         }
                     }
                     default -> entries.add(entry);

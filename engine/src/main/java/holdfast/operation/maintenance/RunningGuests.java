@@ -1,13 +1,12 @@
 package holdfast.operation.maintenance;
 
-import java.util.stream.Collectors;
-import java.util.ArrayList;
-import java.util.Optional;
-import java.util.stream.Stream;
 import holdfast.remote.node.NodeException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Compares a node's guests, and their connections to bridges, before and after an upgrade in place. */
 record RunningGuests(MaintainedNode node, Operations operations, NodeTracker tracker) {
@@ -19,15 +18,18 @@ record RunningGuests(MaintainedNode node, Operations operations, NodeTracker tra
         if (!tracker.state().has(Checkpoint.Key.RUNNING)) {
             Set<String> rows = tracker.retry(this::rows);
             // Other bridges, such as Docker's, gain and lose ports by themselves.
-            Set<String> bridges = rows.stream().filter(row -> row.matches(GUEST_PORT + " .*")).map(RunningGuests::bridge).collect(Collectors.toSet());
+            Set<String> bridges = rows.stream()
+                    .filter(row -> row.matches(GUEST_PORT + " .*"))
+                    .map(RunningGuests::bridge)
+                    .collect(Collectors.toSet());
             rows.removeIf(row -> row.contains(" ") && !bridges.contains(bridge(row)));
             tracker.save(Checkpoint.Key.RUNNING, rows);
         }
     }
 
     private static String bridge(String row) {
- return row.substring(row.indexOf(' ') + 1);
-}
+        return row.substring(row.indexOf(' ') + 1);
+    }
 
     /** Returns the IDs of the guests that run and are not paused, and the rows {@code PORT BRIDGE}. */
     private Set<String> rows() throws NodeException {
@@ -49,7 +51,8 @@ record RunningGuests(MaintainedNode node, Operations operations, NodeTracker tra
         for (String row : before.stream().filter(row -> !now.contains(row)).toList()) {
             String[] words = row.split(" ", -1);
             String id = ":" + words[0].replaceFirst("^" + GUEST_PORT + "$", "$1");
-            Optional<String> owner = before.stream().filter(guest -> guest.endsWith(id)).findFirst();
+            Optional<String> owner =
+                    before.stream().filter(guest -> guest.endsWith(id)).findFirst();
             if (words.length == 1) {
                 differences.addFirst(row + " no longer runs on this node");
             } else if (owner.map(now::contains).orElse(true)) {

@@ -1,8 +1,5 @@
 package holdfast.operation.maintenance;
 
-import holdfast.model.proxmox.ClusterFiles;
-import holdfast.remote.probe.SourceReader;
-import java.util.Locale;
 import holdfast.audit.check.Check;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
@@ -13,6 +10,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
+import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.record.NodeRecord;
 import holdfast.remote.node.NodeException;
@@ -21,6 +19,7 @@ import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.io.IOException;
@@ -28,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -246,8 +246,11 @@ public final class SshOperations implements Operations {
             throw new NodeException(Phase.PROBE, "the active tasks of %s are not a JSON array", member);
         }
         return list.valueStream()
-                .filter(task -> !task.has("endtime") && types.test(task.path(prefix + "type").asString("")))
-                .map(task -> (task.path(prefix + "type").asString("") + " " + task.path(prefix + "id").asString("")).strip())
+                .filter(task -> !task.has("endtime")
+                        && types.test(task.path(prefix + "type").asString("")))
+                .map(task -> (task.path(prefix + "type").asString("") + " "
+                                + task.path(prefix + "id").asString(""))
+                        .strip())
                 .toList();
     }
 

@@ -61,7 +61,10 @@ record Upgrader(MaintainedNode node, MaintenanceRequest request, Operations oper
         if (request.inPlace()) {
             prepareInPlace(simulation);
         }
-        tracker.announce(simulation.changes().isEmpty() ? "no package is left to upgrade" : "upgrade " + Plural.count(simulation.changes().size(), "package"));
+        tracker.announce(
+                simulation.changes().isEmpty()
+                        ? "no package is left to upgrade"
+                        : "upgrade " + Plural.count(simulation.changes().size(), "package"));
         try {
             jobs.finish(
                     node.name(),

@@ -45,9 +45,7 @@ public record Sections(Map<String, Section> all) {
 
         /** Returns why the command failed: a timeout, or the first line of its output. */
         public String error() {
-            return exit == 124
-                    ? "timed out"
-                    : firstMessage(text).orElse("no output");
+            return exit == 124 ? "timed out" : firstMessage(text).orElse("no output");
         }
     }
 

@@ -3,8 +3,8 @@ package holdfast.model.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.quorum.Votes.TieBreaker;
-import java.util.HashSet;
 import holdfast.remote.probe.Reading;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -271,7 +271,9 @@ final class VotesTest {
     @Test
     void memberWithStoppedCorosyncIsStillNeededForItsDevice() {
         Votes votes = new Votes(
-                List.of(new Votes.Voter(1, "n1", 1, true, true, false), new Votes.Voter(2, "n2", 1, false, false, false)),
+                List.of(
+                        new Votes.Voter(1, "n1", 1, true, true, false),
+                        new Votes.Voter(2, "n2", 1, false, false, false)),
                 Optional.of(new Votes.Device(1, Votes.Algorithm.FFSPLIT, Optional.of("n2"))),
                 true,
                 3,

@@ -22,8 +22,8 @@ class InterfacesProbeTest {
     private Path root;
 
     private Set<String> working(String links) throws IOException {
-return rows(SshOperations.INTERFACES, "maintenance.interfaces", links);
-}
+        return rows(SshOperations.INTERFACES, "maintenance.interfaces", links);
+    }
 
     private Set<String> rows(Probe<Set<String>> probe, String name, String links) throws IOException {
         Files.writeString(root.resolve("interfaces"), "source interfaces.d/*\n");
@@ -33,8 +33,7 @@ return rows(SshOperations.INTERFACES, "maintenance.interfaces", links);
         for (int bridge = 1; bridge <= 4; bridge++) {
             Files.createDirectories(root.resolve("vmbr" + bridge).resolve("bridge"));
         }
-        String script = probe
-                .commands()
+        String script = probe.commands()
                 .findFirst()
                 .orElseThrow()
                 .command()
@@ -45,15 +44,16 @@ return rows(SshOperations.INTERFACES, "maintenance.interfaces", links);
                         "\"cat\", \"%s\"".formatted(Files.writeString(root.resolve("links"), links)));
         Process shell = new ProcessBuilder("/bin/sh", "-c", script).start();
         String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return probe
-                .read(new FakeSource().outputs(name, output))
-                .orThrow();
+        return probe.read(new FakeSource().outputs(name, output)).orThrow();
     }
 
     @Test
     void portsOfGuestsNeedBothEndsUp() throws IOException {
         assertThat(rows(SshOperations.PORTS, "maintenance.ports", LINKS)).contains("veth100i0 vmbr3", "bond0 vmbr1");
-        assertThat(rows(SshOperations.PORTS, "maintenance.ports", LINKS.replace("vmbr3: <BROADCAST,MULTICAST,UP,", "vmbr3: <")))
+        assertThat(rows(
+                        SshOperations.PORTS,
+                        "maintenance.ports",
+                        LINKS.replace("vmbr3: <BROADCAST,MULTICAST,UP,", "vmbr3: <")))
                 .doesNotContain("veth100i0 vmbr3");
     }
 

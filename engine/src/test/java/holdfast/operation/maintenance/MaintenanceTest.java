@@ -170,8 +170,8 @@ class MaintenanceTest extends SimulatedRuns {
         assertThat(outcomes.getFirst().reasons().getFirst()).contains("abort again");
         assertThat(fleet.now()).isBefore(begun.plus(Duration.ofMinutes(5)));
         assertThat(fleet.locks).isEmpty();
-fleet.restart(Duration.ofSeconds(10));
-assertThat(fleet.nodes.values()).noneMatch(node -> node.noout || node.haMaintenance);
+        fleet.restart(Duration.ofSeconds(10));
+        assertThat(fleet.nodes.values()).noneMatch(node -> node.noout || node.haMaintenance);
 
         fleet.nodes.get("a3").system = "running";
         assertThat(statuses(resume(EVERYTHING, true))).startsWith("ABORTED");
@@ -263,7 +263,8 @@ assertThat(fleet.nodes.values()).noneMatch(node -> node.noout || node.haMaintena
         assertThat(fleet.locks).isEmpty();
         assertThat(fleet.nodes.get("a1").noout).isFalse();
         assertThat(resume(accepting(EVERYTHING), true).getFirst().stillSet())
-                .hasSize(3).anyMatch(left -> left.endsWith("node-maintenance disable a1"));
+                .hasSize(3)
+                .anyMatch(left -> left.endsWith("node-maintenance disable a1"));
     }
 
     @Test

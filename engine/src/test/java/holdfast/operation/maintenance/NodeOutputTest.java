@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import holdfast.audit.check.ChecksVersion;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding.Status;
@@ -23,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The parsers, on output that was recorded on Proxmox VE 9.2 with Ceph 18. */
 class NodeOutputTest {
@@ -35,7 +35,8 @@ class NodeOutputTest {
 
     @Test
     void cephIsCleanDespiteNoout() {
-        assertThat(CephRecovery.parse(CEPH, OSDS)).isEqualTo(new CephRecovery(List.of(), List.of(), Set.of(), Set.of("noout osd.2")));
+        assertThat(CephRecovery.parse(CEPH, OSDS))
+                .isEqualTo(new CephRecovery(List.of(), List.of(), Set.of(), Set.of("noout osd.2")));
         assertThat(CephRecovery.parse(CEPH.replace("active+clean", "active+clean+scrubbing+deep"), OSDS)
                         .faults())
                 .isEmpty();
@@ -80,10 +81,11 @@ class NodeOutputTest {
                 CEPH.replace("active+clean", "active+undersized+degraded"),
                 "flags noout,norecover,sortbitwise\n" + OSDS.replace("osd.1 up", "osd.1 down"));
 
-        assertThat(ceph.faults()).satisfiesExactly(
-                flag -> assertThat(flag).endsWith("ceph osd unset norecover"),
-                osd -> assertThat(osd).isEqualTo("osd.1 is down"),
-                groups -> assertThat(groups).contains("17 placement groups"));
+        assertThat(ceph.faults())
+                .satisfiesExactly(
+                        flag -> assertThat(flag).endsWith("ceph osd unset norecover"),
+                        osd -> assertThat(osd).isEqualTo("osd.1 is down"),
+                        groups -> assertThat(groups).contains("17 placement groups"));
         assertThat(ceph.unavailable()).isEmpty();
     }
 

@@ -264,7 +264,8 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                 .filter(peer -> !peer.available())
                 .forEach(peer ->
                         violations.add("%s of %s while %s is unavailable".formatted(what, node.name, peer.name)));
-        runningOn(node.name).filter(guest -> !inPlace)
+        runningOn(node.name)
+                .filter(guest -> !inPlace)
                 .forEach(guest -> violations.add("%s of %s while it runs %s".formatted(what, node.name, guest.id)));
         if (node.noout == inPlace || !locks.containsKey(node.cluster)) {
             violations.add("%s of %s without noout or the lock".formatted(what, node.name));
@@ -339,10 +340,12 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                     Set.copyOf(node.failedUnits),
                     runningOn(name).map(guest -> guest.id).collect(Collectors.toSet()),
                     node.hasOsd ? Set.of("osd." + name.replaceAll("\\D", "")) : Set.of(),
-node.osdIsStarting ? Set.of(osd(name)) : Set.of(),
+                    node.osdIsStarting ? Set.of(osd(name)) : Set.of(),
                     node.jobs.keySet().stream()
                             .filter(job -> node.jobs.get(job).isEmpty())
-                            .collect(Collectors.toSet()), node.stoppedHaServices, false,
+                            .collect(Collectors.toSet()),
+                    node.stoppedHaServices,
+                    false,
                     Optional.ofNullable(node.serves).map(this::quorumServer),
                     node.isController,
                     node.controllerGuests);
@@ -368,7 +371,9 @@ node.osdIsStarting ? Set.of(osd(name)) : Set.of(),
     }
 
     private List<String> cephFaults(String cluster) {
-        return now.isBefore(cephCleanAt.getOrDefault(cluster, now)) || cephIsInactive || !downOsds(cluster).isEmpty()
+        return now.isBefore(cephCleanAt.getOrDefault(cluster, now))
+                        || cephIsInactive
+                        || !downOsds(cluster).isEmpty()
                 ? List.of("Ceph is recovering")
                 : List.of();
     }
@@ -417,12 +422,16 @@ node.osdIsStarting ? Set.of(osd(name)) : Set.of(),
             Map<String, String> states = new HashMap<>();
             Map<String, String> running = new HashMap<>();
             Set<String> flags = new HashSet<>(cephFlags);
-requireCeph();
+            requireCeph();
             for (String member : node.members()) {
                 if (!reach(member).system.equals("running") || !reach(member).hasQuorum) {
                     throw new NodeException(Phase.PROBE, "%s is %s", member, reach(member).system);
                 }
-                states.put(member, reach(member).haMaintenance && reach(member).haState.equals("online") ? "maintenance" : reach(member).haState);
+                states.put(
+                        member,
+                        reach(member).haMaintenance && reach(member).haState.equals("online")
+                                ? "maintenance"
+                                : reach(member).haState);
                 runningOn(member).forEach(guest -> running.put(guest.id, member));
                 flags.addAll(reach(member).noout ? List.of("noout " + osd(member)) : List.of());
             }
@@ -434,7 +443,13 @@ requireCeph();
                             guest.haError ? "error" : guest.moving ? "migrate" : guest.running ? "started" : "stopped"))
                     .toList();
             return new ClusterStatus(
-                    new CephRecovery(cephFaults(node.cluster()), cephIsInactive ? List.of("placement groups are not active") : List.of(), downOsds(node.cluster()), flags), running, new HighAvailability(Optional.empty(), states, services, Map.of(), false, 0));
+                    new CephRecovery(
+                            cephFaults(node.cluster()),
+                            cephIsInactive ? List.of("placement groups are not active") : List.of(),
+                            downOsds(node.cluster()),
+                            flags),
+                    running,
+                    new HighAvailability(Optional.empty(), states, services, Map.of(), false, 0));
         });
     }
 
@@ -450,7 +465,13 @@ requireCeph();
                                     guest.obstacle,
                                     guest.startup,
                                     Map.of());
-                            return guest.movable ? move.to(prefersLastPeer ? node.peers().getLast() : node.peers().getFirst(), guest.disks) : move;
+                            return guest.movable
+                                    ? move.to(
+                                            prefersLastPeer
+                                                    ? node.peers().getLast()
+                                                    : node.peers().getFirst(),
+                                            guest.disks)
+                                    : move;
                         })
                         .sorted(GuestMove.START_ORDER)
                         .toList(),
@@ -458,7 +479,7 @@ requireCeph();
                         .filter(guest -> guest.lock != null)
                         .collect(Collectors.toMap(guest -> guest.id, guest -> guest.lock)),
                 stoppedWithOnboot(node.name()).map(guest -> guest.id).toList(),
-runningOn(node.name()).collect(Collectors.toMap(guest -> guest.id, guest -> Set.of(guest.storage)))));
+                runningOn(node.name()).collect(Collectors.toMap(guest -> guest.id, guest -> Set.of(guest.storage)))));
     }
 
     private Stream<Guest> stoppedWithOnboot(String node) {
@@ -602,14 +623,18 @@ runningOn(node.name()).collect(Collectors.toMap(guest -> guest.id, guest -> Set.
 
     @Override
     public void unlock(MaintainedNode node) throws NodeException {
-        change(() -> {requireQuorum(node);
-return locks.remove(node.cluster(), "own");});
+        change(() -> {
+            requireQuorum(node);
+            return locks.remove(node.cluster(), "own");
+        });
     }
 
     @Override
     public void testWrite(String node) throws NodeException {
-        change(() -> {requireQuorum(new MaintainedNode(reach(node).name, node, "", List.of()));
-return null;});
+        change(() -> {
+            requireQuorum(new MaintainedNode(reach(node).name, node, "", List.of()));
+            return null;
+        });
     }
 
     @Override
@@ -623,8 +648,10 @@ return null;});
 
     @Override
     public void setNoout(MaintainedNode node, List<String> osds, boolean enabled) throws NodeException {
-        change(() -> {requireCeph();
-return nodes.get(node.name()).noout = enabled;});
+        change(() -> {
+            requireCeph();
+            return nodes.get(node.name()).noout = enabled;
+        });
     }
 
     @Override
@@ -643,9 +670,9 @@ return nodes.get(node.name()).noout = enabled;});
             started.add(job.name());
             startedAt.put(job.name(), now);
             lastJobs.put(job.name(), job);
- if (jobsHang) {
-return null;
-}
+            if (jobsHang) {
+                return null;
+            }
             if (job instanceof Job.Migrate migrate && migrate.guest().startsWith("ct:")) {
                 Guest container = guests.get(migrate.guest());
                 container.running = false;
@@ -722,7 +749,7 @@ return null;
             Node node = reach(name);
             if (bootId.equals("boot-" + node.boots) && node.system.equals("running")) {
                 takeDown(node, "reboot");
-node.backupServerTasks.forEach(task -> violations.add("reboot during " + task));
+                node.backupServerTasks.forEach(task -> violations.add("reboot during " + task));
                 reboots.add(name);
                 node.system = "stopping";
                 after(30, () -> node.system = "off");
@@ -763,8 +790,8 @@ node.backupServerTasks.forEach(task -> violations.add("reboot during " + task));
 
     @Override
     public void checkInterrupt() throws InterruptedException {
-if (now().isAfter(interruptAt)) {
-throw new InterruptedException();
-}
-}
+        if (now().isAfter(interruptAt)) {
+            throw new InterruptedException();
+        }
+    }
 }

@@ -2,15 +2,15 @@ package holdfast.operation.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Instant;
-import java.util.concurrent.CopyOnWriteArrayList;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.maintenance.MaintenanceRequest.Pause;
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
 import holdfast.operation.maintenance.MaintenanceRequest.Unmovable;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.NullUnmarked;
 
 /** Plans, starts, resumes and aborts runs on a {@link SimulatedFleet}. */
@@ -60,7 +60,7 @@ abstract class SimulatedRuns {
                 Optional.empty(),
                 false,
                 List.of(),
-false);
+                false);
     }
 
     static MaintenanceRequest plain() {

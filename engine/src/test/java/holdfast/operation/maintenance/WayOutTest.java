@@ -50,7 +50,10 @@ class WayOutTest extends SimulatedRuns {
                 fault("boot hangs", "", fleet -> fleet.after(35, () -> node(fleet).system = "starting")),
                 fault("login is refused", "", fleet -> node(fleet).refusesLogin = true),
                 fault("node has no quorum", "", fleet -> node(fleet).hasQuorum = false),
-                fault("cluster has no quorum", "", fleet -> fleet.nodes.values().forEach(node -> node.hasQuorum = false)),
+                fault(
+                        "cluster has no quorum",
+                        "",
+                        fleet -> fleet.nodes.values().forEach(node -> node.hasQuorum = false)),
                 fault("other member is down", both, fleet -> fleet.nodes.get("a3").system = "off"),
                 fault("unit has failed", both, fleet -> node(fleet).failedUnits.add("new.service")),
                 fault("OSD is dead", both, fleet -> killOsd(node(fleet))),
@@ -59,17 +62,32 @@ class WayOutTest extends SimulatedRuns {
                     killOsd(node(fleet));
                     node(fleet).osdIsStarting = true;
                 }),
-                fault("Ceph stays degraded", both, fleet -> fleet.after(5, () -> fleet.cephCleanAt.put("a", Instant.MAX))),
+                fault(
+                        "Ceph stays degraded",
+                        both,
+                        fleet -> fleet.after(5, () -> fleet.cephCleanAt.put("a", Instant.MAX))),
                 fault("placement groups are inactive", "", fleet -> fleet.cephIsInactive = true),
                 fault("Ceph has no quorum", "", fleet -> fleet.cephHasQuorum = false),
                 fault("HA service is stopped", "vm:101", fleet -> node(fleet).stoppedHaServices = Set.of("pve-ha-lrm")),
                 fault("HA does not see the node", both, fleet -> node(fleet).haState = "unknown"),
                 fault("HA never settles", "", fleet -> fleet.guests.get("vm:100").moving = true),
-                fault("interface is missing", both, fleet -> node(fleet).interfaces.clear()),
-                fault("package is half installed", both, fleet -> node(fleet).unfinished.add("zfs")),
+                fault(
+                        "interface is missing",
+                        both,
+                        fleet -> node(fleet).interfaces.clear()),
+                fault(
+                        "package is half installed",
+                        both,
+                        fleet -> node(fleet).unfinished.add("zfs")),
                 fault("kernel is wrong", both, fleet -> node(fleet).kernel = "6.1"),
-                fault("unused storage is missing", both, fleet -> node(fleet).storages.remove("nas")),
-                fault("storage of the guests is missing", "", fleet -> node(fleet).storages.remove("local")),
+                fault(
+                        "unused storage is missing",
+                        both,
+                        fleet -> node(fleet).storages.remove("nas")),
+                fault(
+                        "storage of the guests is missing",
+                        "",
+                        fleet -> node(fleet).storages.remove("local")),
                 fault("node rejects guests", "", fleet -> node(fleet).rejectsGuests = true),
                 fault("migration hangs", "vm:100", fleet -> fleet.jobsHang = true),
                 fault("another run has the lock", "", fleet -> fleet.locks.put("a", "another run")));
@@ -90,7 +108,10 @@ class WayOutTest extends SimulatedRuns {
         fleet.restart(Duration.ofMinutes(5));
         String left = String.join(
                 "\n",
-                outcomes.stream().flatMap(outcome -> Stream.concat(outcome.stillSet().stream(), outcome.remarks().get(Remark.GUEST_CHANGES).stream())).toList());
+                outcomes.stream()
+                        .flatMap(outcome -> Stream.concat(
+                                outcome.stillSet().stream(), outcome.remarks().get(Remark.GUEST_CHANGES).stream()))
+                        .toList());
         for (String guest : List.of("vm:100", "vm:101")) {
             assertThat(fleet.guests.get(guest).node.equals("a1")).as(guest).isEqualTo(returned.contains(guest));
             assertThat(left.contains(guest)).as(left).isEqualTo(!returned.contains(guest));
@@ -110,7 +131,8 @@ class WayOutTest extends SimulatedRuns {
         assertThat(fleet.locks).isNotEmpty();
         fleet.nodes.values().forEach(node -> node.hasQuorum = true);
 
-        assertThat(resume(EVERYTHING, true)).allMatch(outcome -> outcome.stillSet().isEmpty());
+        assertThat(resume(EVERYTHING, true))
+                .allMatch(outcome -> outcome.stillSet().isEmpty());
         assertThat(fleet.locks).isEmpty();
     }
 
@@ -120,7 +142,9 @@ class WayOutTest extends SimulatedRuns {
         assertThat(reasons(start(EVERYTHING))).startsWith(DEAD).contains("--abort --accept-changes");
         Instant stopped = fleet.now();
 
-        assertThat(reasons(resume(accepting(EVERYTHING), false))).startsWith(DEAD).doesNotContain("add --accept-changes");
+        assertThat(reasons(resume(accepting(EVERYTHING), false)))
+                .startsWith(DEAD)
+                .doesNotContain("add --accept-changes");
         assertThat(reasons(resume(EVERYTHING, true))).startsWith(DEAD);
 
         assertThat(fleet.now()).isEqualTo(stopped);
