@@ -650,7 +650,8 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     public void setNoout(MaintainedNode node, List<String> osds, boolean enabled) throws NodeException {
         change(() -> {
             requireCeph();
-            return nodes.get(node.name()).noout = enabled;
+            nodes.get(node.name()).noout = enabled;
+            return null;
         });
     }
 
