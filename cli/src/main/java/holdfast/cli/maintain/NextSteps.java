@@ -1,5 +1,6 @@
 package holdfast.cli.maintain;
 
+import java.util.Map;
 import holdfast.base.text.Shell;
 import holdfast.cli.options.RunOptions;
 import holdfast.operation.maintenance.MaintainedNode;
@@ -48,7 +49,7 @@ final class NextSteps {
                     ? List.of("to try again:  " + abort, "to end the run in any case:  " + abort + " --accept-changes")
                     : List.of(
                             leftSomething(state, outcomes)
-                                    ? "The maintenance is aborted. holdfast does not clear what is still set; run those commands on a node."
+ ? "The maintenance is aborted, but not everything was restored."
                                     : outcomes.stream()
                                                     .anyMatch(outcome -> outcome.status() == NodeOutcome.Status.ABORTED)
                                             ? "The maintenance is aborted, and its flags and lock are cleared."
@@ -62,11 +63,14 @@ final class NextSteps {
                                 || outcome.status() == NodeOutcome.Status.NOT_STARTED)) {
             lines.add("to continue:  " + command("--resume", state.origin()) + confirmed);
         }
-        if (isUnfinished
-                || outcomes.stream().anyMatch(outcome -> !outcome.stillSet().isEmpty())) {
+        if (isUnfinished || !lines.isEmpty() || outcomes.stream().anyMatch(outcome -> !outcome.stillSet().isEmpty())) {
             lines.add("to abort:     " + abort);
         }
         return lines;
+    }
+
+    private static boolean needsReboot(Map<Remark, List<String>> remarks) {
+        return !remarks.getOrDefault(Remark.REBOOT_NEEDED, List.of()).isEmpty();
     }
 
     /**
@@ -76,16 +80,9 @@ final class NextSteps {
      */
     static List<String> reboots(List<NodePlan> plans, List<NodeOutcome> outcomes, String target) {
         List<MaintainedNode> nodes = Stream.concat(
-                        plans.stream()
-                                .filter(plan -> !plan.remarks()
-                                        .getOrDefault(Remark.REBOOT_NEEDED, List.of())
-                                        .isEmpty())
-                                .map(NodePlan::node),
-                        outcomes.stream()
-                                .filter(outcome -> !outcome.remarks()
-                                        .getOrDefault(Remark.REBOOT_NEEDED, List.of())
-                                        .isEmpty())
-                                .map(NodeOutcome::node))
+                        plans.stream().filter(plan -> needsReboot(plan.remarks())).map(NodePlan::node),
+                        outcomes.stream().filter(outcome -> needsReboot(outcome.remarks())).map(NodeOutcome::node))
+                .distinct()
                 .toList();
         List<String> lines = new ArrayList<>();
         for (boolean isAlone : List.of(false, true)) {

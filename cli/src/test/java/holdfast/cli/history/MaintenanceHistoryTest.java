@@ -33,7 +33,6 @@ final class MaintenanceHistoryTest {
 
     private final Map<String, Integer> attempts = new HashMap<>();
     private int runs;
-    private String cluster = "lab";
 
     private String start(int exitCode, String... nodes) throws JournalException {
         return part(Optional.empty(), false, exitCode, nodes);
@@ -82,7 +81,7 @@ final class MaintenanceHistoryTest {
                 List<String> words = List.of(node.split(" "));
                 String name = words.getFirst();
                 String step = words.get(1);
-                Map<String, List<String>> values = new HashMap<>(Map.of("node", List.of(name, cluster)));
+                Map<String, List<String>> values = new HashMap<>(Map.of("node", List.of(name, "lab")));
                 words.stream().skip(2).forEach(key -> values.put(key, List.of("true")));
                 journal.add(new Entry.Checkpoint(at, name, step, values));
                 if (exitCode != KILLED) {
@@ -215,18 +214,11 @@ final class MaintenanceHistoryTest {
     }
 
     @Test
-    void nodesThatNeverStartedAreSupersededByLaterRunsInTheSameCluster() throws JournalException {
-        start(0, "pve2 done", "pve3 done");
-        String first = start(6, "pve1 done", "pve2 gate", "pve3 gate");
+    void laterRunDoesNotEndEarlierOne() throws JournalException {
+        String first = start(6, "pve1 done", "pve2 gate");
         start(0, "pve2 done");
-        cluster = "other";
-        start(0, "pve3 done");
-        assertThat(unfinished()).containsExactly("paused: maintain --resume " + first);
 
-        cluster = "lab";
-        start(0, "pve3 done");
-        assertThat(unfinished()).isEmpty();
-        assertThat(history(first).get("state").asString()).isEqualTo("superseded");
+        assertThat(unfinished()).containsExactly("paused: maintain --resume " + first);
     }
 
     @Test

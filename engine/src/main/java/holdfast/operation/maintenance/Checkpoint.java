@@ -29,6 +29,7 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         DEADLINE,
         ACCEPT_CHANGES,
         ALLOWED_REMOVALS,
+        /** Also present on each node, because an abort from another machine has no request. */
         IN_PLACE,
         /** Present once {@code --abort} was given. */
         ABORTED,
@@ -43,8 +44,8 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         /** Present if the gate found nothing to do. */
         UNCHANGED,
         GUESTS,
-        /** For each of them, its ID and the storages of its disks. */
-        GUEST_STORAGES,
+        /** For each of them, its ID, the storages of its disks, and its bridges. */
+        GUEST_NEEDS,
         /** The destinations that the confirmed plan showed, as {@code GUEST MEMBER}. */
         PLANNED,
         /** The guests that ran before an upgrade in place, and the ports of their bridges. */

@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import java.util.Optional;
 import holdfast.remote.node.NodeException;
 
 /** One process's use of a cluster's maintenance lock. Another machine can take the lock away to abort the run. */
@@ -12,6 +13,7 @@ final class ClusterLock {
     private final boolean isAborting;
     private boolean wasTaken;
     private boolean isLost;
+    private boolean isRefused;
     private String stored = "";
 
     ClusterLock(Operations operations, boolean isAborting) {
@@ -24,7 +26,9 @@ final class ClusterLock {
         if (wasTaken || (step.holdsNode() && !isAborting)) {
             require(node);
         } else {
-            StopException.throwIfAny(operations.lock(node).stream().toList());
+            Optional<String> other = operations.lock(node);
+            isRefused = other.isPresent();
+            StopException.throwIfAny(other.stream().toList());
         }
         wasTaken = true;
     }
@@ -53,6 +57,11 @@ final class ClusterLock {
         if (isLost) {
             throw new StopException(GONE);
         }
+    }
+
+    /** Whether another run has or had the lock, and may have set or cleared this run's flags. */
+    boolean isAnothers() {
+        return isLost || isRefused;
     }
 
     boolean isLost() {

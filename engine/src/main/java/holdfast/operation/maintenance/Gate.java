@@ -69,7 +69,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
         if (!hasWork(simulation, reboot)) {
             remarks.put(
                     Remark.REBOOT_NEEDED,
-                    request.inPlace() ? rebootNeeded(status, findings).stream().toList() : List.of());
+                    request.inPlace() ? pendingReboot(status, findings) : List.of());
             return new NodePlan(
                     node, List.of(), List.of(), List.of(), reboot, List.of(), List.of(), remarks, false, false,
                     Map.of());
@@ -111,7 +111,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
                 remarks,
                 status.quorumServer().isPresent(),
                 true,
-                guests.storages());
+                guests.needs());
     }
 
     List<OpenFinding> readiness(MaintainedNode node) throws NodeException, InterruptedException {
@@ -129,8 +129,14 @@ record Gate(Operations operations, MaintenanceRequest request) {
         };
     }
 
+    /** Describes the reboot that an upgrade in place leaves to a later run. */
+    static List<String> pendingReboot(NodeStatus status, List<OpenFinding> findings) {
+        String hint = status.isController() ? "; holdfast is running on this node, so reboot it from another machine" : "";
+        return rebootNeeded(status, findings).map(reason -> reason + hint).stream().toList();
+    }
+
     /** If it is unknown whether the installed versions are running, a reboot is the only way to be sure. */
-    static Optional<String> rebootNeeded(NodeStatus status, List<OpenFinding> findings) {
+    private static Optional<String> rebootNeeded(NodeStatus status, List<OpenFinding> findings) {
         return findings.stream()
                 .filter(finding -> finding.check().equals(RUNNING))
                 .map(finding -> finding.failed() ? finding.message() : finding.describe())

@@ -10,13 +10,13 @@ import java.util.Set;
  * @param moves what happens to each running guest, in start order
  * @param locks the lock of each running guest that has one, such as {@code backup}
  * @param startedAtBoot the stopped guests that a boot starts
- * @param storages the storages of each running guest's disks
+ * @param needs the storages and bridges of each running guest
  */
 public record GuestPlan(
         List<GuestMove> moves,
         Map<String, String> locks,
         List<String> startedAtBoot,
-        Map<String, Set<String>> storages) {
+        Map<String, Set<String>> needs) {
 
     static final GuestPlan NONE = new GuestPlan(List.of(), Map.of(), List.of(), Map.of());
 }

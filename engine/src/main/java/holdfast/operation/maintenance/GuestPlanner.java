@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import java.util.stream.Stream;
 import holdfast.audit.poll.QuorumPoll;
 import holdfast.audit.poll.QuorumRun;
 import holdfast.base.text.Shell;
@@ -68,7 +69,7 @@ record GuestPlanner(ClusterReader clusters, NodeShell shell) {
                 facts.startedAtBoot().stream()
                         .filter(guest -> !running.contains(guest) && !managed.contains(guest))
                         .toList(),
-                guests.stream().collect(Collectors.toMap(GuestConfig::id, GuestConfig::storages)));
+                guests.stream().collect(Collectors.toMap(GuestConfig::id, guest -> Stream.concat(guest.storages().stream(), guest.bridges().stream()).collect(Collectors.toSet()))));
     }
 
     private List<GuestMove> place(

@@ -44,6 +44,22 @@ public final class MaintenanceState {
         return new MaintenanceState(checkpoints);
     }
 
+    /** Adds the nodes that have no work but need a reboot, so that the summary of a resumed run also names them. */
+    public MaintenanceState reporting(List<NodePlan> plans) {
+        Map<String, Checkpoint> next = new LinkedHashMap<>(checkpoints);
+        for (NodePlan plan : plans) {
+            List<String> reasons = plan.remarks().getOrDefault(Remark.REBOOT_NEEDED, List.of());
+            if (!nodes().isEmpty() && !reasons.isEmpty()) {
+                next.put(
+                        plan.node().name(),
+                        naming(plan.node(), Checkpoint.EMPTY.at(Step.DONE))
+                                .with(Checkpoint.Key.UNCHANGED, true)
+                                .with(Checkpoint.Key.REBOOT_NEEDED, reasons));
+            }
+        }
+        return new MaintenanceState(next);
+    }
+
     /** The state of a run that aborts another machine's maintenance of these nodes. */
     static MaintenanceState aborting(String run, MaintenanceRequest request, Map<MaintainedNode, Checkpoint> reached) {
         Map<String, Checkpoint> checkpoints = new LinkedHashMap<>();

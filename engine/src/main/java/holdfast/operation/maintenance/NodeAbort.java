@@ -46,10 +46,14 @@ final class NodeAbort {
             if (!request.acceptChanges()) {
                 throw e;
             }
-            reasons.addAll(String.valueOf(e.getMessage()).lines().toList());
+            reasons.addAll(e instanceof StopException stop ? stop.withoutAdvice() : String.valueOf(e.getMessage()).lines().toList());
+        }
+        if (tracker.isLockAnothers()) {
+            reasons.clear();
+            reasons.add("another run has taken the maintenance lock, so the node's flags and guests were left to that run; see 'holdfast history --from-nodes'");
         }
         NodeOutcome outcome = NodeOutcome.of(node, NodeOutcome.Status.ABORTED, ended(), reasons);
-        if (!reasons.isEmpty()) {
+        if (!reasons.isEmpty() && !tracker.isLockAnothers()) {
             for (String left : Leftovers.of(present, tracker.state(), operations)) {
                 outcome = outcome.alsoSet(left);
             }
@@ -92,7 +96,7 @@ final class NodeAbort {
         }
         List<String> differences = comparison.remaining();
         if (hasGuests && !differences.isEmpty()) {
-            throw new StopException(String.join("\n", differences) + "\n" + comparison.advice());
+            throw new StopException(String.join("\n", differences), comparison.advice());
         }
         tracker.add(Checkpoint.Key.DIFFERENCES, differences);
         if (hasGuests) {
@@ -100,7 +104,7 @@ final class NodeAbort {
         } else {
             ha.disable(false);
         }
-        if (!request.inPlace()) {
+        if (!tracker.state().has(Checkpoint.Key.IN_PLACE)) {
             new GuestReturn(present, request, operations, tracker).report();
         }
     }
@@ -175,8 +179,8 @@ final class NodeAbort {
         if (request.acceptChanges()) {
             endsHaMaintenance &= leaveStranded();
         }
+        endsHaMaintenance = endsHaMaintenance && hasSpaceForHa(guests);
         if (endsHaMaintenance) {
-            guests.requireSpaceForHa(request.briefly());
             ha.disable(false);
         }
         tracker.save(tracker.state().at(Step.MOVE_BACK));
@@ -194,6 +198,23 @@ final class NodeAbort {
             new HaMaintenance(present, operations, tracker).awaitMode(false);
         }
         moveBack(guests);
+        Set<String> found = tracker.retry(() -> operations.cluster(present)).running().keySet();
+        if (present.isPartial() && tracker.state().guests().stream().anyMatch(move -> !found.contains(move.guest()))) {
+            reasons.add("guests on a member that is down or has no quorum were not returned");
+        }
+    }
+
+    private boolean hasSpaceForHa(GuestReturn guests) throws StopException, InterruptedException {
+        try {
+            guests.requireSpaceForHa(request.briefly());
+            return true;
+        } catch (StopException e) {
+            if (!request.acceptChanges()) {
+                throw e;
+            }
+            reasons.addAll(e.withoutAdvice());
+            return false;
+        }
     }
 
     private void require(String because, String until, List<String> unmet) throws StopException {
@@ -209,11 +230,10 @@ final class NodeAbort {
         List<GuestMove> away = tracker.state().guests().stream()
                 .filter(move -> !status.guests().contains(move.guest()))
                 .toList();
-        Set<String> active =
-                operations.storages(node.name(), Operations.LOCALHOST).keySet();
+        Set<String> working = comparison.working();
         boolean keepsHaGuests = false;
         for (GuestMove move : away) {
-            List<String> obstacles = new ArrayList<>(comparison.missingStorages(move.guest(), active));
+            List<String> obstacles = new ArrayList<>(comparison.missing(move.guest(), working));
             if (move.managed()) {
                 status.stoppedHaServices().forEach(unit -> obstacles.add(unit + " is not running"));
             }
@@ -238,8 +258,8 @@ final class NodeAbort {
                         || ignored.containsAll(tracker.state().get(Checkpoint.Key.NOT_RETURNED))) {
                     throw e;
                 }
-                reasons.addAll(String.valueOf(e.getMessage()).lines().toList());
-                tracker.add(Checkpoint.Key.IGNORED, tracker.state().get(Checkpoint.Key.NOT_RETURNED));
+                reasons.addAll(e.withoutAdvice());
+tracker.add(Checkpoint.Key.IGNORED, tracker.state().get(Checkpoint.Key.NOT_RETURNED));
             }
         }
     }

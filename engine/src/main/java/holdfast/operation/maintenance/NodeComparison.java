@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import java.util.Collection;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import java.time.Duration;
@@ -19,10 +20,15 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
 
     /** Returns the checkpoint with the node's present state. */
     Checkpoint record(Checkpoint state) throws StopException, InterruptedException {
-        Set<String> working = new TreeSet<>(tracker.retry(() -> operations.interfaces(node.name())));
-        working.addAll(tracker.retry(this::storages));
-        return state.with(Checkpoint.Key.WORKING, working)
+        return state.with(Checkpoint.Key.WORKING, tracker.retry(this::working))
                 .with(Checkpoint.Key.UNFINISHED, tracker.retry(() -> operations.unfinished(node.name())));
+    }
+
+    /** Returns the rows of the interfaces and storages that work now. */
+    Set<String> working() throws NodeException {
+        Set<String> working = new TreeSet<>(operations.interfaces(node.name()));
+        working.addAll(storages());
+        return working;
     }
 
     private List<String> storages() throws NodeException {
@@ -115,19 +121,34 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
         });
     }
 
-    /** Describes a guest's storages that were active at the gate, and are not now. Older journals name none, so all count. */
-    List<String> missingStorages(String guest, Set<String> active) {
-        Optional<List<String>> used = tracker.state().get(Checkpoint.Key.GUEST_STORAGES).stream()
+    /** Describes the storages and bridges of a guest that worked at the gate, and do not now. */
+    List<String> missing(String guest, Set<String> now) {
+        List<String> before = tracker.state().get(Checkpoint.Key.WORKING);
+        // Older journals do not have these, so the guest may need any storage.
+        List<String> needs = tracker.state().get(Checkpoint.Key.GUEST_NEEDS).stream()
                 .map(row -> List.of(row.split(" ")))
                 .filter(row -> row.getFirst().equals(guest))
-                .findFirst();
-        return tracker.state().get(Checkpoint.Key.WORKING).stream()
-                .filter(row -> row.startsWith(STORAGE)
-                        && !tracker.state().get(Checkpoint.Key.SERVED_BY_GUESTS).contains(row))
-                .map(row -> row.substring(STORAGE.length()))
-                .filter(storage -> !active.contains(storage) && used.stream().allMatch(row -> row.contains(storage)))
-                .map("the storage %s is not active"::formatted)
-                .toList();
+                .findFirst()
+                .orElseGet(() -> before.stream().filter(row -> row.startsWith(STORAGE)).map(row -> row.substring(STORAGE.length())).toList());
+        List<String> missing = new ArrayList<>();
+        for (String name : needs) {
+            if (before.contains(STORAGE + name)
+                    && !now.contains(STORAGE + name)
+                    && !tracker.state().get(Checkpoint.Key.SERVED_BY_GUESTS).contains(STORAGE + name)) {
+                missing.add("the storage %s is not active".formatted(name));
+            }
+            if ((before.contains("up " + name) && !now.contains("up " + name)) || (hasUplink(name, before) && !hasUplink(name, now))) {
+                missing.add("the bridge %s is down or has no port with a carrier".formatted(name));
+            }
+        }
+        return missing;
+    }
+
+    /** Any port counts, because a network card may have been replaced. */
+    private static boolean hasUplink(String bridge, Collection<String> rows) {
+        return rows.stream()
+                .filter(row -> row.startsWith("carrier "))
+                .anyMatch(row -> rows.contains("port %s %s".formatted(row.substring("carrier ".length()), bridge)));
     }
 
     /** Returns the packages that are not fully installed, other than these. */

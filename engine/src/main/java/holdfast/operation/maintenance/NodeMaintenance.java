@@ -129,8 +129,7 @@ final class NodeMaintenance {
     private void recordRebootNeeded() throws StopException, InterruptedException {
         tracker.save(
                 Checkpoint.Key.REBOOT_NEEDED,
-                Gate.rebootNeeded(status(), tracker.retry(() -> operations.scan(node, Gate.RUNNING::equals))).stream()
-                        .toList());
+                Gate.pendingReboot(status(), tracker.retry(() -> operations.scan(node, Gate.RUNNING::equals))));
     }
 
     private boolean passGate() throws StopException, InterruptedException, NodeException {
@@ -160,13 +159,13 @@ final class NodeMaintenance {
                         Checkpoint.Key.GUESTS,
                         plan.guests().stream().map(GuestMove::text).toList())
                 .with(
-                        Checkpoint.Key.GUEST_STORAGES,
-                        new TreeMap<>(plan.storages())
+                        Checkpoint.Key.GUEST_NEEDS,
+                        new TreeMap<>(plan.needs())
                                 .entrySet().stream()
                                         .map(guest -> Stream.concat(
                                                         Stream.of(guest.getKey()),
                                                         guest.getValue().stream()
-                                                                .filter(storage -> storage.matches("[\\w.-]+"))
+                                                                .filter(name -> name.matches("[\\w.-]+"))
                                                                 .sorted())
                                                 .collect(Collectors.joining(" ")))
                                         .toList())
@@ -176,6 +175,7 @@ final class NodeMaintenance {
                                 ? List.of()
                                 : tracker.retry(() -> operations.suspended(node.name()))
                                         .keySet())
+                .with(Checkpoint.Key.IN_PLACE, request.inPlace())
                 .with(Checkpoint.Key.FAILED_UNITS, status.failedUnits())
                 .with(Checkpoint.Key.CEPH_DAEMONS, status.cephDaemons())
                 .with(Checkpoint.Key.WARNINGS, plan.remarks().getOrDefault(Remark.WARNINGS, List.of())));

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param refusals why it cannot be maintained
  * @param servesQuorum whether it is a QDevice server
  * @param hasWork whether there is any reason to maintain it
- * @param storages the storages of each guest's disks
+ * @param needs the storages and bridges of each running guest
  */
 public record NodePlan(
         MaintainedNode node,
@@ -29,7 +29,7 @@ public record NodePlan(
         Map<Remark, List<String>> remarks,
         boolean servesQuorum,
         boolean hasWork,
-        Map<String, Set<String>> storages) {
+        Map<String, Set<String>> needs) {
 
     /** A node that cannot be planned. */
     static NodePlan refused(MaintainedNode node, String reason) {
@@ -59,7 +59,7 @@ public record NodePlan(
                 remarks,
                 servesQuorum,
                 hasWork,
-                storages);
+                needs);
     }
 
     /** Returns the plan for a run without a prompt, which removes only the packages that an option names. */

@@ -83,6 +83,10 @@ final class NodeTracker {
         share();
     }
 
+    boolean isLockAnothers() {
+        return lock.isAnothers();
+    }
+
     private void share() throws StopException, InterruptedException {
         // An interrupt must not lose the record of a flag, so the first attempt does not check for one.
         try {

@@ -24,13 +24,11 @@ public final class RecordedMaintenance {
         RUNNING,
         PAUSED,
         UNFINISHED,
-        /** Nothing is set, and later runs have maintained the nodes that it never started. */
-        SUPERSEDED,
         ABORTED,
         DONE;
 
         public boolean hasEnded() {
-            return this == SUPERSEDED || this == ABORTED || this == DONE;
+            return this == ABORTED || this == DONE;
         }
 
         public String label() {
@@ -41,14 +39,12 @@ public final class RecordedMaintenance {
     private final List<RecordedRun> parts;
     private final MaintenanceState progress;
     private final boolean isRunning;
-    private final List<RecordedMaintenance> all;
 
     private RecordedMaintenance(
-            List<RecordedRun> parts, MaintenanceState progress, boolean isRunning, List<RecordedMaintenance> all) {
+            List<RecordedRun> parts, MaintenanceState progress, boolean isRunning) {
         this.parts = parts;
         this.progress = progress;
         this.isRunning = isRunning;
-        this.all = all;
     }
 
     /**
@@ -67,7 +63,7 @@ public final class RecordedMaintenance {
         MaintenanceState.journals(runs, summaries).forEach((origin, parts) -> {
             try {
                 all.add(new RecordedMaintenance(
-                        parts, MaintenanceState.after(origin, parts), isRunning.test(origin), all));
+                        parts, MaintenanceState.after(origin, parts), isRunning.test(origin)));
             } catch (JournalException e) {
                 broken.accept(e);
             }
@@ -97,9 +93,6 @@ public final class RecordedMaintenance {
             return progress.nodes().stream().allMatch(node -> progress.step(node) == Step.DONE)
                     ? State.DONE
                     : State.ABORTED;
-        }
-        if (remaining().stream().allMatch(node -> progress.step(node) == Step.GATE && wasMaintainedLater(node))) {
-            return State.SUPERSEDED;
         }
         boolean isPaused = parts.getLast()
                 .ended()
@@ -136,28 +129,6 @@ public final class RecordedMaintenance {
     /** Whether a node is drained and waits for the operator. */
     public boolean isPaused(String node) {
         return step(node) == Step.NOOUT && progress.checkpoint(node).has(Checkpoint.Key.PAUSED) && !needsAbort();
-    }
-
-    private boolean wasMaintainedLater(MaintainedNode node) {
-        return all.stream()
-                .flatMap(other -> other.doneAt(node).stream())
-                .anyMatch(parts.getLast().started().at()::isBefore);
-    }
-
-    /** Each resume repeats the checkpoints, so the first one counts. Other fleets can use the same node names. */
-    private Optional<Instant> doneAt(MaintainedNode node) {
-        if (progress.nodes().stream()
-                .noneMatch(
-                        own -> own.name().equals(node.name()) && own.cluster().equals(node.cluster()))) {
-            return Optional.empty();
-        }
-        return parts.stream()
-                .flatMap(part -> part.entries().stream())
-                .filter(entry -> entry instanceof Entry.Checkpoint checkpoint
-                        && checkpoint.target().equals(node.name())
-                        && checkpoint.step().equals(Step.DONE.label()))
-                .map(Entry::at)
-                .findFirst();
     }
 
     /** Returns all parts as one run, with the start of the first and the end of the last. */

@@ -13,9 +13,9 @@ record RunningGuests(MaintainedNode node, Operations operations, NodeTracker tra
 
     private static final String GUEST_PORT = "(?:tap|veth|fwpr|fwln)(\\d+)[ipo]\\d+";
 
-    /** Call this last before the upgrade, because users may start, stop and migrate guests until then. */
+    /** Call this last before each attempt at the upgrade, because users may start, stop and migrate guests until then. */
     void record() throws StopException, InterruptedException {
-        if (!tracker.state().has(Checkpoint.Key.RUNNING)) {
+        
             Set<String> rows = tracker.retry(this::rows);
             // Other bridges, such as Docker's, gain and lose ports by themselves.
             Set<String> bridges = rows.stream()
@@ -23,8 +23,7 @@ record RunningGuests(MaintainedNode node, Operations operations, NodeTracker tra
                     .map(RunningGuests::bridge)
                     .collect(Collectors.toSet());
             rows.removeIf(row -> row.contains(" ") && !bridges.contains(bridge(row)));
-            tracker.save(Checkpoint.Key.RUNNING, rows);
-        }
+            tracker.add(Checkpoint.Key.RUNNING, rows);
     }
 
     private static String bridge(String row) {

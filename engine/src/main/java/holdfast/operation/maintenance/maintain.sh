@@ -107,13 +107,13 @@ network_packages() {
         echo Network frr
     fi
     if systemctl is-active --quiet bird bird6; then printf 'Network %s\n' bird bird2 bird3; fi
-    if ip xfrm policy 2>&1 | grep -q tmpl; then printf 'Network %s\n' strongswan-starter charon-systemd libreswan; fi
+    if { ip xfrm policy 2>&1 || echo tmpl; } | grep -q tmpl; then printf 'Network %s\n' strongswan-starter charon-systemd libreswan; fi
     # A tunnel matters only if corosync uses it.
     [ -r /etc/corosync/corosync.conf ] || return 0
     awk '$1 ~ /^ring[0-7]_addr:$/ { print $2 }' /etc/corosync/corosync.conf | while read -r member; do
         address=$(getent ahosts "$member" | awk '{ print $1; exit }')
         link=/sys/class/net/$(ip -o route get "$address" 2>&1 | sed -n 's/.* dev \([^ ]*\).*/\1/p')
-        if [ -e "$link/tun_flags" ] || grep -qs DEVTYPE=wireguard "$link/uevent"; then
+        if [ ! -e "$link/uevent" ] || [ -e "$link/tun_flags" ] || grep -qs DEVTYPE=wireguard "$link/uevent"; then
             printf 'Network %s\n' wireguard-tools openvpn tinc tailscale zerotier-one netbird nebula
         fi
     done

@@ -169,6 +169,18 @@ class InPlaceTest extends SimulatedRuns {
     }
 
     @Test
+    void resumedRunNamesRebootOfNodeWithoutWork() throws InterruptedException {
+        first.upgraded = true;
+        fleet.nodes.get("a2").afterUpgrade = () -> fleet.guests.get("vm:102").running = false;
+        run(confirmed(IN_PLACE).reporting(plan(IN_PLACE)));
+
+        List<NodeOutcome> outcomes = resume(accepting(IN_PLACE), false);
+
+        assertThat(statuses(outcomes)).containsExactly("DONE", "DONE", "UNCHANGED");
+        assertThat(outcomes).noneMatch(outcome -> outcome.remarks().get(Remark.REBOOT_NEEDED).isEmpty());
+    }
+
+    @Test
     void gateForQuorumCephAndTasksRemains() throws InterruptedException {
         MaintenanceState state = confirmed(IN_PLACE);
         for (Consumer<SimulatedFleet> obstacle : List.<Consumer<SimulatedFleet>>of(

@@ -58,13 +58,17 @@ class NodeFunctionsTest {
             bird         | birdc     | true                                | bird2
             none         | ip        | echo tmpl src 10.0.0.1 dst 10.0.0.2 | strongswan-starter
             none         | ip        | echo 127.0.0.1 dev tun0 src 1.1.1.1 | tailscale
+            none         | ip        | exit 2                              | tailscale
+            none         | ip        | exit 2                              | libreswan
             none         | ip        | echo 127.0.0.1 dev eth0 src 1.1.1.1 |
             """)
     void networkServiceCountsOnlyIfItIsInUse(String unit, String program, String body, String expected)
             throws IOException {
         Files.writeString(root.resolve("corosync.conf"), "node {\n  ring0_addr: 127.0.0.1\n}\n");
         Files.createFile(Files.createDirectory(root.resolve("tun0")).resolve("tun_flags"));
-        program("ip", "true");
+        Files.createFile(Files.createDirectory(root.resolve("eth0")).resolve("uevent"));
+        Files.createFile(root.resolve("tun0/uevent"));
+        program("ip", "echo 127.0.0.1 dev eth0 src 1.1.1.1");
         program(program, body);
 
         assertThat(Simulation.rows(call("network_packages", unit), "Network").keySet())

@@ -122,6 +122,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         Map<String, Long> disks = Map.of();
         String lock;
         String storage = "local";
+        String bridge = "vmbr0";
         boolean isOnBridge = true;
         boolean paused;
         boolean onboot;
@@ -479,7 +480,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                         .filter(guest -> guest.lock != null)
                         .collect(Collectors.toMap(guest -> guest.id, guest -> guest.lock)),
                 stoppedWithOnboot(node.name()).map(guest -> guest.id).toList(),
-                runningOn(node.name()).collect(Collectors.toMap(guest -> guest.id, guest -> Set.of(guest.storage)))));
+                runningOn(node.name()).collect(Collectors.toMap(guest -> guest.id, guest -> Set.of(guest.storage, guest.bridge)))));
     }
 
     private Stream<Guest> stoppedWithOnboot(String node) {

@@ -71,8 +71,8 @@ class WayOutTest extends SimulatedRuns {
                 fault("HA service is stopped", "vm:101", fleet -> node(fleet).stoppedHaServices = Set.of("pve-ha-lrm")),
                 fault("HA does not see the node", both, fleet -> node(fleet).haState = "unknown"),
                 fault("HA never settles", "", fleet -> fleet.guests.get("vm:100").moving = true),
-                fault(
-                        "interface is missing",
+                fault("member with the guests is down", "", fleet -> fleet.nodes.get("a2").system = "off"),
+fault("unused interface is missing",
                         both,
                         fleet -> node(fleet).interfaces.clear()),
                 fault(
@@ -89,8 +89,7 @@ class WayOutTest extends SimulatedRuns {
                         "",
                         fleet -> node(fleet).storages.remove("local")),
                 fault("node rejects guests", "", fleet -> node(fleet).rejectsGuests = true),
-                fault("migration hangs", "vm:100", fleet -> fleet.jobsHang = true),
-                fault("another run has the lock", "", fleet -> fleet.locks.put("a", "another run")));
+                fault("migration hangs", "vm:100", fleet -> fleet.jobsHang = true));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -119,8 +118,38 @@ class WayOutTest extends SimulatedRuns {
         assertThat(left.contains("node-maintenance disable a1")).as(left).isEqualTo(first.haMaintenance);
         assertThat(left.contains("unset-group noout osd.1")).as(left).isEqualTo(first.noout);
         assertThat(left.contains("--abort run")).as(left).isEqualTo(fleet.locks.containsValue("own"));
+        assertThat(reasons(outcomes)).doesNotContain("--resume", "--accept-changes", "abort again");
         assertThat(fleet.violations).isEmpty();
         assertThat(fleet.reboots).containsExactly("a1");
+    }
+
+    @Test
+    void flagsAreLeftToAnotherRunThatHasTheLock() throws InterruptedException {
+        first.afterBoot = () -> fleet.locks.put("a", "another run");
+        start(EVERYTHING);
+
+        NodeOutcome outcome = resume(accepting(EVERYTHING), true).getFirst();
+
+        assertThat(outcome.status()).isEqualTo(NodeOutcome.Status.ABORTED);
+        assertThat(outcome.reasons()).singleElement().asString().contains("another run has taken");
+        assertThat(outcome.stillSet()).isEmpty();
+        assertThat(first.noout && first.haMaintenance).isTrue();
+    }
+
+    @Test
+    void guestReturnsOnlyToBridgeWithUplink() throws InterruptedException {
+        for (List<String> ports : List.of(List.<String>of(), List.of("port eth2 vmbr1", "carrier eth2"))) {
+            addGuests();
+            fleet.guests.get("vm:101").bridge = "vmbr1";
+            first.afterBoot = () -> {
+                first.interfaces.removeIf(row -> row.contains("eth1"));
+                first.interfaces.addAll(ports);
+            };
+            start(EVERYTHING);
+
+            assertThat(reasons(resume(accepting(EVERYTHING), true)).contains("the bridge vmbr1")).isEqualTo(ports.isEmpty());
+            assertThat(fleet.guests.get("vm:101").node).isEqualTo(ports.isEmpty() ? "a2" : "a1");
+        }
     }
 
     @Test
