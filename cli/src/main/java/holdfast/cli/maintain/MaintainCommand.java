@@ -278,7 +278,8 @@ public final class MaintainCommand implements Callable<Integer> {
                     earlier.isPresent() || fromNodes ? List.of() : plan(run.fleet(), clusters, request, operations);
             MaintenanceState state = earlier.or(
                             () -> foreign.map(other -> other.takeover().state(id, request)))
-                    .orElseGet(() -> MaintenanceState.of(id, request, Maintenance.possible(plans)).reporting(plans));
+                    .orElseGet(() -> MaintenanceState.of(id, request, Maintenance.possible(plans))
+                            .reporting(plans));
             foreign.ifPresentOrElse(
                     ForeignAbort::show, () -> earlier.ifPresentOrElse(console::remaining, () -> console.plan(plans)));
             int code = foreign.map(ForeignAbort::exitCode)

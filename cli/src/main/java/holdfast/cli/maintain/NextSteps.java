@@ -1,6 +1,5 @@
 package holdfast.cli.maintain;
 
-import java.util.Map;
 import holdfast.base.text.Shell;
 import holdfast.cli.options.RunOptions;
 import holdfast.operation.maintenance.MaintainedNode;
@@ -10,6 +9,7 @@ import holdfast.operation.maintenance.NodePlan;
 import holdfast.operation.maintenance.Remark;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,7 +49,7 @@ final class NextSteps {
                     ? List.of("to try again:  " + abort, "to end the run in any case:  " + abort + " --accept-changes")
                     : List.of(
                             leftSomething(state, outcomes)
- ? "The maintenance is aborted, but not everything was restored."
+                                    ? "The maintenance is aborted, but not everything was restored."
                                     : outcomes.stream()
                                                     .anyMatch(outcome -> outcome.status() == NodeOutcome.Status.ABORTED)
                                             ? "The maintenance is aborted, and its flags and lock are cleared."
@@ -63,7 +63,9 @@ final class NextSteps {
                                 || outcome.status() == NodeOutcome.Status.NOT_STARTED)) {
             lines.add("to continue:  " + command("--resume", state.origin()) + confirmed);
         }
-        if (isUnfinished || !lines.isEmpty() || outcomes.stream().anyMatch(outcome -> !outcome.stillSet().isEmpty())) {
+        if (isUnfinished
+                || !lines.isEmpty()
+                || outcomes.stream().anyMatch(outcome -> !outcome.stillSet().isEmpty())) {
             lines.add("to abort:     " + abort);
         }
         return lines;
@@ -80,8 +82,12 @@ final class NextSteps {
      */
     static List<String> reboots(List<NodePlan> plans, List<NodeOutcome> outcomes, String target) {
         List<MaintainedNode> nodes = Stream.concat(
-                        plans.stream().filter(plan -> needsReboot(plan.remarks())).map(NodePlan::node),
-                        outcomes.stream().filter(outcome -> needsReboot(outcome.remarks())).map(NodeOutcome::node))
+                        plans.stream()
+                                .filter(plan -> needsReboot(plan.remarks()))
+                                .map(NodePlan::node),
+                        outcomes.stream()
+                                .filter(outcome -> needsReboot(outcome.remarks()))
+                                .map(NodeOutcome::node))
                 .distinct()
                 .toList();
         List<String> lines = new ArrayList<>();

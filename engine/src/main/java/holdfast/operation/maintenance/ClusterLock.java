@@ -1,7 +1,7 @@
 package holdfast.operation.maintenance;
 
-import java.util.Optional;
 import holdfast.remote.node.NodeException;
+import java.util.Optional;
 
 /** One process's use of a cluster's maintenance lock. Another machine can take the lock away to abort the run. */
 final class ClusterLock {

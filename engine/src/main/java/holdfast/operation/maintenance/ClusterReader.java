@@ -135,7 +135,7 @@ public final class ClusterReader {
         return members;
     }
 
-    /** Logs in. An error says whether the node answered, because a wait can have either cause. */
+    /** Logs in. An error says whether the node responded, because a wait can have either cause. */
     RootSession open(String node) throws NodeException {
         Assignment assignment = assignment(node);
         try {
@@ -147,9 +147,9 @@ public final class ClusterReader {
 
     static NodeException explained(String node, NodeException e) {
         String summary = switch (e.phase()) {
-            case WAIT, RESOLVE, CONNECT -> "does not answer";
-            case AUTHENTICATE -> "answers, but refuses the login; root's keys need pve-cluster, so check that it runs";
-            case HOST_KEY, BECOME, PROBE, DONE -> "answers, but the login fails";
+            case WAIT, RESOLVE, CONNECT -> "does not respond";
+            case AUTHENTICATE -> "responds, but refuses the login; root's keys need pve-cluster, so check that it runs";
+            case HOST_KEY, BECOME, PROBE, DONE -> "responds, but the login fails";
         };
         return new NodeException(e, e.phase(), "%s %s\n%s", node, summary, e.why());
     }

@@ -67,9 +67,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
                     + REPOSITORIES);
         }
         if (!hasWork(simulation, reboot)) {
-            remarks.put(
-                    Remark.REBOOT_NEEDED,
-                    request.inPlace() ? pendingReboot(status, findings) : List.of());
+            remarks.put(Remark.REBOOT_NEEDED, request.inPlace() ? pendingReboot(status, findings) : List.of());
             return new NodePlan(
                     node, List.of(), List.of(), List.of(), reboot, List.of(), List.of(), remarks, false, false,
                     Map.of());
@@ -131,8 +129,10 @@ record Gate(Operations operations, MaintenanceRequest request) {
 
     /** Describes the reboot that an upgrade in place leaves to a later run. */
     static List<String> pendingReboot(NodeStatus status, List<OpenFinding> findings) {
-        String hint = status.isController() ? "; holdfast is running on this node, so reboot it from another machine" : "";
-        return rebootNeeded(status, findings).map(reason -> reason + hint).stream().toList();
+        String hint =
+                status.isController() ? "; holdfast is running on this node, so reboot it from another machine" : "";
+        return rebootNeeded(status, findings).map(reason -> reason + hint).stream()
+                .toList();
     }
 
     /** If it is unknown whether the installed versions are running, a reboot is the only way to be sure. */

@@ -13,10 +13,7 @@ import java.util.Set;
  * @param needs the storages and bridges of each running guest
  */
 public record GuestPlan(
-        List<GuestMove> moves,
-        Map<String, String> locks,
-        List<String> startedAtBoot,
-        Map<String, Set<String>> needs) {
+        List<GuestMove> moves, Map<String, String> locks, List<String> startedAtBoot, Map<String, Set<String>> needs) {
 
     static final GuestPlan NONE = new GuestPlan(List.of(), Map.of(), List.of(), Map.of());
 }

@@ -1,6 +1,5 @@
 package holdfast.operation.maintenance;
 
-import java.util.stream.Stream;
 import holdfast.audit.poll.QuorumPoll;
 import holdfast.audit.poll.QuorumRun;
 import holdfast.base.text.Shell;
@@ -27,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Decides where a node's running guests go, with the rules of {@code holdfast quorum} and Proxmox VE's own checks. */
@@ -69,7 +69,11 @@ record GuestPlanner(ClusterReader clusters, NodeShell shell) {
                 facts.startedAtBoot().stream()
                         .filter(guest -> !running.contains(guest) && !managed.contains(guest))
                         .toList(),
-                guests.stream().collect(Collectors.toMap(GuestConfig::id, guest -> Stream.concat(guest.storages().stream(), guest.bridges().stream()).collect(Collectors.toSet()))));
+                guests.stream()
+                        .collect(Collectors.toMap(
+                                GuestConfig::id,
+                                guest -> Stream.concat(guest.storages().stream(), guest.bridges().stream())
+                                        .collect(Collectors.toSet()))));
     }
 
     private List<GuestMove> place(

@@ -52,7 +52,9 @@ final class GuestReturn {
             tracker.add(
                     Checkpoint.Key.NOT_RETURNED,
                     copied.stream().map(GuestMove::guest).toList());
-            throw new StopException(String.valueOf(e.getMessage()), "free the space, or add --accept-changes to let HA return its guests regardless");
+            throw new StopException(
+                    String.valueOf(e.getMessage()),
+                    "free the space, or add --accept-changes to let HA return its guests regardless");
         }
     }
 
@@ -98,7 +100,9 @@ final class GuestReturn {
             jobs.finish(node.name(), new Job.Start(move.guest()));
         } catch (StopException e) {
             tracker.add(Checkpoint.Key.NOT_RETURNED, List.of(move.guest()));
-            throw new StopException(String.valueOf(e.getMessage()), "--resume and --abort try again, or with --accept-changes leave the guest stopped");
+            throw new StopException(
+                    String.valueOf(e.getMessage()),
+                    "--resume and --abort try again, or with --accept-changes leave the guest stopped");
         }
     }
 
@@ -113,7 +117,9 @@ final class GuestReturn {
             jobs.finish(host, move.migration(node.member(), request));
         } catch (StopException e) {
             tracker.add(Checkpoint.Key.NOT_RETURNED, List.of(move.guest()));
-            throw new StopException("%s could not return from %s: %s".formatted(move.guest(), host, e.getMessage()), ADVICE.formatted("it"));
+            throw new StopException(
+                    "%s could not return from %s: %s".formatted(move.guest(), host, e.getMessage()),
+                    ADVICE.formatted("it"));
         }
     }
 
@@ -153,7 +159,9 @@ final class GuestReturn {
             if (!failed.isEmpty()) {
                 tracker.add(Checkpoint.Key.NOT_RETURNED, failed);
                 throw new StopException(
-                        "HA could not move %s back to this node; see the cause in the log of its migration or start task".formatted(Plural.list(failed, 8)), ADVICE.formatted(Plural.of(failed.size(), "it", "them")));
+                        "HA could not move %s back to this node; see the cause in the log of its migration or start task"
+                                .formatted(Plural.list(failed, 8)),
+                        ADVICE.formatted(Plural.of(failed.size(), "it", "them")));
             }
             List<String> unmet = new ArrayList<>(cluster.haActivity());
             boolean mayReturn = tracker.now().isBefore(giveUp) && !cluster.ha().inMaintenance(node.member());
@@ -211,7 +219,10 @@ final class GuestReturn {
                 .forEach(guest -> changes.add(
                         hosts.containsKey(guest)
                                 ? "%s runs on %s instead of this node".formatted(guest, hosts.get(guest))
-                                : guest + (node.isPartial() ? " runs on no member that could be read" : " is no longer running")));
+                                : guest
+                                        + (node.isPartial()
+                                                ? " runs on no member that could be read"
+                                                : " is no longer running")));
         here.stream()
                 .filter(guest -> !before.contains(guest))
                 .sorted()

@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Maintains a fleet: one canary node, then all clusters in parallel, each until its first failure. */
 public final class Maintenance {
@@ -179,10 +178,10 @@ public final class Maintenance {
         } catch (StopException | NodeException e) {
             reason = String.valueOf(e.getMessage());
         } catch (InterruptedException e) {
-            reason = (tracker.awaited().isEmpty() ? "interrupted" : "interrupted while waiting:")
-                    + Stream.concat(tracker.awaited().stream(), OperatorCommand.stillRunning(state.origin()).stream())
-                            .map("\n"::concat)
-                            .collect(Collectors.joining());
+            reason = (tracker.awaited().isEmpty()
+                            ? "interrupted"
+                            : "interrupted while waiting: " + String.join("\n", tracker.awaited()))
+                    + "\n" + String.join("\n", OperatorCommand.stillRunning(state.origin()));
         } catch (RuntimeException e) {
             // Other clusters continue, and the operator must still learn what is set on this one.
             reason = "internal error: " + e;

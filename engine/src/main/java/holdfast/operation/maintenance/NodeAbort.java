@@ -46,11 +46,15 @@ final class NodeAbort {
             if (!request.acceptChanges()) {
                 throw e;
             }
-            reasons.addAll(e instanceof StopException stop ? stop.withoutAdvice() : String.valueOf(e.getMessage()).lines().toList());
+            reasons.addAll(
+                    e instanceof StopException stop
+                            ? stop.withoutAdvice()
+                            : String.valueOf(e.getMessage()).lines().toList());
         }
         if (tracker.isLockAnothers()) {
             reasons.clear();
-            reasons.add("another run has taken the maintenance lock, so the node's flags and guests were left to that run; see 'holdfast history --from-nodes'");
+            reasons.add(
+                    "another run has taken the maintenance lock, so the node's flags and guests were left to that run; see 'holdfast history --from-nodes'");
         }
         NodeOutcome outcome = NodeOutcome.of(node, NodeOutcome.Status.ABORTED, ended(), reasons);
         if (!reasons.isEmpty() && !tracker.isLockAnothers()) {
@@ -117,7 +121,7 @@ final class NodeAbort {
         }
         tracker.save(tracker.state().at(Step.MOVE_BACK));
         if (tracker.state().has(Checkpoint.Key.GUESTS)) {
-            throw new StopException("the node is not up, so its guests were not returned%s\n%s"
+            throw new StopException("the node is not up or cannot be read, so its guests were not returned%s\n%s"
                     .formatted(again("it is up"), String.join("\n", notUp)));
         }
     }
@@ -136,7 +140,7 @@ final class NodeAbort {
                     operations.testWrite(peer);
                     peers.add(peer);
                 } catch (NodeException e) {
-                    absent.add(e.why());
+                    absent.add("%s is down or has no quorum\n%s".formatted(peer, e.why()));
                 }
             }
             return absent;
@@ -198,7 +202,8 @@ final class NodeAbort {
             new HaMaintenance(present, operations, tracker).awaitMode(false);
         }
         moveBack(guests);
-        Set<String> found = tracker.retry(() -> operations.cluster(present)).running().keySet();
+        Set<String> found =
+                tracker.retry(() -> operations.cluster(present)).running().keySet();
         if (present.isPartial() && tracker.state().guests().stream().anyMatch(move -> !found.contains(move.guest()))) {
             reasons.add("guests on a member that is down or has no quorum were not returned");
         }
@@ -259,7 +264,7 @@ final class NodeAbort {
                     throw e;
                 }
                 reasons.addAll(e.withoutAdvice());
-tracker.add(Checkpoint.Key.IGNORED, tracker.state().get(Checkpoint.Key.NOT_RETURNED));
+                tracker.add(Checkpoint.Key.IGNORED, tracker.state().get(Checkpoint.Key.NOT_RETURNED));
             }
         }
     }

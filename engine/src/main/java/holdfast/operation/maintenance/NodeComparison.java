@@ -1,10 +1,10 @@
 package holdfast.operation.maintenance;
 
-import java.util.Collection;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -129,7 +129,10 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
                 .map(row -> List.of(row.split(" ")))
                 .filter(row -> row.getFirst().equals(guest))
                 .findFirst()
-                .orElseGet(() -> before.stream().filter(row -> row.startsWith(STORAGE)).map(row -> row.substring(STORAGE.length())).toList());
+                .orElseGet(() -> before.stream()
+                        .filter(row -> row.startsWith(STORAGE))
+                        .map(row -> row.substring(STORAGE.length()))
+                        .toList());
         List<String> missing = new ArrayList<>();
         for (String name : needs) {
             if (before.contains(STORAGE + name)
@@ -137,7 +140,8 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
                     && !tracker.state().get(Checkpoint.Key.SERVED_BY_GUESTS).contains(STORAGE + name)) {
                 missing.add("the storage %s is not active".formatted(name));
             }
-            if ((before.contains("up " + name) && !now.contains("up " + name)) || (hasUplink(name, before) && !hasUplink(name, now))) {
+            if ((before.contains("up " + name) && !now.contains("up " + name))
+                    || (hasUplink(name, before) && !hasUplink(name, now))) {
                 missing.add("the bridge %s is down or has no port with a carrier".formatted(name));
             }
         }

@@ -4,11 +4,9 @@ import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -40,8 +38,7 @@ public final class RecordedMaintenance {
     private final MaintenanceState progress;
     private final boolean isRunning;
 
-    private RecordedMaintenance(
-            List<RecordedRun> parts, MaintenanceState progress, boolean isRunning) {
+    private RecordedMaintenance(List<RecordedRun> parts, MaintenanceState progress, boolean isRunning) {
         this.parts = parts;
         this.progress = progress;
         this.isRunning = isRunning;
@@ -62,8 +59,7 @@ public final class RecordedMaintenance {
         List<RecordedMaintenance> all = new ArrayList<>();
         MaintenanceState.journals(runs, summaries).forEach((origin, parts) -> {
             try {
-                all.add(new RecordedMaintenance(
-                        parts, MaintenanceState.after(origin, parts), isRunning.test(origin)));
+                all.add(new RecordedMaintenance(parts, MaintenanceState.after(origin, parts), isRunning.test(origin)));
             } catch (JournalException e) {
                 broken.accept(e);
             }

@@ -15,15 +15,15 @@ record RunningGuests(MaintainedNode node, Operations operations, NodeTracker tra
 
     /** Call this last before each attempt at the upgrade, because users may start, stop and migrate guests until then. */
     void record() throws StopException, InterruptedException {
-        
-            Set<String> rows = tracker.retry(this::rows);
-            // Other bridges, such as Docker's, gain and lose ports by themselves.
-            Set<String> bridges = rows.stream()
-                    .filter(row -> row.matches(GUEST_PORT + " .*"))
-                    .map(RunningGuests::bridge)
-                    .collect(Collectors.toSet());
-            rows.removeIf(row -> row.contains(" ") && !bridges.contains(bridge(row)));
-            tracker.add(Checkpoint.Key.RUNNING, rows);
+
+        Set<String> rows = tracker.retry(this::rows);
+        // Other bridges, such as Docker's, gain and lose ports by themselves.
+        Set<String> bridges = rows.stream()
+                .filter(row -> row.matches(GUEST_PORT + " .*"))
+                .map(RunningGuests::bridge)
+                .collect(Collectors.toSet());
+        rows.removeIf(row -> row.contains(" ") && !bridges.contains(bridge(row)));
+        tracker.add(Checkpoint.Key.RUNNING, rows);
     }
 
     private static String bridge(String row) {

@@ -177,7 +177,9 @@ class InPlaceTest extends SimulatedRuns {
         List<NodeOutcome> outcomes = resume(accepting(IN_PLACE), false);
 
         assertThat(statuses(outcomes)).containsExactly("DONE", "DONE", "UNCHANGED");
-        assertThat(outcomes).noneMatch(outcome -> outcome.remarks().get(Remark.REBOOT_NEEDED).isEmpty());
+        assertThat(outcomes)
+                .noneMatch(
+                        outcome -> outcome.remarks().get(Remark.REBOOT_NEEDED).isEmpty());
     }
 
     @Test

@@ -98,14 +98,37 @@ class NodeOutputTest {
 
     @Test
     void destroyedOsdIsRecognized() throws IOException {
+        assertThat(recorded("destroyed")).isEqualTo(CephRecovery.ABSENT);
+    }
+
+    @Test
+    void deadOsdLeavesPlacementGroupsActive() throws IOException {
+        CephRecovery ceph = recorded("dead");
+
+        assertThat(ceph.faults())
+                .containsExactly("osd.0 is down", "Ceph has 8 placement groups that are not active+clean");
+        assertThat(ceph.unavailable()).isEmpty();
+    }
+
+    @Test
+    void blockingFlagsAreNoFaultWhileCephIsClean() throws IOException {
+        CephRecovery ceph = recorded("flags");
+
+        assertThat(ceph.faults()).isEmpty();
+        assertThat(ceph.blockingFlags(List.of("osd.0")))
+                .map(flag -> flag.replaceFirst(".*: ceph osd ", ""))
+                .containsExactly("unset norecover", "unset nobackfill", "unset-group noup osd.0");
+    }
+
+    private static CephRecovery recorded(String state) throws IOException {
         Process awk = new ProcessBuilder("/bin/sh", "-c", CephRecovery.OSD_COLUMNS).start();
         try (OutputStream input = awk.getOutputStream()) {
-            input.write(ScriptFile.beside(NodeOutputTest.class, "osd-dump-destroyed.txt")
+            input.write(ScriptFile.beside(NodeOutputTest.class, "osd-dump-%s.txt".formatted(state))
                     .getBytes(UTF_8));
         }
-        String osds = new String(awk.getInputStream().readAllBytes(), UTF_8);
-        assertThat(CephRecovery.parse(ScriptFile.beside(NodeOutputTest.class, "ceph-status-destroyed.json"), osds))
-                .isEqualTo(CephRecovery.ABSENT);
+        return CephRecovery.parse(
+                ScriptFile.beside(NodeOutputTest.class, "ceph-status-%s.json".formatted(state)),
+                new String(awk.getInputStream().readAllBytes(), UTF_8));
     }
 
     @Test

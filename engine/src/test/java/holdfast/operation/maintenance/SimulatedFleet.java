@@ -480,7 +480,8 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                         .filter(guest -> guest.lock != null)
                         .collect(Collectors.toMap(guest -> guest.id, guest -> guest.lock)),
                 stoppedWithOnboot(node.name()).map(guest -> guest.id).toList(),
-                runningOn(node.name()).collect(Collectors.toMap(guest -> guest.id, guest -> Set.of(guest.storage, guest.bridge)))));
+                runningOn(node.name())
+                        .collect(Collectors.toMap(guest -> guest.id, guest -> Set.of(guest.storage, guest.bridge)))));
     }
 
     private Stream<Guest> stoppedWithOnboot(String node) {

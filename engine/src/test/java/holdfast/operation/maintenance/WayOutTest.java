@@ -72,7 +72,8 @@ class WayOutTest extends SimulatedRuns {
                 fault("HA does not see the node", both, fleet -> node(fleet).haState = "unknown"),
                 fault("HA never settles", "", fleet -> fleet.guests.get("vm:100").moving = true),
                 fault("member with the guests is down", "", fleet -> fleet.nodes.get("a2").system = "off"),
-fault("unused interface is missing",
+                fault(
+                        "unused interface is missing",
                         both,
                         fleet -> node(fleet).interfaces.clear()),
                 fault(
@@ -147,7 +148,8 @@ fault("unused interface is missing",
             };
             start(EVERYTHING);
 
-            assertThat(reasons(resume(accepting(EVERYTHING), true)).contains("the bridge vmbr1")).isEqualTo(ports.isEmpty());
+            assertThat(reasons(resume(accepting(EVERYTHING), true)).contains("the bridge vmbr1"))
+                    .isEqualTo(ports.isEmpty());
             assertThat(fleet.guests.get("vm:101").node).isEqualTo(ports.isEmpty() ? "a2" : "a1");
         }
     }
@@ -263,8 +265,9 @@ fault("unused interface is missing",
         };
 
         assertThat(start(EVERYTHING).getFirst().reasons())
-                .hasSize(3)
-                .startsWith("interrupted while waiting:")
-                .anyMatch(line -> line.startsWith("a1 answers, but refuses the login"));
+                .hasSize(2)
+                .first()
+                .asString()
+                .startsWith("interrupted while waiting: a1 responds, but refuses the login");
     }
 }
