@@ -203,7 +203,7 @@ public final class MaintainCommand implements Callable<Integer> {
                 guard.acquire();
                 MaintenanceState state = MaintenanceState.read(environment.runs(), run);
                 if (resume != null && state.wasAborted()) {
-                    throw new UsageError("run %s was aborted; start a new run".formatted(run.id()));
+                    throw new UsageError("run %s was aborted; start a new run".formatted(state.origin()));
                 }
                 List<String> commands = OperatorCommand.stillRunning(state.origin());
                 if (!commands.isEmpty()) {
@@ -289,7 +289,7 @@ public final class MaintainCommand implements Callable<Integer> {
                     || !confirmation.confirmsAction(screen, abort == null ? "continue" : "abort the run")
                     || (foreign.isPresent() && !foreign.get().takeLocks(settings))) {
                 console.result(Optional.empty(), plans, List.of(), isFinished ? code : 1);
-                if (state.nodes().isEmpty()) {
+                if (request.inPlace() && state.nodes().isEmpty()) {
                     console.next(NextSteps.reboots(plans, List.of(), target()));
                 }
                 return isFinished ? code : 1;
@@ -304,7 +304,7 @@ public final class MaintainCommand implements Callable<Integer> {
                 code = run.exitCode(code, archive);
                 console.result(Optional.of(state.origin()), plans, outcomes, code);
                 console.next(NextSteps.after(state, outcomes, confirmation.isGiven()));
-                if (state.wasAborted() || !NextSteps.isUnfinished(state, outcomes)) {
+                if (request.inPlace() && !NextSteps.isUnfinished(state, outcomes)) {
                     console.next(NextSteps.reboots(plans, outcomes, target()));
                 }
                 foreign.ifPresent(ForeignAbort::showRemaining);

@@ -51,7 +51,8 @@ final class MaintainRun implements Maintenance.Listener, Pacing {
     }
 
     List<NodeOutcome> execute(JournaledRun.Scope scope, Operations operations, int forks) {
-        String again = NextSteps.command(state.wasAborted() ? "--abort" : "--resume", origin);
+        String again = NextSteps.command(state.wasAborted() ? "--abort" : "--resume", origin)
+                + (state.wasAborted() && state.request().acceptChanges() ? " --accept-changes" : "");
         try (LiveProgress progress = notices.progress()) {
             run.begin(scope, /* isDryRun= */ false);
             // Printed first, because a killed process prints nothing.

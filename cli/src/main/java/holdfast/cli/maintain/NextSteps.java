@@ -7,6 +7,7 @@ import holdfast.operation.maintenance.MaintenanceState;
 import holdfast.operation.maintenance.NodeOutcome;
 import holdfast.operation.maintenance.NodePlan;
 import holdfast.operation.maintenance.Remark;
+import holdfast.operation.maintenance.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,10 +44,11 @@ final class NextSteps {
     static List<String> after(MaintenanceState state, List<NodeOutcome> outcomes, boolean yes) {
         String confirmed = yes ? " --yes" : "";
         String abort = command("--abort", state.origin()) + confirmed;
+        String end = "to end the run in any case:  " + abort + " --accept-changes";
         boolean isUnfinished = isUnfinished(state, outcomes);
         if (state.wasAborted()) {
             return isUnfinished
-                    ? List.of("to try again:  " + abort, "to end the run in any case:  " + abort + " --accept-changes")
+                    ? List.of("to try again:  " + abort, end)
                     : List.of(
                             leftSomething(state, outcomes)
                                     ? "The maintenance is aborted, but not everything was restored."
@@ -67,6 +69,11 @@ final class NextSteps {
                 || !lines.isEmpty()
                 || outcomes.stream().anyMatch(outcome -> !outcome.stillSet().isEmpty())) {
             lines.add("to abort:     " + abort);
+        }
+        if (outcomes.stream()
+                .anyMatch(outcome -> outcome.status() == NodeOutcome.Status.STOPPED
+                        && !outcome.stillSet().isEmpty())) {
+            lines.add(end);
         }
         return lines;
     }
@@ -90,6 +97,11 @@ final class NextSteps {
                                 .map(NodeOutcome::node))
                 .distinct()
                 .toList();
+        if (nodes.isEmpty()) {
+            boolean isComplete = plans.stream().allMatch(plan -> plan.refusals().isEmpty())
+                    && outcomes.stream().allMatch(outcome -> outcome.step() == Step.DONE);
+            return isComplete ? List.of("No node needs a reboot.") : List.of();
+        }
         List<String> lines = new ArrayList<>();
         for (boolean isAlone : List.of(false, true)) {
             String names = nodes.stream()

@@ -84,7 +84,9 @@ record StatusView(Terminal terminal, Status status) {
         return run.command() + " " + run.run()
                 + (run.nodes().isEmpty() ? "" : " on " + Plural.list(run.nodes(), NAMES))
                 + (run.state() == State.PAUSED ? " (paused)" : "")
-                + (run.next().startsWith("maintain --abort ") ? " (can only be aborted)" : "");
+                + (run.next().startsWith("maintain --abort ")
+                        ? " (can only be aborted; --accept-changes ends it in any case)"
+                        : "");
     }
 
     private void scope() {

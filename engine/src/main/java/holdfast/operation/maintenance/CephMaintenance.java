@@ -88,7 +88,7 @@ record CephMaintenance(MaintainedNode node, Operations operations, NodeTracker t
             lines.add("if you have removed it from Ceph, add --accept-changes");
         }
         lines.add(
-                "if it cannot be started, use --abort --accept-changes, which returns the guests while all placement groups are active");
+                "if it cannot be started, abort the run with --accept-changes, which returns the guests while all placement groups are active");
         StopException.throwIfAny(lines);
     }
 }

@@ -92,7 +92,7 @@ final class GuestDrain {
         String planned = tracker.state().get(Checkpoint.Key.PLANNED).stream()
                 .map(row -> row.split(" ", -1))
                 .filter(row -> row[0].equals(move.guest()) && !row[1].equals(move.detail()))
-                .map(row -> " instead of %s, because the cluster has changed since the plan".formatted(row[1]))
+                .map(row -> " instead of %s, because of the members' present load".formatted(row[1]))
                 .findFirst()
                 .orElse("");
         tracker.announce("%s %s to %s%s"

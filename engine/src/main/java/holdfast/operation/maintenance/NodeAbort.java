@@ -111,6 +111,14 @@ final class NodeAbort {
         if (!tracker.state().has(Checkpoint.Key.IN_PLACE)) {
             new GuestReturn(present, request, operations, tracker).report();
         }
+        List<String> faults = cephNow().faults();
+        if (!faults.isEmpty()) {
+            tracker.add(
+                    Checkpoint.Key.WARNINGS,
+                    List.of(
+                            "Ceph is not clean, so its data may lack redundancy, and no further node can be maintained: %s; see ceph health detail"
+                                    .formatted(String.join("; ", faults))));
+        }
     }
 
     /** The step {@link Step#MOVE_BACK} releases the lock, so that a fix can repair the node. */
@@ -150,7 +158,7 @@ final class NodeAbort {
 
     private void awaitDaemons() throws StopException, InterruptedException {
         tracker.await(() -> {
-            Set<String> down = downOsds();
+            Set<String> down = cephNow().down();
             List<String> starting = ceph.starting(operations.status(node.name()), down);
             // The OSDs of an absent member cannot be examined.
             ceph.refuseDead(present.isPartial() ? Set.of() : down);
@@ -158,12 +166,12 @@ final class NodeAbort {
         });
     }
 
-    private Set<String> downOsds() throws InterruptedException {
+    private CephRecovery cephNow() throws InterruptedException {
         try {
-            return operations.cluster(present).ceph().down();
+            return operations.cluster(present).ceph();
         } catch (NodeException e) {
             // Guests return only after a later query has succeeded, and flags are cleared without one.
-            return Set.of();
+            return CephRecovery.ABSENT;
         }
     }
 

@@ -93,20 +93,22 @@ public record NodeOutcome(
         return entry.step().equals(STOP);
     }
 
+    private String abortMessage() {
+        List<String> left = Stream.of(reasons, stillSet, remarks.getOrDefault(Remark.DIFFERENCES, List.of()))
+                .flatMap(List::stream)
+                .toList();
+        return left.isEmpty()
+                ? "the abort cleared what the maintenance had set"
+                : "the abort left: " + String.join("; ", left);
+    }
+
     /** A node that stopped gets no outcome in the journal, because it can be resumed. */
     Entry entry(Instant at) {
         String changed = packages.stream().map(PackageChange::describe).collect(Collectors.joining(", "));
         String why = String.join("; ", reasons);
         return switch (status) {
             case DONE -> new Entry.Finished(at, node.name(), Entry.State.APPLIED, changed);
-            case ABORTED ->
-                new Entry.Finished(
-                        at,
-                        node.name(),
-                        Entry.State.APPLIED,
-                        stillSet.isEmpty()
-                                ? "the abort cleared what the maintenance had set"
-                                : "the abort left: " + String.join("; ", stillSet));
+            case ABORTED -> new Entry.Finished(at, node.name(), Entry.State.APPLIED, abortMessage());
             case UNCHANGED -> new Entry.Finished(at, node.name(), Entry.State.UNCHANGED, "");
             case REFUSED -> new Entry.Finished(at, node.name(), Entry.State.REFUSED, why);
             case NOT_STARTED -> new Entry.Finished(at, node.name(), Entry.State.NOT_TOUCHED, why);

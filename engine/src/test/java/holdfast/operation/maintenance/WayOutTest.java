@@ -170,7 +170,7 @@ class WayOutTest extends SimulatedRuns {
     @Test
     void deadOsdStopsRunAndAbortAtOnce() throws InterruptedException {
         first.afterBoot = () -> killOsd(first);
-        assertThat(reasons(start(EVERYTHING))).startsWith(DEAD).contains("--abort --accept-changes");
+        assertThat(reasons(start(EVERYTHING))).startsWith(DEAD).contains("abort the run with --accept-changes");
         Instant stopped = fleet.now();
 
         assertThat(reasons(resume(accepting(EVERYTHING), false)))
@@ -182,8 +182,12 @@ class WayOutTest extends SimulatedRuns {
         fleet.restart(Duration.ofMinutes(5));
         assertThat(first.haMaintenance).isTrue();
         assertThat(fleet.guests.values()).noneMatch(guest -> guest.node.equals("a1"));
-        assertThat(resume(accepting(EVERYTHING), true).getFirst().remarks().get(Remark.DIFFERENCES))
-                .containsExactly(DEAD);
+        NodeOutcome ended = resume(accepting(EVERYTHING), true).getFirst();
+        assertThat(ended.remarks().get(Remark.DIFFERENCES)).containsExactly(DEAD);
+        assertThat(ended.remarks().get(Remark.WARNINGS))
+                .singleElement()
+                .asString()
+                .startsWith("Ceph is not clean");
         assertRestored("");
         assertThat(plan(EVERYTHING).get(1).refusals()).contains("Ceph is recovering");
     }
