@@ -45,8 +45,13 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
                         Checkpoint.Key.FAULTS,
                         findings.stream()
                                 .flatMap(finding -> Stream.concat(Stream.of(""), finding.faults().stream())
-                                        .map(fault -> digest(finding, fault)))
+                                        .map(fault -> digest(finding, withoutPort(fault))))
                                 .toList());
+    }
+
+    /** Ceph's daemons and NFS choose other ports at each start, so an open port is identified by its program. */
+    private static String withoutPort(String fault) {
+        return fault.replaceFirst("^(open-to-\\w+=\\w+) \\d+ ", "$1 ");
     }
 
     /** A guest's fault names the member that runs it, and is no new fault if the guest has stayed on another one. */
@@ -96,7 +101,10 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
         List<String> before = tracker.state().get(Checkpoint.Key.FINDINGS);
         List<String> known = tracker.state().get(Checkpoint.Key.FAULTS);
         List<String> added = finding.faults().stream()
-                .filter(fault -> !known.contains(digest(finding, fault)) && !isKeyMigration(finding, fault))
+                // Journals of older versions have the digests with ports.
+                .filter(fault ->
+                        !known.contains(digest(finding, withoutPort(fault))) && !known.contains(digest(finding, fault)))
+                .filter(fault -> !isKeyMigration(finding, fault))
                 .toList();
         if (before.contains(finding.check() + " fail")) {
             return added.isEmpty() || !known.contains(digest(finding, ""))

@@ -160,6 +160,20 @@ class NodeComparisonTest extends SimulatedRuns {
         assertThat(shown).matches(text -> message == null ? text.isEmpty() : text.contains(message));
     }
 
+    @ParameterizedTest
+    @CsvSource({"TCP 6808 ceph-osd, DONE", "TCP 6800 redis-server, STOPPED SCAN"})
+    void openPortIsNewOnlyIfItsProgramIs(String after, String status) throws InterruptedException {
+        first.findings.add(exposed("TCP 6800 ceph-osd"));
+        first.afterBoot = () -> first.findings.set(0, exposed(after));
+
+        assertThat(statuses(start(EVERYTHING))).startsWith(status);
+    }
+
+    private static OpenFinding exposed(String port) {
+        return new OpenFinding(
+                "firewall.exposure", true, true, "open", List.of("open-to-internet=" + port + "  false "));
+    }
+
     @Test
     void findingThatWasUnknownIsNotCalledNew() throws InterruptedException {
         first.findings.add(new OpenFinding("ceph.health", false, true, "timed out", List.of()));
