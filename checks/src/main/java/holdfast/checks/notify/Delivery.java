@@ -17,6 +17,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,11 +38,12 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
     /**
      * The configuration and the mail queue.
      *
+     * @param worker the state of {@code pve-notify-worker.service}, or {@code absent}
      * @param mailer {@code present}, {@code stopped} or {@code missing}
      * @param stuck the number of messages that are older than an hour
      * @param complete false if the queue is too long to be read completely
      */
-    record Facts(List<Entry> entries, List<Route> routes, String mailer, int stuck, boolean complete) {}
+    record Facts(List<Entry> entries, List<Route> routes, String worker, String mailer, int stuck, boolean complete) {}
 
     /** A target or matcher, with its settings reduced to keywords. */
     record Entry(String name, String type, List<String> settings) {
@@ -80,7 +82,8 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
     private static final Probe<Facts> PROBE = ExpectedLines.of(
             Probe.any(
                     NAME,
-                    Perl.command(ScriptFile.beside(Delivery.class, "delivery.pl")),
+                    Perl.command(
+                            SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(Delivery.class, "delivery.pl")),
                     Duration.ofSeconds(10),
                     output -> output.ok()
                             ? parse(output.stdout())
@@ -92,6 +95,8 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                             + "( (recipient|disable|invert-match|any|unevaluated|target=\\S+))*+",
                     "routes",
                     "(fencing|replication|vzdump)( \\S+)++",
+                    "worker",
+                    "absent|active|inactive|failed|activating|deactivating",
                     "mailer",
                     "present|stopped|missing",
                     "queue",
@@ -108,6 +113,7 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                                                 .lines()
                                                 .map(Delivery::route)
                                                 .toList(),
+                                        sections.required("worker").strip(),
                                         mailer,
                                         Integer.parseInt(queue.substring(0, queue.indexOf(' '))),
                                         queue.endsWith(" complete")))));
@@ -130,6 +136,18 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
+        if (facts.worker().isEmpty()) {
+            return unknown("the state of pve-notify-worker.service could not be determined");
+        }
+        if (facts.worker().matches("inactive|failed|activating|deactivating")) {
+            return fail("pve-notify-worker.service is not running, so queued notifications are not sent")
+                    .comparedOn("worker-stopped")
+                    .expected("active")
+                    .actual(facts.worker())
+                    .advice(
+                            "show the reason: journalctl -u pve-notify-worker.service",
+                            "start the service: systemctl enable --now pve-notify-worker.service");
+        }
         if (facts.mailer().isEmpty()) {
             return unknown("the state of the mail server could not be determined");
         }
@@ -144,7 +162,8 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                 .findFirst();
         if (unevaluated.isPresent() && !lost.isEmpty() && lost.stream().noneMatch(Route::bypassesMatchers)) {
             return unknown(
-                    "%s depend on the matcher %s, which has a rule that holdfast cannot evaluate",
+                    "%s depend on the matcher %s, which has a rule that holdfast cannot evaluate; add a matcher for all errors:"
+                            + " pvesh create /cluster/notifications/matchers --name all-errors --match-severity error --target TARGET",
                     lost.getFirst().errors(), unevaluated.get().name());
         }
         List<String> routed = facts.routes().stream()

@@ -1,5 +1,5 @@
 # Reads the notification targets, determines which of them receive each kind of error, and counts old mail in the queue of
-# Postfix. Requires sections.pl. Addresses, URLs, headers, comments and the contents of mail stay on the node.
+# Postfix. Requires sections.pl and units.pl. Addresses, URLs, headers, rules, comments and the contents of mail stay on the node.
 -l "/etc/pve/local" or give_up("/etc/pve is not mounted");
 my $node = readlink("/etc/pve/local") =~ s{.*/}{}r;
 my %has_address = map { $_->[1] => scalar(($_->[6] // "") =~ /\S/ && $_->[6] !~ /[.]invalid$/) }
@@ -35,19 +35,59 @@ sub calendar {
     $boundary{$_ % 1440} = 1 for $start, $end;
     return sub { $on{int($_[1] / 1440)} && $_[1] % 1440 >= $start && $_[1] % 1440 < $end };
 }
+sub exact {
+    my ($field, @values) = @_;
+    return sub { my $value = $_[0]{$field}; defined $value && scalar grep { $_ eq $value } @values };
+}
+sub regex {
+    my ($field, $source) = @_;
+    # Proxmox VE uses Rust's syntax, which differs from Perl's in special groups, rare escapes and operations on classes.
+    return if $source =~ s/\\(?:[dDsSwWbAz]|[^\w<>])|\[:\w+:\]/x/gr =~ /\\|\([?*](?!i?[:)])|\[[^\]]*(?:\[|&&|--|~~)/;
+    my $pattern = eval { qr/$source/ } or return;
+    return sub { defined $_[0]{$field} && scalar $_[0]{$field} =~ $pattern };
+}
 sub rule {
     my ($key, $value) = @_;
     return sub { scalar $value =~ /\berror\b/ } if $key eq "match-severity";
     return calendar($value) if $key eq "match-calendar";
     my ($kind, $field, $wanted) = "$key $value" =~ /^match-field (exact|regex):([\w.-]+)=(.*)/ or return;
-    my $source = $kind eq "regex" ? $wanted : "^(?:" . join("|", map { quotemeta } split /\s*,\s*/, $wanted) . ")\$";
-    my $pattern = eval { qr/$source/ } or return;
-    return sub { defined $_[0]{$field} && scalar $_[0]{$field} =~ $pattern };
+    return $kind eq "regex" ? regex($field, $wanted) : exact($field, split /\s*,\s*/, $wanted);
+}
+
+# Proxmox VE stores an expression as JSON without whitespace and with a fixed order of keys. Only that form is recognized.
+my $string = qr/"(?:[^"\\]|\\["\\])*"/;
+my $severity = qr/"(?:info|notice|warning|error|unknown)"/;
+sub strings { my ($json) = @_; return map { substr($_, 1, -1) =~ s/\\(.)/$1/gr } $json =~ /$string/g }
+sub condition {
+    my ($json) = @_;
+    my (undef, undef, @values) = strings($json);
+    return rule("match-severity", "@values") if $json =~ /^"severity","severities":\[$severity(?:,$severity)*\]$/;
+    return calendar(@values) if $json =~ /^"calendar","schedule":$string$/;
+    my ($field, undef, @wanted) = @values;
+    return regex($field, @wanted) if $json =~ /^"field","field":$string,"regex":$string$/;
+    return exact($field, @wanted) if $json =~ /^"field","field":$string,"values":\[$string(?:,$string)*\]$/;
+    return;
+}
+# Removes one expression from the start of the referenced text, and returns it as a rule.
+sub expression {
+    my ($text) = @_;
+    return sub { 1 } if ${$text} =~ s/^\{"constant":true\}//;
+    return sub { 0 } if ${$text} =~ s/^\{"constant":false\}//;
+    if (${$text} =~ s/^\{"match":\{"type":((?:$string|[^"}])*)\}\}//) { return condition("$1") }
+    my $kind = ${$text} =~ s/^\{"(?|(not)":|(all|any|one)-of":\[)// ? $1 : return;
+    my @parts;
+    do { push @parts, expression($text) // return } while ($kind ne "not" && ${$text} =~ s/^,//);
+    ($kind eq "not" ? ${$text} =~ s/^\}// : ${$text} =~ s/^\]\}//) or return;
+    return sub {
+        my @error = @_;
+        my $held = grep { $_->(@error) } @parts;
+        return {all => $held == @parts, any => $held > 0, one => $held == 1, not => $held == 0}->{$kind};
+    };
 }
 
 # The built-in entries apply unless the file has one of the same name.
 my %entry = ("mail-to-root" => ["sendmail", recipient('root@pam')], "default-matcher" => ["matcher", "target=mail-to-root"]);
-my %rules;
+my (%rules, %expressions);
 sub configure {
     my ($current, $number, @invalid);
     for my $line (split /\n/, needed("/etc/pve/notifications.cfg")) {
@@ -57,13 +97,28 @@ sub configure {
         my ($key, $value) = defined $current ? $line =~ /^\s+([\w-]+)\s*(.*?)\s*$/ : ();
         if (!defined $key) { push @invalid, "line $number of notifications.cfg is invalid\n"; next }
         push @{$entry{$current}}, setting($key, $value);
+        if ($key eq "expression") { $expressions{$current} .= $value; next }
         next if $key !~ /^(?:match-|expression)/;
         my $rule = rule($key, $value);
         if ($rule) { push @{$rules{$current}}, $rule } else { push @{$entry{$current}}, "unevaluated" }
     }
     return @invalid;
 }
+# An expression overrides the other rules of its matcher.
+sub apply_expressions {
+    # A member that has not been upgraded rejects the entire file. Its API does not have the parameter.
+    my $api = needed("/usr/share/perl5/PVE/API2/Cluster/Notifications.pm");
+    give_up("notifications.cfg has a matcher expression, which this version of Proxmox VE cannot read: upgrade the node")
+        if $api =~ /match-severity/ && $api !~ /expression/;
+    while (my ($name, $text) = each %expressions) {
+        my $rule = expression(\$text);
+        $entry{$name} = [grep { $_ ne "invert-match" } @{$entry{$name}}];
+        if ($rule && $text eq "") { $rules{$name} = [$rule] } else { push @{$entry{$name}}, "unevaluated" }
+    }
+    return;
+}
 my @errors = configure();
+apply_expressions() if %expressions;
 section("entries", join "", @errors, map { "$_ @{$entry{$_}}\n" } sort keys %entry);
 
 # A matcher without rules always matches, also if it is inverted.
@@ -109,6 +164,8 @@ sub cron_jobs {
 sub or_any { my @jobs = @_; return @jobs ? @jobs : {} }
 section("routes", join "\n", routes("fencing"), (map { routes("replication", $_->{id}) } or_any(jobs("/etc/pve/replication.cfg", "local"))),
     map { backup($_) } or_any(jobs("/etc/pve/jobs.cfg", "vzdump"), cron_jobs()));
+
+section("worker", -e "/usr/libexec/proxmox/pve-notify-worker" ? show_units("ActiveState", "--value", "pve-notify-worker.service") : "absent");
 
 my $spool = "/var/spool/postfix";
 my ($master) = needed("$spool/pid/master.pid") =~ /(\d+)/;

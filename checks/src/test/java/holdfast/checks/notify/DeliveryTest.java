@@ -29,7 +29,7 @@ final class DeliveryTest {
     @BeforeEach
     void install() throws IOException {
         node = new ScriptNode(root)
-                .moving("var|proc")
+                .moving("var|proc|usr")
                 .program("sendmail", "exit 1")
                 .program("postfix", "exit 1")
                 .file("/var/spool/postfix/pid/master.pid", "     77\n")
@@ -120,6 +120,109 @@ final class DeliveryTest {
     void errorThatDependsOnAnUnrecognizedRuleIsUnknown() {
         matcher("match-field regex:type=(");
         bench().isUnknown("default-matcher, which has a rule that holdfast cannot evaluate");
+    }
+
+    /** The expressions have the form in which proxmox-notify stores the rules of the web interface. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '>', textBlock = """
+            true  > {"constant":true}
+            false > {"constant":false}
+            true  > {"all-of":[{"match":{"type":"severity","severities":["error"]}}]}
+            false > {"match":{"type":"severity","severities":["info","unknown"]}}
+            true  > {"all-of":[{"match":{"type":"severity","severities":["info","notice","warning","error"]}},{"not":{"match":{"type":"field","field":"type","values":["system-mail"]}}}]}
+            true  > {"match":{"type":"field","field":"type","values":["vzdump","fencing","replication"]}}
+            false > {"match":{"type":"field","field":"type","values":["vzdump,fencing,replication"]}}
+            true  > {"match":{"type":"field","field":"hostname","regex":"(?i)^PVE\\\\d{1,2}$"}}
+            true  > {"not":{"match":{"type":"field","field":"missing","regex":".*"}}}
+            true  > {"match":{"type":"field","field":"hostname","values":["SECRET\\"]}}","pve1"]}}
+            true  > {"match":{"type":"calendar","schedule":"00:00-23:59"}}
+            false > {"all-of":[{"constant":true},{"constant":false}]}
+            true  > {"any-of":[{"constant":false},{"constant":true},{"constant":true}]}
+            true  > {"not":{"any-of":[{"constant":false}]}}
+            true  > {"one-of":[{"constant":false},{"constant":true}]}
+            false > {"one-of":[{"constant":true},{"constant":true},{"constant":true}]}
+            """)
+    void expressionMustRouteErrors(boolean routes, String expression) throws IOException {
+        matcher("expression " + expression);
+        if (routes) {
+            bench().passes();
+        } else {
+            bench().fails("no enabled matcher");
+        }
+        assertThat(Files.readString(root.resolve("out"))).doesNotContain("SECRET");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '>', textBlock = """
+            ''
+            {"constant":true}SECRET
+            {"constant": true}
+            {"all-of":[]}
+            {"all-of":[{"constant":true}}
+            {"none-of":[{"constant":false}]}
+            {"not":{"constant":false},{"constant":false}}
+            {"any-of":[{"constant":true},{"match":{"type":"SECRET"}}]}
+            {"match":{"type":"severity","severities":["error","fatal"]}}
+            {"match":{"type":"field","field":"type","regex":".","values":["vzdump"]}}
+            {"not":{"match":{"type":"field","field":"type","regex":"(SECRET"}}}
+            {"match":{"type":"field","field":"type","regex":"^(?!SECRET)"}}
+            {"match":{"type":"field","field":"type","regex":"[a-z&&0-9]"}}
+            {"not":{"match":{"type":"field","field":"hostname","regex":"\\\\<pve"}}}
+            {"not":{"match":{"type":"calendar","schedule":"22-6"}}}
+            """)
+    void unrecognizedExpressionIsUnknown(String expression) throws IOException {
+        matcher("expression " + expression);
+        bench().isUnknown("default-matcher, which has a rule that holdfast cannot evaluate");
+        assertThat(Files.readString(root.resolve("out")) + Files.readString(root.resolve("err")))
+                .doesNotContain("SECRET");
+    }
+
+    @Test
+    void advisedMatcherResolvesAnUnknownResult() {
+        matcher("expression {}");
+        bench().isUnknown("--name all-errors --match-severity error --target");
+        matcher("expression {}\n\nmatcher: all-errors\n\tmatch-severity error\n\ttarget mail-to-root");
+        bench().passes();
+    }
+
+    @Test
+    void calendarsInExpressionsMustCoverTheWeek() {
+        String workday = "{\"match\":{\"type\":\"calendar\",\"schedule\":\"mon,tue,wed,thu,fri 09:00-17:00\"}}";
+        matcher("expression {\"not\":%s}".formatted(workday));
+        bench().fails("fencing errors reach no working target at some times");
+        matcher("expression {\"one-of\":[%s,{\"not\":%s}]}".formatted(workday, workday));
+        bench().passes();
+    }
+
+    @Test
+    void expressionOverridesOtherRules() {
+        matcher("expression {\"constant\":true}\n\tmatch-severity info");
+        bench().passes();
+        matcher("expression {\"constant\":false}\n\tinvert-match true");
+        bench().fails("no enabled matcher");
+    }
+
+    @Test
+    void expressionOnAnOlderNodeIsUnknown() {
+        String api = "/usr/share/perl5/PVE/API2/Cluster/Notifications.pm";
+        node.file(api, "'match-severity' => {},\n");
+        bench().passes();
+        node.file(CONFIG, "matcher: other\n\texpression {\"constant\":true}\n");
+        bench().isUnknown("upgrade the node");
+        node.file(api, "'match-severity' => {},\nexpression => {},\n");
+        bench().passes();
+    }
+
+    @Test
+    void installedWorkerMustRun() {
+        node.program("systemctl", "echo inactive");
+        bench().passes();
+        node.file("/usr/libexec/proxmox/pve-notify-worker", "");
+        bench().fails("pve-notify-worker.service is not running").advising("systemctl enable --now");
+        node.program("systemctl", "echo active");
+        bench().passes();
+        node.program("systemctl", "echo Failed to connect to bus; exit 1");
+        bench().isUnknown("Failed to connect to bus");
     }
 
     @Test
