@@ -96,7 +96,7 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                     "routes",
                     "(fencing|replication|vzdump)( \\S+)++",
                     "worker",
-                    "absent|active|inactive|failed|activating|deactivating",
+                    "active|inactive|failed|activating|deactivating",
                     "mailer",
                     "present|stopped|missing",
                     "queue",
@@ -113,7 +113,7 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                                                 .lines()
                                                 .map(Delivery::route)
                                                 .toList(),
-                                        sections.required("worker").strip(),
+                                        sections.section("worker").isEmpty() ? "absent" : sections.required("worker").strip(),
                                         mailer,
                                         Integer.parseInt(queue.substring(0, queue.indexOf(' '))),
                                         queue.endsWith(" complete")))));

@@ -165,7 +165,7 @@ sub or_any { my @jobs = @_; return @jobs ? @jobs : {} }
 section("routes", join "\n", routes("fencing"), (map { routes("replication", $_->{id}) } or_any(jobs("/etc/pve/replication.cfg", "local"))),
     map { backup($_) } or_any(jobs("/etc/pve/jobs.cfg", "vzdump"), cron_jobs()));
 
-section("worker", -e "/usr/libexec/proxmox/pve-notify-worker" ? show_units("ActiveState", "--value", "pve-notify-worker.service") : "absent");
+section("worker", show_units("ActiveState", "--value", "pve-notify-worker.service")) if -e "/usr/libexec/proxmox/pve-notify-worker";
 
 my $spool = "/var/spool/postfix";
 my ($master) = needed("$spool/pid/master.pid") =~ /(\d+)/;

@@ -1,5 +1,6 @@
 package holdfast.checks.storage;
 
+import java.util.Map;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -35,11 +36,11 @@ import java.util.Set;
         })
 public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
 
-    record Facts(StorageState state, Reading<DiskHealth> disks) {}
+    record Facts(StorageState state, Reading<DiskHealth> disks, Reading<ZfsPools> zfs) {}
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return Probe.both(StorageState.PROBE, Probe.attempt(DiskHealth.PROBE), Facts::new);
+        return Probe.both(StorageState.PROBE, Probe.both(Probe.attempt(DiskHealth.PROBE), Probe.attempt(ZfsPools.PROBE), Map::entry), (state, read) -> new Facts(state, read.getKey(), read.getValue()));
     }
 
     @Override
@@ -50,10 +51,11 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         StorageState state = facts.state();
-        List<Fault> faults = new ArrayList<>(state.health().faults());
+        Map<String, ZfsPool> pools = facts.zfs() instanceof Reading.Known<ZfsPools>(var zfs) ? zfs.all() : Map.of();
+        List<Fault> faults = new ArrayList<>(PoolFaults.of(state.pools(), pools));
+        faults.addAll(state.health().faults());
         if (facts.disks() instanceof Reading.Known<DiskHealth>(var disks)) {
             faults.addAll(disks.smart().faults());
-            faults.addAll(state.isContainer() ? List.of() : disks.zfs().faults());
         }
         if (!faults.isEmpty()) {
             faults.sort(Comparator.comparing(Fault::severity).reversed());
@@ -64,10 +66,13 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
                     "pvestatd reports no usage for these storages, so they may be inactive: %s",
                     Plural.list(state.inactive(), 6));
         }
+        if (facts.zfs() instanceof Reading.Unknown<ZfsPools>(var why)) {
+            return unknown("the ZFS pools could not be read: %s", why);
+        }
         return switch (facts.disks()) {
             case Reading.Unknown<DiskHealth>(var why) -> unknown("the health of the disks could not be read: %s", why);
             case Reading.Known<DiskHealth>(var disks) ->
-                state.isContainer() || Set.copyOf(disks.pools()).equals(Set.copyOf(state.pools()))
+                state.isContainer() || pools.keySet().equals(state.pools().keySet())
                         ? pass(
                                         "%s; local file systems are less than %d%% full (Ceph is not checked)",
                                         summary(state, disks), Health.FULL)
@@ -77,18 +82,19 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
                                                 ? "systemd-detect-virt --container"
                                                 : "cat /proc/mdstat; zpool status; smartctl -H DISK")
                                 .evidence("no local file system is %d%% full".formatted(Health.FULL), "df")
-                        : unknown("zpool list and the kernel report different ZFS pools");
+                        : unknown("zpool status and the kernel report different ZFS pools");
         };
     }
 
     private static Verdict failed(List<Fault> faults) {
+        List<String> texts = faults.stream().map(Fault::text).distinct().toList();
         return FaultId.addTo(
-                        fail("%s%s", faults.getFirst().text(), Plural.moreClauses(faults.size(), 1)),
+                        fail("%s%s", texts.getFirst(), Plural.moreClauses(texts.size(), 1)),
                         faults.stream().map(Fault::id))
                 .severity(faults.getFirst().severity())
                 .expected("no failed or missing disk, and less than %d%% in use".formatted(Health.FULL))
-                .actual(Plural.count(faults.size(), "fault"))
-                .evidence(faults.stream().map(Fault::text).toList())
+                .actual(Plural.count(texts.size(), "fault"))
+                .evidence(texts)
                 .remedy(Remedy.refused(
                         "disks must be replaced and data deleted manually",
                         faults.stream()

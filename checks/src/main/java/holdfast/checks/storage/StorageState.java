@@ -1,5 +1,7 @@
 package holdfast.checks.storage;
 
+import java.util.TreeMap;
+import java.util.Map;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
@@ -21,10 +23,10 @@ import java.util.regex.Pattern;
  *
  * @param isContainer whether the disks belong to another machine; its arrays and pools are then ignored
  * @param arrays the number of md arrays and LVM RAID volumes
- * @param pools the names of the ZFS pools
+ * @param pools the state of each ZFS pool
  * @param inactive local storages of Proxmox VE whose usage is not known
  */
-record StorageState(boolean isContainer, int arrays, List<String> pools, List<String> inactive, Health health)
+record StorageState(boolean isContainer, int arrays, Map<String, String> pools, List<String> inactive, Health health)
         implements Partial {
 
     private static final Pattern POOL =
@@ -47,7 +49,7 @@ record StorageState(boolean isContainer, int arrays, List<String> pools, List<St
         Health health = new Health();
         boolean isContainer = health.text(sections, "container").isPresent();
         int arrays = 0;
-        List<String> pools = new ArrayList<>();
+        Map<String, String> pools = new TreeMap<>();
         if (!isContainer) {
             arrays = health.text(sections, "md")
                     .map(text -> MdStat.parse(text, health))
@@ -66,26 +68,15 @@ record StorageState(boolean isContainer, int arrays, List<String> pools, List<St
         space(sections, health);
         List<String> inactive = new ArrayList<>();
         health.eachLine(sections, "storages", line -> storage(line, inactive, health));
-        return new StorageState(isContainer, arrays, List.copyOf(pools), List.copyOf(inactive), health);
+        return new StorageState(isContainer, arrays, pools, List.copyOf(inactive), health);
     }
 
-    private static void pool(String line, List<String> pools, Health health) {
+    private static void pool(String line, Map<String, String> pools, Health health) {
         Matcher pool = POOL.matcher(line);
-        if (!pool.matches()) {
+        if (pool.matches()) {
+            pools.put(pool.group(1), pool.group(2));
+        } else {
             health.unrecognized("ZFS pool state", line);
-            return;
-        }
-        pools.add(pool.group(1));
-        if (!pool.group(2).equals("ONLINE")) {
-            String word = Shell.word(pool.group(1));
-            health.fault(
-                    FaultId.of("pool-state", pool.group(1), pool.group(2)),
-                    pool.group(2).equals("DEGRADED") ? Severity.HIGH : Severity.CRITICAL,
-                    "ZFS pool %s is %s".formatted(Clean.line(pool.group(1), 60), pool.group(2)),
-                    "show the failed disk: zpool status " + word,
-                    "if the node boots from that disk, copy the partition table first and use the third partition as NEW: sgdisk /dev/HEALTHY -R /dev/NEW && sgdisk -G /dev/NEW",
-                    "replace the disk: zpool replace %s OLD NEW".formatted(word),
-                    "then set up the new boot partition: see host.boots");
         }
     }
 

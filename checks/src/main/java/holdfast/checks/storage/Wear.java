@@ -64,36 +64,26 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
         }
     }
 
-    record Pools(List<Pool> all, List<String> unrecognized) implements Partial {}
-
-    record Facts(Map<String, Optional<Integer>> used, List<Pool> pools, Instant now) {}
+    record Facts(Map<String, Optional<Integer>> used, ZfsPools zfs, Instant now) {}
 
     private static final int WORN = 90;
 
     private static final Pattern DISK = Pattern.compile("(\\S+) (?:(\\d{1,3})|none)");
-    private static final Pattern POOL = Pattern.compile(
-            "([^\\t]+)\\t(\\d{1,11})\\t(?:none requested|"
-                    + "(scrub (?:repaired|in progress|paused|canceled)|resilver(?:ed)?)\\b(?:.*)? (?:on|since) \\w{3} (\\w{3} +\\d+ [\\d:]{8} \\d{4}))");
+    private static final Pattern SCAN = Pattern.compile(
+            "(scrub (?:repaired|in progress|paused|canceled)|resilver(?:ed)?|error scrub|scrubbed \\d+ error blocks)"
+                    + "\\b.* (?:on|since) \\w{3} (\\w{3} +\\d+ [\\d:]{8} \\d{4})");
     private static final DateTimeFormatter CTIME =
             DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss uuuu", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
     private static final Probe<Facts> PROBE = Probe.both(
             Probe.both(
                     Probe.recalling(
-                            probe("wear", Wear::ssds),
+                            Probe.command("storage.wear", Perl.command(DiskHealth.LOCAL_DISKS + ScriptFile.beside(Wear.class, "wear.pl")), Duration.ofSeconds(30), output -> ssds(output.stdout())),
                             new CacheMode.Daily(output -> ssds(output).isFaultless())),
-                    probe("scrubs", Wear::pools),
+                    ZfsPools.PROBE,
                     Map::entry),
             new Probe.Now(),
-            (read, now) -> new Facts(read.getKey().used(), read.getValue().all(), now));
-
-    private static <T> Probe<T> probe(String name, Function<String, T> parser) {
-        return Probe.command(
-                "storage." + name,
-                Perl.command(DiskHealth.LOCAL_DISKS + ScriptFile.beside(Wear.class, name + ".pl")),
-                Duration.ofSeconds(30),
-                output -> parser.apply(output.stdout()));
-    }
+            (read, now) -> new Facts(read.getKey().used(), read.getValue(), now));
 
     private static Ssds ssds(String text) {
         Map<String, Optional<Integer>> used = new TreeMap<>();
@@ -112,27 +102,20 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
         return new Ssds(used, unrecognized);
     }
 
-    private static Pools pools(String text) {
+    private static List<Pool> pools(ZfsPools zfs, List<String> unrecognized) {
         List<Pool> pools = new ArrayList<>();
-        List<String> unrecognized = new ArrayList<>();
-        for (String line :
-                Sections.parse(text).finished().required("pools").lines().toList()) {
-            Matcher pool = POOL.matcher(line);
-            if (pool.matches()) {
-                Instant created = Instant.ofEpochSecond(Long.parseLong(pool.group(2)));
-                pools.add(
-                        pool.group(3) == null
-                                ? new Pool(pool.group(1), created, created, "")
-                                : new Pool(
-                                        pool.group(1),
-                                        created,
-                                        CTIME.parse(pool.group(4), Instant::from),
-                                        pool.group(3)));
+        zfs.all().forEach((name, pool) -> pool.root().ifPresent(root -> {
+            String line = pool.scans().stream().findFirst().orElse("none requested");
+            Matcher scan = SCAN.matcher(line);
+            if (scan.matches()) {
+                pools.add(new Pool(name, root.created(), CTIME.parse(scan.group(2), Instant::from), scan.group(1)));
+            } else if (line.equals("none requested")) {
+                pools.add(new Pool(name, root.created(), root.created(), ""));
             } else {
                 unrecognized.add("zpool status: " + line);
             }
-        }
-        return new Pools(pools, unrecognized);
+        }));
+        return pools;
     }
 
     @Override
@@ -157,7 +140,9 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
                                 "SSD %s has used %d%% of its rated endurance".formatted(disk, percent),
                                 "plan the replacement of the disk; its SMART data: smartctl -a "
                                         + Shell.word("/dev/" + disk))));
-        List<Pool> due = facts.pools().stream()
+        List<String> unrecognized = new ArrayList<>();
+        List<Pool> pools = pools(facts.zfs(), unrecognized);
+        List<Pool> due = pools.stream()
                 .filter(pool -> pool.created().isBefore(limit))
                 .toList();
         due.stream()
@@ -173,22 +158,22 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
                         .map(pool -> Verdict.unknown(
                                 "the last complete scrub of ZFS pool %s is unknown, because ZFS records only its latest scan (%s): zpool scrub %s",
                                 pool.name(), pool.scan(), Shell.word(pool.name()))))
-                .orElseGet(() -> passed(facts, days));
+                .orElseGet(() -> unrecognized.isEmpty() ? passed(facts, pools, days) : Verdict.unrecognized(unrecognized));
     }
 
     private static LocalDate day(Pool pool) {
         return LocalDate.ofInstant(pool.scanned(), ZoneOffset.UTC);
     }
 
-    private static Verdict passed(Facts facts, int days) {
+    private static Verdict passed(Facts facts, List<Pool> pools, int days) {
         List<String> disks = new ArrayList<>();
         facts.used().forEach((disk, used) -> used.ifPresent(percent -> disks.add("%s %d%%".formatted(disk, percent))));
-        if (disks.isEmpty() && facts.pools().isEmpty()) {
+        if (disks.isEmpty() && pools.isEmpty()) {
             return Verdict.notApplicable("the node has no ZFS pool, and no SSD that reports its wear");
         }
         return Verdict.pass(
                         "%s; %s",
-                        facts.pools().isEmpty()
+                        pools.isEmpty()
                                 ? "no ZFS pool"
                                 : "every ZFS pool was scrubbed or created within " + Plural.count(days, "day"),
                         facts.used().isEmpty()
@@ -201,7 +186,7 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
                 .evidence("wear", disks, "smartctl -A -l ssd DISK")
                 .evidence(
                         "last scrub or creation",
-                        facts.pools().stream()
+                        pools.stream()
                                 .map(pool -> pool.name() + " " + day(pool))
                                 .toList(),
                         "zpool status");

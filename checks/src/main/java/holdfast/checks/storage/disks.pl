@@ -1,9 +1,8 @@
-# Reads the SMART status of disks and the status of ZFS pools. Requires sections.pl and local-disks.pl.
+# Reads the SMART status of disks. Requires sections.pl and local-disks.pl.
 $time_limit = 8;
 my @disks = local_disks();
-my $zfs = "/proc/spl/kstat/zfs";
-my @states = ("/proc/sys/kernel/random/boot_id", map({ ("/sys/block/$_/diskseq", "/sys/block/$_/device/state") } @disks), map { "$zfs/$_/state" } entries($zfs));
-inputs(\"@disks", installed("smartctl"), "/etc/zfs/zpool.cache", map { -e $_ ? \($_ . (slurp($_) // "")) : () } @states);
+my @states = ("/proc/sys/kernel/random/boot_id", map({ ("/sys/block/$_/diskseq", "/sys/block/$_/device/state") } @disks));
+inputs(\"@disks", installed("smartctl"), map { -e $_ ? \($_ . (slurp($_) // "")) : () } @states);
 my $disks = "";
 for my $disk (@disks) {
     # A virtual disk has no SMART data; 4 is smartctl's status for that.
@@ -16,8 +15,4 @@ for my $disk (@disks) {
     $disks .= "$disk $status\n";
 }
 section("disks", $disks);
-if (entries($zfs)) {
-    command_section("pools", "zpool", "status", "-x");
-    command_section("full", "zpool", "list", "-H", "-p", "-o", "name,capacity");
-} else { absent("pools"); absent("full") }
 section("finished");

@@ -1,5 +1,7 @@
 package holdfast.checks.storage;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import holdfast.testkit.Transcripts;
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.finished;
@@ -45,13 +47,12 @@ final class RedundancyTest {
 
     private final Map<String, String> state = new LinkedHashMap<>();
     private String disks = "sda 0\nsdb 0";
-    private String pools = section("pools", "all pools are healthy");
-    private String full = "rpool\t41";
+    private String zfs = Transcripts.read("zfs/scrubbed.txt");
 
     RedundancyTest() {
         state.put("container", absent("container"));
         with("md", MD)
-                .with("zfs", "rpool ONLINE")
+                .with("zfs", "rpool ONLINE\ntank ONLINE")
                 .with("btrfs", "")
                 .with("volumes", VOLUMES)
                 .with("storages", "local directory /var/lib/vz\nnas usage 1000 270")
@@ -66,7 +67,8 @@ final class RedundancyTest {
     private FakeSource source() {
         return new FakeSource()
                 .outputs("storage.state", String.join("", state.values()) + finished())
-                .outputs("storage.disks", section("disks", disks) + pools + section("full", full) + finished());
+                .outputs("storage.disks", section("disks", disks) + finished())
+.outputs("storage.zfs", zfs);
     }
 
     private CheckBench check() {
@@ -77,15 +79,14 @@ final class RedundancyTest {
 
     @Test
     void healthyStoragePasses() {
-        check().passes("4 arrays and pools are healthy; SMART passed on 2 of 2 disks")
+        check().passes("5 arrays and pools are healthy; SMART passed on 2 of 2 disks")
                 .detectsMutations();
     }
 
     @Test
     void singleDiskPasses() {
         disks = "sda 4";
-        pools = absent("pools");
-        full = "";
+        zfs = section("pools", "") + finished();
         state.put("md", absent("md"));
         state.put("volumes", absent("volumes"));
         with("zfs", "").check().passes("no software RAID or ZFS pool; no disk reports a SMART status");
@@ -143,37 +144,68 @@ final class RedundancyTest {
         with("zfs", "rpool " + word)
                 .check()
                 .failsAs(severity, "ZFS pool rpool is " + word)
-                .advising("zpool status rpool");
+                .advising("zpool status -v rpool");
+    }
+
+    private CheckBench recorded(String name) {
+        zfs = Transcripts.read("zfs/" + name + ".txt");
+        return with("zfs", "rpool ONLINE\ntank " + zfs.replaceFirst("(?s).*?pool: tank\n state: (\\w+).*", "$1")).check();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"never-scrubbed", "scrubbing", "cleared", "resilvered", "rebuilt", "all-classes", "device-removed"})
+    void recordedHealthyPoolPasses(String name) {
+        recorded(name).passes();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            degraded          | HIGH     | tank is DEGRADED: scsi-0QEMU_QEMU_HARDDISK_d3 is REMOVED   | zpool replace tank
+            resilvering       | HIGH     | tank is DEGRADED and resilvering: /dev/shm/f2 is FAULTED   | zpool wait
+            spare-in-use      | HIGH     | tank is DEGRADED: /dev/shm/f2 is FAULTED                   | zpool replace tank
+            attaching         | MEDIUM   | tank is resilvering                                        | zpool wait
+            checksum-errors   | MEDIUM   | HARDDISK_d2 has 0 read, 0 write and 332 checksum errors    | zpool clear tank
+            data-errors       | MEDIUM   | 1 data errors                                              | from a backup
+            cache-unavailable | MEDIUM   | /dev/shm/f4 is UNAVAIL                                     | zpool status -v tank
+            spare-removed     | MEDIUM   | HARDDISK_d4 of ZFS pool tank is REMOVED                    | zpool remove tank scsi-
+            spare-unavailable | MEDIUM   | HARDDISK_d4 of ZFS pool tank is UNAVAIL                    | zpool add tank spare
+            full              | HIGH     | tank is 100% full                                          | zfs list -o space
+            reserved          | MEDIUM   | tank is 96% full                                           | zfs list -o space
+            suspended         | CRITICAL | tank is SUSPENDED                                          | zpool clear tank
+            """)
+    void recordedFaultyPoolFails(String name, Severity severity, String message, String advice) {
+        recorded(name).failsAs(severity, message).advising(advice);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"resilvering", "suspended"})
+    void poolThatNeedsNoNewDiskGetsNoAdviceToReplaceOne(String name) {
+        recorded(name).notAdvising("zpool replace");
     }
 
     @Test
-    void errorsOnOnlinePoolFail() {
-        pools = section("pools", """
-                  pool: rpool
-                 state: ONLINE
-                status: One or more devices has experienced an error resulting in data
-                \tcorruption.  Applications may be affected.
-                action: Restore the file in question if possible.
-                """);
-        check().failsAs(Severity.MEDIUM, "One or more devices has experienced an error resulting in data corruption");
+    void growingErrorCountKeepsFingerprint() {
+        CheckBench bench = recorded("checksum-errors");
+        zfs = zfs.replace("  332", "1.20K");
+        bench.isTheSameAfter(source());
     }
 
     @Test
-    void nonNativeBlockSizePasses() {
-        pools = section("pools", """
-                  pool: rpool
-                 state: ONLINE
-                status: One or more devices are configured to use a non-native block size.
-                \tExpect reduced performance.
-                errors: No known data errors
-                """);
+    void hungZpoolHidesNoDegradedPool() {
+        bench(new Redundancy(), source().unavailable("storage.zfs", "timed out")).isUnknown("ZFS pools could not be read");
+        with("zfs", "rpool DEGRADED");
+        bench(new Redundancy(), source().unavailable("storage.zfs", "timed out")).fails("rpool is DEGRADED");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"One or more devices are configured to use a non-native block size", "Mismatch between pool hostid and system hostid on imported pool"})
+    void harmlessStatusPassesAndHidesNoError(String status) {
+        zfs = Transcripts.read("zfs/checksum-errors.txt").replaceAll("status: [^.]+", "status: " + status);
+        check().fails("332 checksum errors");
+        zfs = zfs.replace("  332", "    0");
         check().passes();
-    }
-
-    @Test
-    void fullPoolFails() {
-        full = "rpool\t41\ntank\t98";
-        check().failsAs(Severity.HIGH, "ZFS pool tank is 98% full");
+        zfs = zfs.replace("No known", "12");
+        check().fails("12 data errors");
     }
 
     @Test
@@ -222,7 +254,7 @@ final class RedundancyTest {
                 .isUnknown("could not be read: the command timed out");
     }
 
-    // The following inputs are based on md.c, dm-raid.c, dm-raid1.c and zpool_main.c. They are not recordings.
+    // The following inputs are based on md.c, dm-raid.c and dm-raid1.c. They are not recordings.
 
     @ParameterizedTest
     @CsvSource({
@@ -279,28 +311,6 @@ final class RedundancyTest {
     })
     void healthyVolumePasses(String status) {
         with("volumes", VOLUMES + "vg-lv: 0 2097152 " + status).check().passes();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "One or more devices has experienced an error resulting in data corruption, 0, '12 data errors', data corruption",
-        "Mismatch between pool hostid and system hostid on imported pool, 0, '12 data errors', 12 data errors",
-        "Mismatch between pool hostid and system hostid on imported pool, 7, No known data errors, sda ONLINE 0 0 7"
-    })
-    void harmlessStatusDoesNotHideZfsErrors(String status, int checksum, String errors, String message) {
-        pools = section("pools", """
-                  pool: rpool
-                 state: ONLINE
-                status: %s.
-                config:
-
-                \tNAME        STATE     READ WRITE CKSUM
-                \trpool       ONLINE       0     0     0
-                \t  sda       ONLINE       0     0     %d  block size: 512B configured, 4096B native
-
-                errors: %s
-                """.formatted(status, checksum, errors));
-        check().fails(message);
     }
 
     @Test

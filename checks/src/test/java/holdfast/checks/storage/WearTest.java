@@ -1,5 +1,8 @@
 package holdfast.checks.storage;
 
+import java.time.Duration;
+import java.time.Instant;
+import holdfast.testkit.Transcripts;
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
@@ -17,57 +20,59 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The outputs are written in the formats of OpenZFS (zpool_main.c) and smartmontools. The scan is on 22 November 2026. */
+/** The pools are recordings. The wear is written in the formats of smartmontools. */
 final class WearTest {
 
-    private static final String OLD = "rpool\t1700000000\t";
+    private static final Instant RECORDED = Instant.parse("2026-12-31T06:00:00Z");
+    private static final String NO_POOLS = section("pools", "") + finished();
 
-    private static CheckBench with(String disks, String pools) {
+    private static CheckBench with(String disks, String pools, int daysLater) {
         return bench(
                 new Wear(),
                 new FakeSource()
+                        .now(RECORDED.plus(Duration.ofDays(daysLater)))
                         .outputs("storage.wear", section("disks", disks) + finished())
-                        .outputs("storage.scrubs", section("pools", pools) + finished()));
+                        .outputs("storage.zfs", pools));
+    }
+
+    /** Returns a recording in which the pool tank is three years old. */
+    private static String old(String name) {
+        return Transcripts.read("zfs/" + name + ".txt").replaceFirst("(?m)^(tank\t.*\t)\\d+$", "$11700000000");
     }
 
     @Test
     void recentScrubAndLittleWearPass() {
-        with(
-                        "nvme0n1 89\nsda none",
-                        OLD + "scrub repaired 0B in 1 days 02:03:04 with 0 errors on Sun Nov  8 02:27:05 2026")
-                .passes("1 of 2 SSDs report their wear")
-                .detectsMutations();
-        with("", OLD + "scrub in progress since Sat Nov 21 00:24:01 2026").passes("within 45 days");
-        with("", "new\t1793000000\tnone requested").passes("scrubbed or created");
-        with("sda none", "").skips("no ZFS pool");
+        with("nvme0n1 89\nsda none", old("scrubbed"), 0).passes("1 of 2 SSDs report their wear").detectsMutations();
+        with("", old("scrubbing"), 0).passes("within 45 days");
+        with("", old("rebuilt"), 0).passes();
+        with("", Transcripts.read("zfs/never-scrubbed.txt"), 44).passes("scrubbed or created");
+        with("sda none", NO_POOLS, 0).skips("no ZFS pool");
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "none requested",
-                "scrub repaired 0B in 00:00:41 with 0 errors on Sun Sep 13 00:24:42 2026",
-                "scrub paused since Sun Sep 13 00:24:42 2026",
-                "resilvered (mirror-0) 1.20G in 00:00:09 with 0 errors on Sun Sep 13 00:24:42 2026"
-            })
-    void overduePoolFails(String scan) {
-        with("", OLD + scan).fails("ZFS pool rpool has not been scrubbed since").advising("zpool scrub rpool");
-        with("", OLD + "scrub repaired 0B in 00:00:41 with 0 errors on Sun Sep 13 00:24:42 2026")
-                .under("storage: { scrub_days: 90 }")
-                .passes();
+    @ValueSource(strings = {"never-scrubbed", "scrubbed", "scrub-paused", "resilvered"})
+    void overduePoolFails(String name) {
+        CheckBench bench = with("", Transcripts.read("zfs/" + name + ".txt"), 46);
+        bench.showing("ZFS pool tank has not been scrubbed since 2026-12-31").advising("zpool scrub tank");
+        bench.under("storage: { scrub_days: 90 }").passes();
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"scrub canceled on", "resilver in progress since", "resilvered 1G in 00:00:09 with 0 errors on"})
-    void recentOtherScanHidesTheLastScrub(String scan) {
-        with("", OLD + scan + " Sun Nov 15 10:00:00 2026").isUnknown("records only its latest scan");
+    @ValueSource(strings = {"scrub-canceled", "scrub-paused", "resilvering", "resilvered", "error-scrub"})
+    void recentOtherScanHidesTheLastScrub(String name) {
+        with("", old(name), 0).isUnknown("records only its latest scan");
+    }
+
+    @Test
+    void suspendedPoolIsUnknownAndHidesNoWornSsd() {
+        with("", old("suspended"), 0).doesNotRecognize("different pools");
+        with("sda 90", old("suspended"), 0).fails("SSD sda");
     }
 
     @Test
     void wornSsdFailsAndMissingSmartctlIsUnknown() {
-        with("sda 90", "").fails("SSD sda has used 90%");
-        with("sda status 127", "").doesNotRecognize("install smartmontools");
+        with("sda 90", NO_POOLS, 0).fails("SSD sda has used 90%");
+        with("sda status 127", NO_POOLS, 0).doesNotRecognize("install smartmontools");
     }
 
     @ParameterizedTest
@@ -90,14 +95,13 @@ final class WearTest {
                 .file("/proc/spl/kstat/zfs/rpool/state", "ONLINE\n")
                 .file("/smart", "=== START OF READ SMART DATA SECTION ===\n" + line + "\n")
                 .program("smartctl", "cat @ROOT@/smart; exit 4")
-                .program("zpool", "printf '  pool: rpool\\n state: ONLINE\\nconfig:\\n'")
-                .program("zfs", "echo 1700000000");
+.program("zpool", "echo \"$TZ $*\"");
 
         assertThat(new Wear()
                         .probe(Policies.builtIn().base())
                         .commands()
                         .map(command -> node.run(command).stdout())
                         .collect(Collectors.joining()))
-                .contains("disks\nsda " + used + "\n\n", OLD + "none requested\n");
+                .contains("disks\nsda " + used + "\n\n", "pools\nrpool\n", "status\nUTC status\n");
     }
 }

@@ -72,8 +72,7 @@ final class NodeDirectory {
             "update-grub",
             "useradd",
             "userdel",
-            "visudo",
-            "zpool");
+            "visudo");
 
     /** Stand-ins that use the host's perl. They are omitted if perl is not installed. */
     private static final List<String> WITH_PERL = List.of("ceph", "perl", "pveum", "pvesh");

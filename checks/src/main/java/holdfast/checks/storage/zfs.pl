@@ -1,0 +1,14 @@
+# Reads the status and the space of each ZFS pool. Requires sections.pl and local-disks.pl.
+local $time_limit = 8;
+local $ENV{TZ} = "UTC";
+my $kstat = "/proc/spl/kstat/zfs";
+# A container sees the pools of its host.
+my @pools = -e "/run/systemd/container" ? () : grep { -e "$kstat/$_/state" } entries($kstat);
+section("pools", join "\n", @pools);
+if (@pools) {
+    command_section("status", "zpool", "status");
+    command_section("problems", "zpool", "status", "-x");
+    # The capacity in "zpool list" ignores reservations, so writes can fail at any value of it.
+    command_section("space", "zfs", "list", "-Hp", "-d", "0", "-o", "name,used,avail,creation");
+}
+section("finished");
