@@ -274,18 +274,21 @@ final class NodeMaintenance {
                 .filter(finding -> finding.check().equals(Gate.BOOTS))
                 .map(OpenFinding::describe)
                 .toList());
-        Optional<String> kernel =
-                tracker.retry(() -> operations.kernels(node.name())).next();
+        Kernels kernels = tracker.retry(() -> operations.kernels(node.name()));
         // Saving may have to wait for the lock, so it comes before the last look at the cluster.
         tracker.save(tracker.state()
                 .with(Checkpoint.Key.BOOT_ID, List.of(status.bootId()))
-                .with(Checkpoint.Key.KERNEL, kernel.stream().toList()));
+                .with(Checkpoint.Key.KERNEL, kernels.next().stream().toList()));
         awaitSafe();
         tracker.announce("reboot" + reason.map(" (%s)"::formatted).orElse(""));
         operations.reboot(node.name(), status.bootId());
-        tracker.await(() -> operations.status(node.name()).bootId().equals(status.bootId())
-                ? List.of("the node is shutting down")
-                : List.of());
+        try {
+            tracker.await(() -> operations.status(node.name()).bootId().equals(status.bootId())
+                    ? List.of("the node is shutting down")
+                    : List.of());
+        } catch (StopException e) {
+            throw new StopException("the node did not return from its reboot: " + e.getMessage(), kernels.bootAdvice());
+        }
     }
 
     /** Lists the node's own faults first, because they usually cause those of the cluster. */

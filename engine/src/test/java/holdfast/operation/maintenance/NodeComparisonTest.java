@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
@@ -87,6 +88,25 @@ class NodeComparisonTest extends SimulatedRuns {
         assertThat(statuses(resume(accepting(EVERYTHING), false))).startsWith("STOPPED REJOIN");
         assertThat(statuses(resume(accepting(EVERYTHING), false)))
                 .containsExactly("DONE", "STOPPED REJOIN", "NOT_STARTED");
+    }
+
+    @Test
+    void kernelThatDoesNotBootStopsRunWithAdviceThatCompletesIt() throws InterruptedException {
+        first.kernel = "6.1-pve";
+        first.neverReturns = true;
+        assertThat(reasons(start(EVERYTHING)))
+                .contains("did not return from its reboot", "if kernel 6.2 does not boot", "kernel pin 6.1-pve", "--accept-changes");
+        assertGuestsAway();
+
+        first.boots++;
+        first.system = "running";
+        assertThat(statuses(resume(accepting(EVERYTHING), false))).containsOnly("DONE");
+        assertRestored("");
+    }
+
+    @Test
+    void adviceBlamesNoKernelThatHasBootedBefore() {
+        assertThat(new Kernels("6.1-pve", Optional.of("6.1-pve")).bootAdvice()).contains("console").doesNotContain("kernel");
     }
 
     @Test
