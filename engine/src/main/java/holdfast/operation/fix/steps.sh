@@ -433,7 +433,12 @@ activate() {
     true >"$S/activated" && sync "$S/activated" || fail space "$S cannot be written: is the disk full?"
     [ -s "$S/reload" ] || { let_go; return 0; }
     log_step 'reloading'
-    timeout -k 5 "$1" /bin/sh "$S/reload" 2>&1 </dev/null 9>&- || fail reload "the services could not be reloaded"
+    timeout -k 5 "$1" /bin/sh "$S/reload" 2>&1 </dev/null 9>&-
+    case $? in
+    0) ;;
+    124) fail reload "the services could not be reloaded within $1 s; see 'systemctl list-jobs' and the load of the node" ;;
+    *) fail reload "the services could not be reloaded" ;;
+    esac
     let_go
     echo '@reloaded'
 }

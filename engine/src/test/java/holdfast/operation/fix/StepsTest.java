@@ -814,6 +814,12 @@ final class StepsTest {
     }
 
     @Test
+    void slowReloadIsReportedAsTimeout() throws IOException {
+        prepare(RUN, "sleep 20\n", Files.writeString(node.resolve("etc/x"), "a\n"));
+        assertThat(sh(script(RUN).call("activate", "1")).output()).contains("@failed reload", "within 1 s");
+    }
+
+    @Test
     void failedRestoreIsReportedAndRetried() throws IOException {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
