@@ -134,9 +134,10 @@ cis.apparmor-profiles:
   - {then: fail, given: [{unit: apparmor.service, active: true, enabled: true}, {file: "/etc/apparmor.d/disable/*", type: file}]}
 
 cis.grub-password:
-  - {then: pass, given: [{file: /boot/grub/grub.cfg, type: file}, {command: "grep -Ec '^\\s*(set superusers=|password_pbkdf2 )' /boot/grub/grub.cfg", output: "2"}]}
-  - {then: fail, given: [{file: /boot/grub/grub.cfg, type: file}, {command: "grep -Ec '^\\s*(set superusers=|password_pbkdf2 )' /boot/grub/grub.cfg", output: "0", exit_code: 1}]}
-  - {then: fail, given: [{file: /boot/grub/grub.cfg, type: file}, {command: "grep -Ec '^\\s*(set superusers=|password_pbkdf2 )' /boot/grub/grub.cfg", output: "1"}]}
+  - {then: pass, given: [{file: /boot/grub/grub.cfg, type: file}, {command: "grep -Ec '^\\s*(set superusers=|password_pbkdf2 )' /boot/grub/grub.cfg", output: "2"}, &grub {file: &loader /sys/firmware/efi/efivars/LoaderEntries-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f, exists: false}]}
+  - {then: fail, given: [{file: /boot/grub/grub.cfg, type: file}, {command: "grep -Ec '^\\s*(set superusers=|password_pbkdf2 )' /boot/grub/grub.cfg", output: "0", exit_code: 1}, *grub]}
+  - {then: fail, given: [{file: /boot/grub/grub.cfg, type: file}, {command: "grep -Ec '^\\s*(set superusers=|password_pbkdf2 )' /boot/grub/grub.cfg", output: "1"}, *grub]}
+  - {then: fail, given: [{file: /boot/grub/grub.cfg, type: file}, {command: "grep -Ec '^\\s*(set superusers=|password_pbkdf2 )' /boot/grub/grub.cfg", output: "2"}, {file: *loader, type: file}]}
 
 cis.grub-config:
   - {then: pass, given: [{file: /boot/grub/grub.cfg, owner: root, group: root, mode: "0400"}]}

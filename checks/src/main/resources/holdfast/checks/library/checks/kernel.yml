@@ -228,7 +228,7 @@
     reason: the node routes or translates IPv4 traffic for its guests
     when:
       - {routing: ipv4, used: true}
-  warning: routed or NAT networks that are added later do not work until you remove the setting from /etc/sysctl.d/zz-holdfast.conf and turn forwarding on
+  warning: routed or NAT networks with IPv4 that are added later do not work until you remove the setting from /etc/sysctl.d/zz-holdfast.conf and turn forwarding on
   fix: auto
 
 - id: cis.ip-forwarding-default
@@ -257,7 +257,7 @@
     reason: the node routes IPv6 traffic for its guests
     when:
       - {routing: ipv6, used: true}
-  warning: routed or NAT networks that are added later do not work until you remove the setting from /etc/sysctl.d/zz-holdfast.conf and turn forwarding on
+  warning: routed or NAT networks with IPv6 that are added later do not work until you remove the setting from /etc/sysctl.d/zz-holdfast.conf and turn forwarding on
   fix: auto
 
 - id: cis.ip-forwarding-v6-default

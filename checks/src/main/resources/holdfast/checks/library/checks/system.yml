@@ -319,7 +319,7 @@
   title: Editing the boot menu needs a password
   problem: The boot menu can be edited without a password
   severity: low
-  why: With console access, a changed kernel command line gives a root shell.
+  why: With console access, a changed kernel command line gives a root shell. A node with ZFS and UEFI usually boots with systemd-boot, which ignores GRUB's password. Such a node has the UEFI variable LoaderEntries, and fails because this check does not read its boot partitions.
   applies_to:
     when:
       - {file: /boot/grub/grub.cfg, exists: true}
@@ -327,7 +327,10 @@
     - command: grep -Ec '^\s*(set superusers=|password_pbkdf2 )' /boot/grub/grub.cfg
       exit_code: {at_most: 1}
       at_least: 2
-  advice: set a superuser and password in /etc/grub.d/40_custom, and mark the menu entries --unrestricted so that the node still boots unattended
+    - {file: /sys/firmware/efi/efivars/LoaderEntries-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f, exists: false}
+  advice: >-
+    for GRUB, set a superuser and password in /etc/grub.d/40_custom, and mark the menu entries --unrestricted so that the node still boots unattended;
+    for systemd-boot, which sets the variable LoaderEntries, add 'editor no' to loader/loader.conf on each boot partition, and waive this check
 
 - id: cis.grub-config
   title: Permissions of grub.cfg are at most 0600
