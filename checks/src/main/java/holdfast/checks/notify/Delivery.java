@@ -113,7 +113,9 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                                                 .lines()
                                                 .map(Delivery::route)
                                                 .toList(),
-                                        sections.section("worker").isEmpty() ? "absent" : sections.required("worker").strip(),
+                                        sections.section("worker").isEmpty()
+                                                ? "absent"
+                                                : sections.required("worker").strip(),
                                         mailer,
                                         Integer.parseInt(queue.substring(0, queue.indexOf(' '))),
                                         queue.endsWith(" complete")))));
@@ -136,10 +138,7 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
-        if (facts.worker().isEmpty()) {
-            return unknown("the state of pve-notify-worker.service could not be determined");
-        }
-        if (facts.worker().matches("inactive|failed|activating|deactivating")) {
+        if (facts.worker().matches("inactive|failed")) {
             return fail("pve-notify-worker.service is not running, so queued notifications are not sent")
                     .comparedOn("worker-stopped")
                     .expected("active")
@@ -148,6 +147,13 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                             "show the reason: journalctl -u pve-notify-worker.service",
                             "start the service: systemctl enable --now pve-notify-worker.service");
         }
+        Verdict delivery = delivery(facts);
+        return delivery instanceof Verdict.Pass && !facts.worker().matches("absent|active")
+                ? unknown("pve-notify-worker.service is neither running nor stopped; scan again")
+                : delivery;
+    }
+
+    private static Verdict delivery(Facts facts) {
         if (facts.mailer().isEmpty()) {
             return unknown("the state of the mail server could not be determined");
         }

@@ -11,11 +11,9 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The SMART status of disks. These queries are slow, so a result without faults is cached for the day.
@@ -52,8 +50,7 @@ record DiskHealth(int healthy, int unreported, Health smart) implements Partial 
     }
 
     private boolean isFaultless() {
-        return smart.faults().isEmpty()
-                && unrecognized().isEmpty();
+        return smart.faults().isEmpty() && unrecognized().isEmpty();
     }
 
     private static DiskHealth of(String output) {

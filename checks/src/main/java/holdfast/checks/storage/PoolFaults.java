@@ -30,7 +30,12 @@ record PoolFaults(ZfsPool pool, String state) {
                         pools.getOrDefault(
                                 name,
                                 new ZfsPool(
-                                        name, Optional.empty(), List.of(), List.of(), Optional.empty(), Optional.empty())),
+                                        name,
+                                        Optional.empty(),
+                                        List.of(),
+                                        List.of(),
+                                        Optional.empty(),
+                                        Optional.empty())),
                         state)
                 .addTo(health));
         return health.faults();
@@ -48,12 +53,22 @@ record PoolFaults(ZfsPool pool, String state) {
         condition()
                 .ifPresent(condition -> health.fault(
                         FaultId.of("pool-problem", name(), condition), Severity.MEDIUM, describe(), advice));
+        // A further failed disk can leave the state and the condition unchanged.
+        long failed = unavailable().count();
+        if (failed > 1) {
+            health.fault(
+                    FaultId.of("pool-disks-failed", pool.name(), Long.toString(failed)),
+                    Severity.MEDIUM,
+                    describe(),
+                    advice);
+        }
         pool.devices().stream()
                 .filter(device -> device.isSpare() && !device.isAvailable())
                 .forEach(spare -> health.fault(
                         FaultId.of("spare-failed", pool.name(), spare.name()),
                         Severity.MEDIUM,
-                        "hot spare %s of ZFS pool %s is %s".formatted(Clean.line(spare.name(), 80), name(), spare.state()),
+                        "hot spare %s of ZFS pool %s is %s"
+                                .formatted(Clean.line(spare.name(), 80), name(), spare.state()),
                         "remove the failed spare: zpool remove %s %s".formatted(word(), Shell.word(spare.name())),
                         "add another spare: zpool add %s spare NEW".formatted(word())));
         pool.root()
@@ -61,7 +76,8 @@ record PoolFaults(ZfsPool pool, String state) {
                         FaultId.of("pool-full", pool.name()),
                         "ZFS pool " + name(),
                         root.percentUsed(),
-                        "show what uses or reserves the space: zfs list -o space -r " + word()));
+                        "show what uses, reserves or limits the space: zfs list -r -o name,avail,used,usedsnap,usedrefreserv,quota,refquota "
+                                + word()));
     }
 
     /** ZFS prints no code for every condition, so its own text, without counters, identifies the condition. */
@@ -69,7 +85,8 @@ record PoolFaults(ZfsPool pool, String state) {
         return pool.problem()
                 .filter(problem -> !HARMLESS.matcher(problem).matches())
                 .or(() -> faulty().findFirst()
-                        .map(device -> String.join(" ", device.name(), device.state(), String.join(" ", device.errors()))))
+                        .map(device ->
+                                String.join(" ", device.name(), device.state(), String.join(" ", device.errors()))))
                 .or(pool::dataErrors)
                 .map(text -> text.replaceAll("\\b[\\d.]+[KMG]?\\b", "#"));
     }
@@ -78,10 +95,15 @@ record PoolFaults(ZfsPool pool, String state) {
         return pool.devices().stream().filter(device -> !device.isSpare() && device.isFaulty());
     }
 
+    private Stream<Device> unavailable() {
+        return faulty().filter(device -> device.isDisk() && !device.isAvailable());
+    }
+
     private String describe() {
         List<String> details = new ArrayList<>();
         pool.dataErrors().ifPresent(errors -> details.add(Clean.line(errors.replaceAll("^errors: |, use .*", ""), 80)));
-        faulty().filter(device -> device.isDisk() || device.isAvailable()).forEach(device -> details.add(describe(device)));
+        faulty().filter(device -> device.isDisk() || device.isAvailable())
+                .forEach(device -> details.add(describe(device)));
         if (details.isEmpty() && !pool.isResilvering()) {
             pool.problem().filter(text -> !text.isEmpty()).ifPresent(text -> details.add(Clean.line(text, 200)));
         }
@@ -94,7 +116,8 @@ record PoolFaults(ZfsPool pool, String state) {
     private static String describe(Device device) {
         return Clean.line(device.name(), 80)
                 + (device.isAvailable()
-                        ? " has %s read, %s write and %s checksum errors".formatted(device.errors().toArray())
+                        ? " has %s read, %s write and %s checksum errors"
+                                .formatted(device.errors().toArray())
                         : " is " + device.state());
     }
 
@@ -108,15 +131,22 @@ record PoolFaults(ZfsPool pool, String state) {
         }
         List<String> advice = new ArrayList<>(List.of(details));
         if (pool.dataErrors().isPresent()) {
-            advice.add("restore the listed files and volumes from a backup, then scrub the pool: zpool scrub " + word());
+            advice.add(
+                    "scrub the pool, and restore from a backup what is still listed afterward: zpool scrub " + word());
         }
-        if (!state.equals("ONLINE")) {
+        if (unavailable().findAny().isPresent()) {
+            advice.add("if the disk was only disconnected or taken offline: zpool online %s DISK".formatted(word()));
+        }
+        if (state.equals("DEGRADED")) {
             advice.addAll(List.of(
                     "if the node boots from the failed disk, partition the new disk first: sgdisk /dev/HEALTHY_DISK -R /dev/NEW_DISK && sgdisk -G /dev/NEW_DISK",
-                    "replace the disk; for a boot disk, NEW is its third partition: zpool replace %s OLD NEW".formatted(word()),
+                    "replace the disk; for a boot disk, NEW is its third partition: zpool replace %s OLD NEW"
+                            .formatted(word()),
                     "then set up the new boot partition: see host.boots"));
         } else if (faulty().anyMatch(Device::isAvailable)) {
-            advice.add("check the disk and its cable, and replace it if the errors return after a reset: zpool clear " + word());
+            advice.add(
+                    "check the disk and its cable, clear the counters, and replace the disk if the errors return: zpool clear "
+                            + word());
         }
         return advice;
     }

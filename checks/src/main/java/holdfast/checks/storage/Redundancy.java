@@ -1,6 +1,5 @@
 package holdfast.checks.storage;
 
-import java.util.Map;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -19,7 +18,7 @@ import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 
 /** Checks that no array has lost a disk, no disk predicts its failure, and no storage is full. Ceph is not examined. */
 @CheckInfo(
@@ -40,7 +39,10 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return Probe.both(StorageState.PROBE, Probe.both(Probe.attempt(DiskHealth.PROBE), Probe.attempt(ZfsPools.PROBE), Map::entry), (state, read) -> new Facts(state, read.getKey(), read.getValue()));
+        return Probe.both(
+                StorageState.PROBE,
+                Probe.both(Probe.attempt(DiskHealth.PROBE), Probe.attempt(ZfsPools.PROBE), Map::entry),
+                (state, read) -> new Facts(state, read.getKey(), read.getValue()));
     }
 
     @Override

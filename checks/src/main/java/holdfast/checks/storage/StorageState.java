@@ -1,7 +1,5 @@
 package holdfast.checks.storage;
 
-import java.util.TreeMap;
-import java.util.Map;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
@@ -15,6 +13,8 @@ import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -26,7 +26,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -78,7 +77,11 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
     private static final Probe<Facts> PROBE = Probe.both(
             Probe.both(
                     Probe.recalling(
-                            Probe.command("storage.wear", Perl.command(DiskHealth.LOCAL_DISKS + ScriptFile.beside(Wear.class, "wear.pl")), Duration.ofSeconds(30), output -> ssds(output.stdout())),
+                            Probe.command(
+                                    "storage.wear",
+                                    Perl.command(DiskHealth.LOCAL_DISKS + ScriptFile.beside(Wear.class, "wear.pl")),
+                                    Duration.ofSeconds(30),
+                                    output -> ssds(output.stdout())),
                             new CacheMode.Daily(output -> ssds(output).isFaultless())),
                     ZfsPools.PROBE,
                     Map::entry),
@@ -104,17 +107,19 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
 
     private static List<Pool> pools(ZfsPools zfs, List<String> unrecognized) {
         List<Pool> pools = new ArrayList<>();
-        zfs.all().forEach((name, pool) -> pool.root().ifPresent(root -> {
-            String line = pool.scans().stream().findFirst().orElse("none requested");
-            Matcher scan = SCAN.matcher(line);
-            if (scan.matches()) {
-                pools.add(new Pool(name, root.created(), CTIME.parse(scan.group(2), Instant::from), scan.group(1)));
-            } else if (line.equals("none requested")) {
-                pools.add(new Pool(name, root.created(), root.created(), ""));
-            } else {
-                unrecognized.add("zpool status: " + line);
-            }
-        }));
+        zfs.all()
+                .forEach((name, pool) -> pool.root().ifPresent(root -> {
+                    String line = pool.scans().stream().findFirst().orElse("none requested");
+                    Matcher scan = SCAN.matcher(line);
+                    if (scan.matches()) {
+                        pools.add(new Pool(
+                                name, root.created(), CTIME.parse(scan.group(2), Instant::from), scan.group(1)));
+                    } else if (line.equals("none requested")) {
+                        pools.add(new Pool(name, root.created(), root.created(), ""));
+                    } else {
+                        unrecognized.add("zpool status: " + line);
+                    }
+                }));
         return pools;
     }
 
@@ -142,9 +147,8 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
                                         + Shell.word("/dev/" + disk))));
         List<String> unrecognized = new ArrayList<>();
         List<Pool> pools = pools(facts.zfs(), unrecognized);
-        List<Pool> due = pools.stream()
-                .filter(pool -> pool.created().isBefore(limit))
-                .toList();
+        List<Pool> due =
+                pools.stream().filter(pool -> pool.created().isBefore(limit)).toList();
         due.stream()
                 .filter(pool -> pool.scanned().isBefore(limit))
                 .forEach(pool -> faults.add(
@@ -158,7 +162,8 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
                         .map(pool -> Verdict.unknown(
                                 "the last complete scrub of ZFS pool %s is unknown, because ZFS records only its latest scan (%s): zpool scrub %s",
                                 pool.name(), pool.scan(), Shell.word(pool.name()))))
-                .orElseGet(() -> unrecognized.isEmpty() ? passed(facts, pools, days) : Verdict.unrecognized(unrecognized));
+                .orElseGet(
+                        () -> unrecognized.isEmpty() ? passed(facts, pools, days) : Verdict.unrecognized(unrecognized));
     }
 
     private static LocalDate day(Pool pool) {

@@ -56,7 +56,10 @@ record ZfsPools(Map<String, ZfsPool> all, List<String> unrecognized) implements 
                     new ZfsPool(
                             name,
                             Optional.ofNullable(problems.get(name)).map(ZfsPools::condition),
-                            SCAN.matcher(block).results().map(scan -> scan.group(1)).toList(),
+                            SCAN.matcher(block)
+                                    .results()
+                                    .map(scan -> scan.group(1))
+                                    .toList(),
                             hasConfig ? devices(config.group(1).lines().toList(), health) : List.of(),
                             hasConfig && !config.group(2).equals("errors: No known data errors")
                                     ? Optional.of(config.group(2))
@@ -98,7 +101,10 @@ record ZfsPools(Map<String, ZfsPool> all, List<String> unrecognized) implements 
             health.unrecognized("zpool status", text.isBlank() ? "no output" : blocks.getFirst());
         }
         Map<String, String> byName = new TreeMap<>();
-        blocks.stream().skip(1).forEach(block -> byName.put(block.lines().findFirst().orElse("").strip(), block));
+        blocks.stream()
+                .skip(1)
+                .forEach(
+                        block -> byName.put(block.lines().findFirst().orElse("").strip(), block));
         return byName;
     }
 

@@ -221,6 +221,8 @@ final class DeliveryTest {
         bench().fails("pve-notify-worker.service is not running").advising("systemctl enable --now");
         node.program("systemctl", "echo active");
         bench().passes();
+        node.program("systemctl", "echo activating");
+        bench().isUnknown("scan again");
         node.program("systemctl", "echo Failed to connect to bus; exit 1");
         bench().isUnknown("Failed to connect to bus");
     }

@@ -1,7 +1,5 @@
 package holdfast.checks.storage;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import holdfast.testkit.Transcripts;
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.finished;
@@ -10,11 +8,13 @@ import static holdfast.testkit.SectionOutput.section;
 import holdfast.audit.check.Severity;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.Transcripts;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RedundancyTest {
 
@@ -68,7 +68,7 @@ final class RedundancyTest {
         return new FakeSource()
                 .outputs("storage.state", String.join("", state.values()) + finished())
                 .outputs("storage.disks", section("disks", disks) + finished())
-.outputs("storage.zfs", zfs);
+                .outputs("storage.zfs", zfs);
     }
 
     private CheckBench check() {
@@ -149,11 +149,21 @@ final class RedundancyTest {
 
     private CheckBench recorded(String name) {
         zfs = Transcripts.read("zfs/" + name + ".txt");
-        return with("zfs", "rpool ONLINE\ntank " + zfs.replaceFirst("(?s).*?pool: tank\n state: (\\w+).*", "$1")).check();
+        return with("zfs", "rpool ONLINE\ntank " + zfs.replaceFirst("(?s).*?pool: tank\n state: (\\w+).*", "$1"))
+                .check();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"never-scrubbed", "scrubbing", "cleared", "resilvered", "rebuilt", "all-classes", "device-removed"})
+    @ValueSource(
+            strings = {
+                "never-scrubbed",
+                "scrubbing",
+                "cleared",
+                "resilvered",
+                "rebuilt",
+                "all-classes",
+                "device-removed"
+            })
     void recordedHealthyPoolPasses(String name) {
         recorded(name).passes();
     }
@@ -166,11 +176,11 @@ final class RedundancyTest {
             attaching         | MEDIUM   | tank is resilvering                                        | zpool wait
             checksum-errors   | MEDIUM   | HARDDISK_d2 has 0 read, 0 write and 332 checksum errors    | zpool clear tank
             data-errors       | MEDIUM   | 1 data errors                                              | from a backup
-            cache-unavailable | MEDIUM   | /dev/shm/f4 is UNAVAIL                                     | zpool status -v tank
+            cache-unavailable | MEDIUM   | /dev/shm/f4 is UNAVAIL                                     | zpool online tank
             spare-removed     | MEDIUM   | HARDDISK_d4 of ZFS pool tank is REMOVED                    | zpool remove tank scsi-
             spare-unavailable | MEDIUM   | HARDDISK_d4 of ZFS pool tank is UNAVAIL                    | zpool add tank spare
-            full              | HIGH     | tank is 100% full                                          | zfs list -o space
-            reserved          | MEDIUM   | tank is 96% full                                           | zfs list -o space
+            full              | HIGH     | tank is 100% full                                          | zfs list -r
+            reserved          | MEDIUM   | tank is 96% full                                           | zfs list -r
             suspended         | CRITICAL | tank is SUSPENDED                                          | zpool clear tank
             """)
     void recordedFaultyPoolFails(String name, Severity severity, String message, String advice) {
@@ -191,14 +201,33 @@ final class RedundancyTest {
     }
 
     @Test
+    void secondFailedDiskChangesFingerprint() {
+        CheckBench bench = recorded("spare-in-use");
+        zfs = zfs.replace("f1    ONLINE", "f1    FAULTED");
+        bench.differsAfter(source());
+    }
+
+    @Test
+    void unrecognizedDeviceRowIsUnknown() {
+        zfs = zfs.replace("\tspares", "\t  sdx  SPLIT  0 0 0\n\tspares");
+        check().doesNotRecognize("SPLIT");
+    }
+
+    @Test
     void hungZpoolHidesNoDegradedPool() {
-        bench(new Redundancy(), source().unavailable("storage.zfs", "timed out")).isUnknown("ZFS pools could not be read");
+        bench(new Redundancy(), source().unavailable("storage.zfs", "timed out"))
+                .isUnknown("ZFS pools could not be read");
         with("zfs", "rpool DEGRADED");
-        bench(new Redundancy(), source().unavailable("storage.zfs", "timed out")).fails("rpool is DEGRADED");
+        bench(new Redundancy(), source().unavailable("storage.zfs", "timed out"))
+                .fails("rpool is DEGRADED");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"One or more devices are configured to use a non-native block size", "Mismatch between pool hostid and system hostid on imported pool"})
+    @ValueSource(
+            strings = {
+                "One or more devices are configured to use a non-native block size",
+                "Mismatch between pool hostid and system hostid on imported pool"
+            })
     void harmlessStatusPassesAndHidesNoError(String status) {
         zfs = Transcripts.read("zfs/checksum-errors.txt").replaceAll("status: [^.]+", "status: " + status);
         check().fails("332 checksum errors");

@@ -32,7 +32,11 @@ final class StorageScriptTest {
                         "dir: images\n\tpath @ROOT@/images\n\nnfs: nas\n\npbs: pbs\n\nlvm: thick\n\nnfs: other\n");
         Files.createSymbolicLink(root.resolve("etc/pve/local"), Path.of("nodes/pve1"));
 
-        CheckBench.bench(new Redundancy(), node.read(StorageState.PROBE).unavailable("storage.disks", "not run"))
+        CheckBench.bench(
+                        new Redundancy(),
+                        node.read(StorageState.PROBE)
+                                .unavailable("storage.disks", "not run")
+                                .unavailable("storage.zfs", "not run"))
                 .fails("/images is 100% full")
                 .showing("storage nas is 100% full")
                 .showing("storage pbs is 95% full")
@@ -40,7 +44,11 @@ final class StorageScriptTest {
                 .notShowing("other");
 
         node.file("/etc/pve/storage.cfg", "dir: data\n\tpath @ROOT@/etc\n\tis_mountpoint 1\n");
-        CheckBench.bench(new Redundancy(), node.read(StorageState.PROBE).unavailable("storage.disks", "not run"))
+        CheckBench.bench(
+                        new Redundancy(),
+                        node.read(StorageState.PROBE)
+                                .unavailable("storage.disks", "not run")
+                                .unavailable("storage.zfs", "not run"))
                 .isUnknown("may be inactive: data");
     }
 }

@@ -1,8 +1,5 @@
 package holdfast.checks.storage;
 
-import java.time.Duration;
-import java.time.Instant;
-import holdfast.testkit.Transcripts;
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
@@ -12,7 +9,10 @@ import holdfast.model.policy.Policies;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.ScriptNode;
+import holdfast.testkit.Transcripts;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +42,9 @@ final class WearTest {
 
     @Test
     void recentScrubAndLittleWearPass() {
-        with("nvme0n1 89\nsda none", old("scrubbed"), 0).passes("1 of 2 SSDs report their wear").detectsMutations();
+        with("nvme0n1 89\nsda none", old("scrubbed"), 0)
+                .passes("1 of 2 SSDs report their wear")
+                .detectsMutations();
         with("", old("scrubbing"), 0).passes("within 45 days");
         with("", old("rebuilt"), 0).passes();
         with("", Transcripts.read("zfs/never-scrubbed.txt"), 44).passes("scrubbed or created");
@@ -95,7 +97,7 @@ final class WearTest {
                 .file("/proc/spl/kstat/zfs/rpool/state", "ONLINE\n")
                 .file("/smart", "=== START OF READ SMART DATA SECTION ===\n" + line + "\n")
                 .program("smartctl", "cat @ROOT@/smart; exit 4")
-.program("zpool", "echo \"$TZ $*\"");
+                .program("zpool", "echo \"$TZ $*\"");
 
         assertThat(new Wear()
                         .probe(Policies.builtIn().base())

@@ -35,6 +35,12 @@ final class LongPlan {
         return texts(lines, "fixes").size() > MANY_CHECKS;
     }
 
+    /** The refusal of an undo has all checks of its run, separated by commas. Many of them would hide the reason. */
+    static String checks(String ids) {
+        int count = ids.split(",", -1).length;
+        return count > MANY_CHECKS ? Plural.count(count, "check") : ids;
+    }
+
     /** Shortens a brief plan: large areas are counted, and commands that differ only in their subject share a line. */
     static List<PlanLine> condensed(List<PlanLine> lines) {
         List<PlanLine> condensed = new ArrayList<>();

@@ -207,7 +207,9 @@ public final class PlanView {
         for (Refusal refusal : refusals) {
             groups.add(
                     refusal.target(),
-                    Stream.concat(Stream.of(refusal.check() + "  " + refusal.why()), refusal.instead().stream())
+                    Stream.concat(
+                                    Stream.of(LongPlan.checks(refusal.check()) + "  " + refusal.why()),
+                                    refusal.instead().stream())
                             .map(text -> new PlanLine("", text))
                             .toList());
         }

@@ -41,6 +41,12 @@ final class LongPlanTest {
     }
 
     @Test
+    void refusalOfLargeUndoCountsItsChecks() {
+        assertThat(LongPlan.checks("cis.a,".repeat(73) + "sshd.crypto")).isEqualTo("74 checks");
+        assertThat(LongPlan.checks("cis.a,sshd.crypto")).isEqualTo("cis.a,sshd.crypto");
+    }
+
+    @Test
     void repeatedScriptIsShownOnceAndDiffsAreUnchanged() {
         String script = Shell.quote("one\nit's two\nthree");
         List<PlanLine> lines = List.of(

@@ -93,7 +93,7 @@ public final class Undoer {
                                 .formatted(entry.commands().stream()
                                         .map(Entry.CommandChange::purpose)
                                         .collect(Collectors.joining("; "))),
-                        "recreate the removed items manually; to see what was removed: holdfast history %s"
+                        "if necessary, revert it manually; to see what was done: holdfast history %s"
                                 .formatted(run.id())));
                 continue;
             }

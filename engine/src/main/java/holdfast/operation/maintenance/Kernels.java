@@ -13,16 +13,17 @@ public record Kernels(String running, Optional<String> next) {
 
     /** Says how to recover a node that has not returned from a reboot with these kernels. */
     String bootAdvice() {
-        String console = "look at the node's console";
+        String console = "look at the node's console, and resume the run when the node is up";
         if (running.isEmpty() || next.orElse(running).equals(running)) {
-            return console + ", and resume the run when the node is up";
+            return console;
         }
-        String previous = "%s; if kernel %s does not boot or has no network, reset the node and choose %s in the boot menu"
-                .formatted(console, next.orElseThrow(), running);
+        String previous =
+                "if kernel %s does not boot or has no network, reset the node, choose %s in the boot menu, and resume with --accept-changes"
+                        .formatted(next.orElseThrow(), running);
+        String pin =
+                "to keep that kernel until you unpin it: proxmox-boot-tool kernel pin %s && proxmox-boot-tool refresh"
+                        .formatted(Shell.word(running));
         // proxmox-boot-tool pins only Proxmox kernels.
-        String pin = running.endsWith("-pve")
-                ? "\nkeep that kernel for later boots: proxmox-boot-tool kernel pin %s && proxmox-boot-tool refresh".formatted(Shell.word(running))
-                : "";
-        return previous + pin + "\nto continue with the previous kernel, resume the run with --accept-changes";
+        return console + "\n" + previous + (running.endsWith("-pve") ? "\n" + pin : "");
     }
 }

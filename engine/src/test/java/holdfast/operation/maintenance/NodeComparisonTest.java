@@ -1,12 +1,12 @@
 package holdfast.operation.maintenance;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
 import holdfast.operation.maintenance.MaintenanceRequest.Unmovable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
@@ -95,7 +95,11 @@ class NodeComparisonTest extends SimulatedRuns {
         first.kernel = "6.1-pve";
         first.neverReturns = true;
         assertThat(reasons(start(EVERYTHING)))
-                .contains("did not return from its reboot", "if kernel 6.2 does not boot", "kernel pin 6.1-pve", "--accept-changes");
+                .contains(
+                        "did not return from its reboot",
+                        "if kernel 6.2 does not boot",
+                        "kernel pin 6.1-pve",
+                        "--accept-changes");
         assertGuestsAway();
 
         first.boots++;
@@ -106,7 +110,9 @@ class NodeComparisonTest extends SimulatedRuns {
 
     @Test
     void adviceBlamesNoKernelThatHasBootedBefore() {
-        assertThat(new Kernels("6.1-pve", Optional.of("6.1-pve")).bootAdvice()).contains("console").doesNotContain("kernel");
+        assertThat(new Kernels("6.1-pve", Optional.of("6.1-pve")).bootAdvice())
+                .contains("console")
+                .doesNotContain("kernel");
     }
 
     @Test
