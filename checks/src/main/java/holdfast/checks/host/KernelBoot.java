@@ -132,6 +132,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
         Set<String> booted = new TreeSet<>();
         boolean starts = false;
         boolean isGrub = false;
+        boolean ignoresPin = false;
         for (Map.Entry<String, Reading<Optional<Map<String, Long>>>> one :
                 all.files().entrySet()) {
             switch (one.getValue()) {
@@ -155,6 +156,8 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                                     ? otherGrubDefault(wanted, menu, partition, startup)
                                     : partition.otherDefault(
                                             wanted, startup.pinned().isPresent()));
+                    ignoresPin |= startup.pinned().isPresent()
+                            && menu.filter(grub -> !grub.defaultEntry().kernel().equals(wanted)).isPresent();
                     booted.add(name(wanted));
                     kernelFault.ifPresent(fault -> {
                         stale.add("boot partition %s %s".formatted(one.getKey(), fault.text()));
@@ -172,7 +175,8 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                     FaultId.of("boot-partition-stale", staleIds),
                     String.join("; ", stale),
                     severity,
-                    Remedy.steps(REFRESH)
+                    // A pin takes its menu ID from /boot/grub/grub.cfg. With ZFS, that ID can have outdated device names.
+                    (ignoresPin ? Remedy.steps(UPDATE_GRUB, REFRESH) : Remedy.steps(REFRESH))
                             .settlingWithin(Duration.ofSeconds(20))
                             .noting("undo leaves the copied kernels on the boot partitions")));
         }
@@ -185,9 +189,9 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                     severity,
                     refused(
                             "holdfast cannot determine which partition should become the boot partition",
-                            "set up a boot partition on the replacement disk: proxmox-boot-tool format /dev/PARTITION && proxmox-boot-tool init /dev/PARTITION"
+                            "set up a boot partition on the replacement disk: proxmox-boot-tool format /dev/PARTITION && udevadm settle && proxmox-boot-tool init /dev/PARTITION"
                                     + (isGrub ? " grub" : ""),
-                            "then remove the missing partitions from the list: proxmox-boot-tool clean")));
+                            "if that has succeeded, remove the missing partitions from the list: proxmox-boot-tool clean")));
         }
         return new KernelBoot(
                 obstacles,

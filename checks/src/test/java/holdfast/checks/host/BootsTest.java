@@ -1,5 +1,6 @@
 package holdfast.checks.host;
 
+import holdfast.testkit.Transcripts;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,10 +24,10 @@ final class BootsTest {
         return new StartupNode();
     }
 
-    private static void runs(CheckBench bench, String command) {
+    private static void runs(CheckBench bench, String... commands) {
         bench.fixedBy(steps -> assertThat(steps.changes())
                 .extracting(change -> ((Change.Run) change).command())
-                .containsExactly(command));
+                .containsExactly(commands));
     }
 
     // ------------------------------------------------------------------ pass
@@ -93,6 +94,25 @@ final class BootsTest {
                 .fixedBy(steps -> assertThat(steps.changes()).hasSize(1));
         on(node().starting("proxmox-" + OLD + ".conf").partitions("1111-AAAA").partition("1111-AAAA", NEW, OLD))
                 .fails("boots proxmox-" + OLD + ".conf instead of kernel " + NEW);
+    }
+
+    /** Proxmox VE 9.2.11 in QEMU, on a ZFS mirror with proxmox-boot-tool. */
+    private static CheckBench recorded(String name) {
+        return bench(new Boots(), node().source().outputs("host.startup", Transcripts.read("boot/" + name + ".txt")));
+    }
+
+    @Test
+    void recordedBootPartitionsPass() {
+        recorded("grub-pinned").passes("kernel 6.12.122-1-pve is on all 2 boot partitions");
+        recorded("systemd-boot").passes("kernel 6.12.117-1-pve is on all 2 boot partitions");
+    }
+
+    @Test
+    void pinWithOutdatedDeviceNamesNeedsNewGrubMenuBeforeRefresh() {
+        runs(
+                recorded("grub-pin-ignored").fails("boots kernel 6.12.123-1-pve instead of kernel 6.12.122-1-pve"),
+                "update-grub",
+                "proxmox-boot-tool refresh");
     }
 
     @Test
