@@ -36,6 +36,8 @@ final class Applier {
     /** How long the preparation may take before the node rolls back automatically. */
     private static final Duration PREPARATION = Duration.ofMinutes(3);
 
+    private static final Duration VALIDATION = Duration.ofSeconds(30);
+
     private static final Duration STEP_LIMIT = Attempt.STEP_LIMIT;
     private static final int OUTPUT_LIMIT = Attempt.OUTPUT_LIMIT;
 
@@ -374,12 +376,13 @@ final class Applier {
         TargetPlan plan = attempt.plan;
         if (!plan.validations().isEmpty()) {
             attempt.step("validate");
+            String seconds = Long.toString(session.scaled(VALIDATION).toSeconds());
             for (var validation : plan.validations()) {
                 attempt.concerns(validation::equals);
                 attempt.call(
                         session,
-                        attempt.script().callWithScript(validation.command(), "validate", "30", validation.purpose()),
-                        STEP_LIMIT);
+                        attempt.script().callWithScript(validation.command(), "validate", seconds, validation.purpose()),
+                        session.scaled(STEP_LIMIT));
                 Attempt.checkInterrupted();
             }
         }

@@ -167,6 +167,11 @@ public final class RootSession implements AutoCloseable {
         return new ScriptResult(Integer.parseInt(end.group(1)), new String(output.getBytes(ISO_8859_1), UTF_8));
     }
 
+    /** Multiplies a limit for reading or verifying by the time factor. */
+    public Duration scaled(Duration limit) {
+        return factor.scale(limit);
+    }
+
     /** Like {@link #run}, for a script that reads or verifies. The time factor scales its limits. */
     public ScriptResult query(String body, Duration limit, long outputLimit) throws NodeException {
         return run(factor.preamble() + body, factor.scale(limit), outputLimit);

@@ -814,9 +814,10 @@ final class StepsTest {
     }
 
     @Test
-    void slowReloadIsReportedAsTimeout() throws IOException {
+    void slowValidationAndReloadAreReportedAsTimeouts() throws IOException {
         prepare(RUN, "sleep 20\n", Files.writeString(node.resolve("etc/x"), "a\n"));
         assertThat(sh(script(RUN).call("activate", "1")).output()).contains("@failed reload", "within 1 s");
+        assertThat(sh(script(RUN).callWithScript("sleep 20", "validate", "1", "the files")).output()).contains("@failed invalid", "--time-factor");
     }
 
     @Test
