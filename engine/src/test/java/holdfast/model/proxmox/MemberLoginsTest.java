@@ -1,0 +1,27 @@
+package holdfast.model.proxmox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.testkit.ScriptNode;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class MemberLoginsTest {
+
+    @ParameterizedTest
+    @CsvSource({"1, 15, 6", "10, 150, 60"})
+    void timeFactorScalesTheLoginToAnotherMember(String factor, int limit, int connect, @TempDir Path root) {
+        ScriptNode node = new ScriptNode(root)
+                .variable("HOLDFAST_TIME_FACTOR", factor)
+                .file("/etc/pve/local", "")
+                .file("/etc/pve/.members", """
+                        {"nodename": "pve1", "nodelist": {"pve2": { "id": 2, "online": 1, "ip": "192.0.2.12"}}}
+                        """)
+                .program("timeout", "echo \"timeout $*\"; exit 124");
+
+        assertThat(node.run(MemberLogins.PROBE.commands().findFirst().orElseThrow()).stdout())
+                .contains("timeout " + limit + " ssh", "ConnectTimeout=" + connect + " ");
+    }
+}
