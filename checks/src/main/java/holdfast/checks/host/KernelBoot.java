@@ -157,7 +157,8 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                                     : partition.otherDefault(
                                             wanted, startup.pinned().isPresent()));
                     ignoresPin |= startup.pinned().isPresent()
-                            && menu.filter(grub -> !grub.defaultEntry().kernel().equals(wanted)).isPresent();
+                            && menu.filter(grub -> !grub.defaultEntry().kernel().equals(wanted))
+                                    .isPresent();
                     booted.add(name(wanted));
                     kernelFault.ifPresent(fault -> {
                         stale.add("boot partition %s %s".formatted(one.getKey(), fault.text()));
@@ -175,23 +176,25 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                     FaultId.of("boot-partition-stale", staleIds),
                     String.join("; ", stale),
                     severity,
-                    // A pin takes its menu ID from /boot/grub/grub.cfg. With ZFS, that ID can have outdated device names.
+                    // A pin takes its menu ID from /boot/grub/grub.cfg. With ZFS, that ID can have outdated device
+                    // names.
                     (ignoresPin ? Remedy.steps(UPDATE_GRUB, REFRESH) : Remedy.steps(REFRESH))
                             .settlingWithin(Duration.ofSeconds(20))
                             .noting("undo leaves the copied kernels on the boot partitions")));
         }
         if (!missing.isEmpty() || all.files().isEmpty()) {
-            obstacles.add(new BootFault(
-                    FaultId.of("boot-partition-missing", missing),
-                    missing.isEmpty()
-                            ? "/etc/kernel/proxmox-boot-uuids lists no boot partition"
-                            : "boot partition %s is missing".formatted(String.join(", ", missing)),
-                    severity,
-                    refused(
-                            "holdfast cannot determine which partition should become the boot partition",
-                            "set up a boot partition on the replacement disk: proxmox-boot-tool format /dev/PARTITION && udevadm settle && proxmox-boot-tool init /dev/PARTITION"
-                                    + (isGrub ? " grub" : ""),
-                            "if that has succeeded, remove the missing partitions from the list: proxmox-boot-tool clean")));
+            obstacles.add(
+                    new BootFault(
+                            FaultId.of("boot-partition-missing", missing),
+                            missing.isEmpty()
+                                    ? "/etc/kernel/proxmox-boot-uuids lists no boot partition"
+                                    : "boot partition %s is missing".formatted(String.join(", ", missing)),
+                            severity,
+                            refused(
+                                    "holdfast cannot determine which partition should become the boot partition",
+                                    "set up a boot partition on the replacement disk: proxmox-boot-tool format /dev/PARTITION && udevadm settle && proxmox-boot-tool init /dev/PARTITION"
+                                            + (isGrub ? " grub" : ""),
+                                    "if that has succeeded, remove the missing partitions from the list: proxmox-boot-tool clean")));
         }
         return new KernelBoot(
                 obstacles,

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * Determines the faults of a ZFS pool, and the advice for them.
  *
- * @param state the state that the kernel reports, which is also known if {@code zpool} hangs
+ * @param state the state that the kernel reports, which is also known if {@code zpool status} hangs
  */
 record PoolFaults(ZfsPool pool, String state) {
 

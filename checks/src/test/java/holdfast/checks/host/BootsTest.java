@@ -1,12 +1,12 @@
 package holdfast.checks.host;
 
-import holdfast.testkit.Transcripts;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
 import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
+import holdfast.testkit.Transcripts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -39,6 +39,12 @@ final class ReplicationTest {
     }
 
     @Test
+    void recordedZfsJobsFailUntilTheyHaveSucceeded() {
+        node(Transcripts.read("guests-pve9/replication-zfs-failed.txt")).fails("job 101-0 to pve2 fails (it has never succeeded)");
+        node(Transcripts.read("guests-pve9/replication-zfs.txt")).passes("2 replication jobs");
+    }
+
+    @Test
     void theScheduleDecidesWhenAJobIsOverdue() {
         after(2, "", "").passes("1 replication job").neverPassesUnread();
         after(3, "", "")

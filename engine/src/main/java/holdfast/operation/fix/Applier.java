@@ -381,7 +381,8 @@ final class Applier {
                 attempt.concerns(validation::equals);
                 attempt.call(
                         session,
-                        attempt.script().callWithScript(validation.command(), "validate", seconds, validation.purpose()),
+                        attempt.script()
+                                .callWithScript(validation.command(), "validate", seconds, validation.purpose()),
                         session.scaled(STEP_LIMIT));
                 Attempt.checkInterrupted();
             }

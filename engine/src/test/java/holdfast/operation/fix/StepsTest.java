@@ -817,7 +817,9 @@ final class StepsTest {
     void slowValidationAndReloadAreReportedAsTimeouts() throws IOException {
         prepare(RUN, "sleep 20\n", Files.writeString(node.resolve("etc/x"), "a\n"));
         assertThat(sh(script(RUN).call("activate", "1")).output()).contains("@failed reload", "within 1 s");
-        assertThat(sh(script(RUN).callWithScript("sleep 20", "validate", "1", "the files")).output()).contains("@failed invalid", "--time-factor");
+        assertThat(sh(script(RUN).callWithScript("sleep 20", "validate", "1", "the files"))
+                        .output())
+                .contains("@failed invalid", "--time-factor");
     }
 
     @Test
