@@ -40,7 +40,8 @@ final class ReplicationTest {
 
     @Test
     void recordedZfsJobsFailUntilTheyHaveSucceeded() {
-        node(Transcripts.read("guests-pve9/replication-zfs-failed.txt")).fails("job 101-0 to pve2 fails (it has never succeeded)");
+        node(Transcripts.read("guests-pve9/replication-zfs-failed.txt"))
+                .fails("job 101-0 to pve2 fails (it has never succeeded)");
         node(Transcripts.read("guests-pve9/replication-zfs.txt")).passes("2 replication jobs");
     }
 

@@ -21,7 +21,8 @@ final class MemberLoginsTest {
                         """)
                 .program("timeout", "echo \"timeout $*\"; exit 124");
 
-        assertThat(node.run(MemberLogins.PROBE.commands().findFirst().orElseThrow()).stdout())
+        assertThat(node.run(MemberLogins.PROBE.commands().findFirst().orElseThrow())
+                        .stdout())
                 .contains("timeout " + limit + " ssh", "ConnectTimeout=" + connect + " ");
     }
 }
