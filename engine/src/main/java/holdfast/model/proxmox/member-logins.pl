@@ -1,7 +1,6 @@
 # Root's logins to the other members, all at once, and then from each of them back to this one. Given: sections.pl, etc-pve.pl, and peer-ssh.sh as an argument.
 my ($function) = @ARGV;
 # The function runs in other shells, also on other members, which do not apply the time factor.
-$function =~ s{(?:timeout |ConnectTimeout=)\K(\d+)}{$1 * ($ENV{HOLDFAST_TIME_FACTOR} // 1)}ge;
 mounted();
 my $members = needed("/etc/pve/.members");
 my ($me) = $members =~ /"nodename":\s*"([A-Za-z0-9-]+)"/ or give_up("/etc/pve/.members does not contain the node's name");

@@ -1,7 +1,5 @@
 # systemd's state on every other online member, read in parallel. Given: sections.pl, etc-pve.pl, and peer-ssh.sh as an argument.
 my ($function) = @ARGV;
-# The function runs in another shell, which does not apply the time factor.
-$function =~ s{(?:timeout |ConnectTimeout=)\K(\d+)}{$1 * ($ENV{HOLDFAST_TIME_FACTOR} // 1)}ge;
 mounted();
 my $members = needed("/etc/pve/.members");
 my ($me) = $members =~ /"nodename":\s*"([A-Za-z0-9-]+)"/ or give_up("/etc/pve/.members does not contain the node's name");

@@ -291,7 +291,9 @@ final class Applier {
         script.callWithScript(plan.entry(time.instant()).line(), "store", "plan");
         script.storeRollback();
         script.call("seal");
-        Duration preparation = PREPARATION.plus(plan.timerExtension());
+        Duration preparation = PREPARATION
+                .plus(plan.timerExtension())
+                .plus(session.scaled(VALIDATION).minus(VALIDATION).multipliedBy(plan.validations().size()));
         for (PlannedCommand command : plan.commands()) {
             if (!command.guarded()) {
                 preparation = preparation.plus(command.limit());

@@ -44,6 +44,7 @@ test_ssh() { peer_ssh "$1" "$2" true; } # NAME ADDRESS
 test_ssh_both_directions() { # NAME ADDRESS OWN-NAME OWN-ADDRESS
     # shellcheck disable=SC2154 # the text of peer-ssh.sh is given
     peer_ssh "$1" "$2" "$peer_ssh_text
+HOLDFAST_TIME_FACTOR=${HOLDFAST_TIME_FACTOR:-1}
 peer_ssh $3 $4 true"
 }
 

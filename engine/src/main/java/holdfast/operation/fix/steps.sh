@@ -388,7 +388,7 @@ validate() {
     status=$?
     if [ "$status" != 0 ]; then
         printf '%s\n' "$out" | head -c 4000
-        [ "$status" != 124 ] || fail invalid "$2 could not be validated within $1 s; if the node is only slow, increase --time-factor"
+        [ "$status" != 124 ] || fail invalid "the validation of $2 timed out after $1 s; if the node is only slow, increase --time-factor"
         fail invalid "$2 (exit status $status)"
     fi
     printf '@valid %s\n' "$2"
