@@ -48,6 +48,10 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
     private static final Change.Run UPDATE_GRUB = new Change.Run(
             "update-grub", "regenerate the GRUB menu", "", List.of("/boot/grub/grub.cfg"), Duration.ofMinutes(2));
 
+    /** A hook of update-grub also copies the kernels. Restoring the old menu would break the pin at the next refresh. */
+    private static final Change.Run UPDATE_PIN =
+            new Change.Run("update-grub", "regenerate the GRUB menu", "", List.of(), Duration.ofMinutes(5));
+
     /** The pinned kernel, otherwise the one that is chosen in GRUB, otherwise the newest. */
     static Optional<String> next(Startup startup) {
         Stream<GrubMenu> menus = switch (startup.loader()) {
@@ -178,9 +182,9 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                     severity,
                     // A pin takes its menu ID from /boot/grub/grub.cfg. With ZFS, that ID can have outdated device
                     // names.
-                    (ignoresPin ? Remedy.steps(UPDATE_GRUB, REFRESH) : Remedy.steps(REFRESH))
+                    (ignoresPin ? Remedy.steps(UPDATE_PIN, REFRESH) : Remedy.steps(REFRESH))
                             .settlingWithin(Duration.ofSeconds(20))
-                            .noting("undo leaves the copied kernels on the boot partitions")));
+                            .noting("undo does not restore the boot partitions")));
         }
         if (!missing.isEmpty() || all.files().isEmpty()) {
             obstacles.add(

@@ -158,7 +158,11 @@ public final class FixView {
         if (outcomes.stream().anyMatch(outcome -> outcome.state() == State.UNCONFIRMED)) {
             return command + "   (also queries the nodes whose state is unconfirmed)";
         }
-        return outcomes.stream().anyMatch(outcome -> outcome.state() == State.APPLIED)
+        List<Outcome> applied = outcomes.stream().filter(outcome -> outcome.state() == State.APPLIED).toList();
+        if (!applied.isEmpty() && applied.stream().allMatch(outcome -> outcome.plan().isIrreversible())) {
+            return "not possible (for details: %s history %s)".formatted(RunOptions.program(), run);
+        }
+        return !applied.isEmpty()
                 ? command
                 : "nothing to %s (for details: %s history %s)"
                         .formatted(undoing ? "redo" : "undo", RunOptions.program(), run);

@@ -142,6 +142,11 @@ public record TargetPlan(
         return sum.compareTo(MAX_EXTENSION) < 0 ? sum : MAX_EXTENSION;
     }
 
+    /** Whether an undo of this plan would be refused, because none of its commands can be reversed. */
+    public boolean isIrreversible() {
+        return Undoer.isIrreversible(entry(Instant.EPOCH));
+    }
+
     /** Whether there is anything to do. */
     public boolean changes() {
         return leftBy.isPresent()

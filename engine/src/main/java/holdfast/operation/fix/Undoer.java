@@ -121,7 +121,7 @@ public final class Undoer {
     }
 
     /** Whether the change consists only of commands that cannot be undone. */
-    private static boolean isIrreversible(Entry.Planned entry) {
+    static boolean isIrreversible(Entry.Planned entry) {
         return entry.files().isEmpty()
                 && !entry.commands().isEmpty()
                 && entry.commands().stream().allMatch(command -> command.undo().isBlank());
