@@ -63,7 +63,9 @@ record HaStatus(HighAvailability ha, Set<String> managed, long now) {
                 .forEach(service -> faults.add(new Fault(
                         FaultId.of("resource-state", service.id(), service.node(), service.state()),
                         "%s on %s is in HA state %s".formatted(service.id(), service.node(), service.state()),
-                        "on %s: journalctl -u pve-ha-lrm -u pve-ha-crm".formatted(service.node()))));
+                        service.state().matches("fence|recovery")
+                                ? "follow the recovery on a member that is up: ha-manager status"
+                                : "on %s: journalctl -u pve-ha-lrm -u pve-ha-crm".formatted(service.node()))));
         return faults;
     }
 

@@ -54,8 +54,7 @@ record PoolFaults(ZfsPool pool, String state) {
                 .ifPresent(condition -> health.fault(
                         FaultId.of("pool-problem", name(), condition), Severity.MEDIUM, describe(), advice));
         // A further failed disk can leave the state and the condition unchanged.
-        long failed = unavailable().count();
-        if (failed > 1) {
+        for (long failed = unavailable().count(); failed > 1; failed--) {
             health.fault(
                     FaultId.of("pool-disks-failed", pool.name(), Long.toString(failed)),
                     Severity.MEDIUM,
@@ -134,7 +133,10 @@ record PoolFaults(ZfsPool pool, String state) {
             advice.add(
                     "scrub the pool, and restore from a backup what is still listed afterward: zpool scrub " + word());
         }
-        if (unavailable().findAny().isPresent()) {
+        if (unavailable().anyMatch(disk -> disk.state().matches("FAULTED|DEGRADED"))) {
+            advice.add("if a cable caused the errors and is repaired: zpool clear %s DISK".formatted(word()));
+        }
+        if (unavailable().anyMatch(disk -> disk.state().matches("OFFLINE|REMOVED|UNAVAIL"))) {
             advice.add("if the disk was only disconnected or taken offline: zpool online %s DISK".formatted(word()));
         }
         if (state.equals("DEGRADED")) {
@@ -143,6 +145,8 @@ record PoolFaults(ZfsPool pool, String state) {
                     "replace the disk; for a boot disk, NEW is its third partition: zpool replace %s OLD NEW"
                             .formatted(word()),
                     "then set up the new boot partition: see host.boots"));
+        } else if (state.equals("ONLINE") && unavailable().findAny().isPresent()) {
+            advice.add("remove a failed cache disk: zpool remove %s DISK".formatted(word()));
         } else if (faulty().anyMatch(Device::isAvailable)) {
             advice.add(
                     "check the disk and its cable, clear the counters, and replace the disk if the errors return: zpool clear "

@@ -38,6 +38,13 @@ final class StateTest {
     }
 
     @Test
+    void adviceForAFencedNodeRunsOnAnotherMember() {
+        with(FencingTest.files("healthy", 0).replace("\"started\"", "\"fence\""))
+                .advising("ha-manager status")
+                .notAdvising("on pve1");
+    }
+
+    @Test
     void anOutdatedStatusOrAnUnknownStateIsUnknown() {
         with(FencingTest.files("healthy", 600)).isUnknown("outdated");
         with(FencingTest.files("healthy", 0).replace("\"started\"", "\"dozing\""))

@@ -176,7 +176,8 @@ final class RedundancyTest {
             attaching         | MEDIUM   | tank is resilvering                                        | zpool wait
             checksum-errors   | MEDIUM   | HARDDISK_d2 has 0 read, 0 write and 332 checksum errors    | zpool clear tank
             data-errors       | MEDIUM   | 1 data errors                                              | from a backup
-            cache-unavailable | MEDIUM   | /dev/shm/f4 is UNAVAIL                                     | zpool online tank
+            cache-unavailable | MEDIUM   | /dev/shm/f4 is UNAVAIL                                     | zpool remove tank
+            spare-in-use      | HIGH     | /dev/shm/f2 is FAULTED                                     | zpool clear tank DISK
             spare-removed     | MEDIUM   | HARDDISK_d4 of ZFS pool tank is REMOVED                    | zpool remove tank scsi-
             spare-unavailable | MEDIUM   | HARDDISK_d4 of ZFS pool tank is UNAVAIL                    | zpool add tank spare
             full              | HIGH     | tank is 100% full                                          | zfs list -r

@@ -21,7 +21,7 @@ public record Kernels(String running, Optional<String> next) {
                 "if kernel %s does not boot or has no network, reset the node, choose %s in the boot menu, and resume with --accept-changes"
                         .formatted(next.orElseThrow(), running);
         String pin =
-                "to keep that kernel until you unpin it: update-grub; proxmox-boot-tool kernel pin %s && proxmox-boot-tool refresh"
+                "to keep the previous kernel until you unpin it: update-grub; proxmox-boot-tool kernel pin %s && proxmox-boot-tool refresh"
                         .formatted(Shell.word(running));
         // proxmox-boot-tool pins only Proxmox kernels, and in GRUB only by the IDs of an up-to-date menu.
         return console + "\n" + previous + (running.endsWith("-pve") ? "\n" + pin : "");

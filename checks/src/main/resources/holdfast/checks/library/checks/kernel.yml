@@ -362,7 +362,7 @@
   why: &martians-why Such packets indicate address spoofing or a routing error.
   require:
     - {sysctl: net.ipv4.conf.all.log_martians, equals: 1}
-  warning: &martians the kernel can then also log ordinary ARP requests as 'martian source', for each guest interface with firewall=1
+  warning: &martians the kernel can also log ordinary ARP requests as 'martian source', for each guest interface with firewall=1
   fix: auto
 
 - id: cis.ipv4-log-martians-default
