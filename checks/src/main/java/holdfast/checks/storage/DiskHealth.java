@@ -32,7 +32,7 @@ record DiskHealth(int healthy, int unreported, Health smart) implements Partial 
     /** The highest exit status of {@code smartctl -H}. */
     private static final int HIGHEST = 63;
 
-    private static final Pattern DISK = Pattern.compile("(\\S+) (\\d{1,3})");
+    private static final Pattern DISK = Pattern.compile("(\\S+) (\\d{1,3})(?: (\\S{1,40}))?");
 
     static final String LOCAL_DISKS = ScriptFile.beside(DiskHealth.class, "local-disks.pl");
 
@@ -72,6 +72,14 @@ record DiskHealth(int healthy, int unreported, Health smart) implements Partial 
                         "SMART predicts that disk %s will fail soon".formatted(Clean.line(disk.group(1), 20)),
                         "show the disk's SMART data: smartctl -a " + Shell.word("/dev/" + disk.group(1)),
                         "back up the disk's data, then replace the disk");
+            } else if (disk.group(3) != null) {
+                smart.fault(
+                        FaultId.of("smart-attribute", disk.group(1), disk.group(3)),
+                        Severity.MEDIUM,
+                        "the SMART attribute %s of disk %s has reached its threshold"
+                                .formatted(Clean.line(disk.group(3)), Clean.line(disk.group(1), 20)),
+                        "plan the replacement of the disk; its SMART data: smartctl -a "
+                                + Shell.word("/dev/" + disk.group(1)));
             } else if ((status & NO_RESPONSE) != 0) {
                 unreported++;
             } else {

@@ -24,10 +24,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Checks that ZFS pools are scrubbed regularly, and that no SSD is near the end of its rated endurance. */
 @CheckInfo(
@@ -54,22 +56,46 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
         }
     }
 
-    /** The percentage of each SSD's endurance that is used; empty if it reports none. */
-    record Ssds(Map<String, Optional<Integer>> used, List<String> unrecognized) implements Partial {
+    /**
+     * The percentage of an SSD's endurance that is used, by the higher of its indicators.
+     *
+     * @param disagreement both indicators in parentheses; empty unless they differ by more than rounding
+     */
+    record Used(int percent, String disagreement) {
 
-        boolean isFaultless() {
-            return unrecognized.isEmpty()
-                    && used.values().stream().flatMap(Optional::stream).allMatch(percent -> percent < WORN);
+        static Optional<Used> of(Matcher disk) {
+            List<Integer> all = Stream.of(disk.group(2), disk.group(4))
+                    .filter(Objects::nonNull)
+                    .map(Integer::valueOf)
+                    .toList();
+            return all.stream()
+                    .max(Integer::compare)
+                    .map(highest -> new Used(
+                            highest,
+                            Math.abs(all.getFirst() - all.getLast()) <= 1
+                                    ? ""
+                                    : " (%s%% by its device statistics, %s%% by attribute %s)"
+                                            .formatted(disk.group(2), disk.group(4), disk.group(3))));
         }
     }
 
-    record Facts(Map<String, Optional<Integer>> used, ZfsPools zfs, Instant now) {}
+    /** The wear of each SSD; empty if it reports none. */
+    record Ssds(Map<String, Optional<Used>> used, List<String> unrecognized) implements Partial {
+
+        boolean isFaultless() {
+            return unrecognized.isEmpty()
+                    && used.values().stream().flatMap(Optional::stream).allMatch(wear -> wear.percent() < WORN);
+        }
+    }
+
+    record Facts(Map<String, Optional<Used>> used, ZfsPools zfs, Instant now) {}
 
     private static final int WORN = 90;
 
-    private static final Pattern DISK = Pattern.compile("(\\S+) (?:(\\d{1,3})|none)");
+    private static final Pattern DISK =
+            Pattern.compile("(\\S+)(?= )(?: none|(?: (\\d{1,3}))?(?: (\\d{1,3})=(\\d{1,3}))?)");
     private static final Pattern SCAN = Pattern.compile(
-            "(scrub (?:repaired|in progress|paused|canceled)|resilver(?:ed)?|error scrub|scrubbed \\d+ error blocks)"
+            "(?:thorough )?(scrub (?:repaired|in progress|paused|canceled)|resilver(?:ed)?|error scrub|scrubbed \\d+ error blocks)"
                     + "\\b.* (?:on|since) \\w{3} (\\w{3} +\\d+ [\\d:]{8} \\d{4})");
     private static final DateTimeFormatter CTIME =
             DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss uuuu", Locale.ENGLISH).withZone(ZoneOffset.UTC);
@@ -89,13 +115,13 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
             (read, now) -> new Facts(read.getKey().used(), read.getValue(), now));
 
     private static Ssds ssds(String text) {
-        Map<String, Optional<Integer>> used = new TreeMap<>();
+        Map<String, Optional<Used>> used = new TreeMap<>();
         List<String> unrecognized = new ArrayList<>();
         for (String line :
                 Sections.parse(text).finished().required("disks").lines().toList()) {
             Matcher disk = DISK.matcher(line);
             if (disk.matches()) {
-                used.put(disk.group(1), Optional.ofNullable(disk.group(2)).map(Integer::valueOf));
+                used.put(disk.group(1), Used.of(disk));
             } else {
                 unrecognized.add("smartctl: "
                         + line.replace(" status 124", " timed out")
@@ -139,10 +165,11 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
         Instant limit = facts.now().minus(Duration.ofDays(days));
         Faults faults = new Faults();
         facts.used()
-                .forEach((disk, used) -> used.filter(percent -> percent >= WORN)
-                        .ifPresent(percent -> faults.add(
+                .forEach((disk, used) -> used.filter(wear -> wear.percent() >= WORN)
+                        .ifPresent(wear -> faults.add(
                                 FaultId.of("ssd-worn", disk),
-                                "SSD %s has used %d%% of its rated endurance".formatted(disk, percent),
+                                "SSD %s has used %d%% of its rated endurance%s"
+                                        .formatted(disk, wear.percent(), wear.disagreement()),
                                 "plan the replacement of the disk; its SMART data: smartctl -a "
                                         + Shell.word("/dev/" + disk))));
         List<String> unrecognized = new ArrayList<>();
@@ -172,7 +199,9 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
 
     private static Verdict passed(Facts facts, List<Pool> pools, int days) {
         List<String> disks = new ArrayList<>();
-        facts.used().forEach((disk, used) -> used.ifPresent(percent -> disks.add("%s %d%%".formatted(disk, percent))));
+        facts.used()
+                .forEach((disk, used) -> used.ifPresent(
+                        wear -> disks.add("%s %d%%%s".formatted(disk, wear.percent(), wear.disagreement()))));
         if (disks.isEmpty() && pools.isEmpty()) {
             return Verdict.notApplicable("the node has no ZFS pool, and no SSD that reports its wear");
         }

@@ -12,7 +12,9 @@ for my $disk (@disks) {
     # smartctl also reports a hot NVMe disk as failing (smartmontools, nvmeprint.cpp).
     my @reasons = $text =~ /^- (.+)$/mg;
     $status &= ~8 if $status < 124 && @reasons && !grep { !/^temperature/ } @reasons;
-    $disks .= "$disk $status\n";
+    # The exit status does not distinguish a usage attribute that fails now from one that once did.
+    my ($attribute) = grep { !/temp/i } $text =~ /^ *\d+ (\S+) .* FAILING_NOW /mg;
+    $disks .= join(" ", $disk, $status, $attribute // ()) . "\n";
 }
 section("disks", $disks);
 section("finished");

@@ -6,12 +6,16 @@ import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.audit.check.Severity;
+import holdfast.remote.probe.Sections;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.ScriptNode;
 import holdfast.testkit.Transcripts;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -355,5 +359,21 @@ final class RedundancyTest {
         check().doesNotRecognize("install smartmontools");
         state.put("volumes", section("volumes", "dmsetup: not found", 127));
         with("zfs", "rpool DEGRADED").check().fails("DEGRADED");
+    }
+
+    @Test
+    void usageAttributeFailsOnlyWhileItIsAtItsThreshold(@TempDir Path root) {
+        ScriptNode node = new ScriptNode(root)
+                .moving("sys|proc")
+                .file("/sys/block/sda/size", "1")
+                .file("/sys/block/sdb/size", "1")
+                .program("smartctl", """
+                        echo '190 Airflow_Temperature_Cel 0x0022 040 040 045 Old_age Always FAILING_NOW 60'
+                        case $* in *sda) when=In_the_past ;; *) when=FAILING_NOW ;; esac
+                        echo "184 End-to-End_Error 0x0032 098 098 099 Old_age Always $when 2"; exit 32""");
+        disks = Sections.parse(node.run(DiskHealth.PROBE.commands().findFirst().orElseThrow())
+                        .stdout())
+                .required("disks");
+        check().failsAs(Severity.MEDIUM, "End-to-End_Error of disk sdb").notShowing("sda");
     }
 }
