@@ -2,6 +2,7 @@ package holdfast.checks.time;
 
 import holdfast.base.text.HostName;
 import holdfast.base.text.Names;
+import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.ClockOffset;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The fix that makes chrony the only time daemon, and adds the policy's servers if chrony is not synchronized to
@@ -67,6 +69,9 @@ public final class ChronyFix {
                     Perl.command(ScriptFile.beside(ChronyFix.class, "sntp.pl")),
                     ScriptFile.beside(ChronyFix.class, "clock.sh"));
 
+    private static final String LIST_SERVERS =
+            "list NTP servers in the policy, for example: time: { servers: [ntp.example.com] }";
+
     private static final Duration WAIT = Duration.ofSeconds(60);
 
     /**
@@ -112,7 +117,31 @@ public final class ChronyFix {
                         "correct time.servers in the policy");
             }
         }
-        return new ChronyFix(facts, policy.time().servers()).remedy();
+        ChronyFix fix = new ChronyFix(facts, policy.time().servers());
+        return fix.servers.isEmpty() && !fix.isSynchronized() ? keepingServers(facts) : fix.remedy();
+    }
+
+    /** Without servers in the policy, chrony takes over those of the daemons that it replaces. */
+    private static Remedy keepingServers(Synchronized.Facts facts) {
+        if (facts.state().formerServers() instanceof Reading.Unknown<List<FormerServer>>(var why)) {
+            return Remedy.refused("the node's current time servers could not be read: " + why, LIST_SERVERS);
+        }
+        List<FormerServer> former = facts.state().formerServers().orThrow();
+        for (FormerServer server : former) {
+            if (server.isAuthenticated() || !Names.isHost(server.name())) {
+                return Remedy.refused(
+                        "chrony cannot take over the time server %s, which %s"
+                                .formatted(
+                                        server.describe(),
+                                        server.isAuthenticated() ? "uses authentication" : "is not a valid host name"),
+                        "repair that daemon: systemctl status " + server.daemon(),
+                        "or " + LIST_SERVERS);
+            }
+        }
+        return new ChronyFix(
+                        facts,
+                        former.stream().map(FormerServer::name).distinct().toList())
+                .remedy();
     }
 
     private Remedy remedy() {
@@ -124,6 +153,13 @@ public final class ChronyFix {
         } else {
             install();
         }
+        boolean writesSources = changes.stream().anyMatch(Change.WriteFile.class::isInstance);
+        facts.formerServers().orElse(List.of()).stream()
+                .collect(Collectors.groupingBy(
+                        server -> writesSources && servers.contains(server.name()),
+                        Collectors.mapping(FormerServer::describe, Collectors.toList())))
+                .forEach((isKept, names) -> notes.add("chrony %s over these time servers: %s"
+                        .formatted(isKept ? "takes" : "does not take", Plural.list(names, 8))));
         if (facts.active().stream().anyMatch(daemon -> daemon.contains("ntp"))) {
             changes.add(
                     Change.Precondition.unused(
@@ -136,7 +172,7 @@ public final class ChronyFix {
                     Change.Precondition.unused(
                             query("obstacle"),
                             "the clock would not be synchronized within three minutes",
-                            "fix the time source or the route to its UDP port 123 first; for a large offset, start chrony manually and let it slew the clock"));
+                            "fix the time source or the route to its UDP port 123 (with NTS, also TCP port 4460) first; for a large offset, start chrony manually and let it slew the clock"));
             changes.add(Change.Precondition.ends(
                     "the steady clock of the node and its running containers (neither rollback nor undo reverses a step)",
                     query("step")));
@@ -176,10 +212,12 @@ public final class ChronyFix {
         ServiceUnit chrony = facts.units().getOrDefault("chrony", new ServiceUnit(CHRONY, "", "", "", false));
         boolean runs = facts.active().contains("chrony");
         if (runs && !isSynchronized() && servers.isEmpty()) {
-            return Optional.of(Remedy.refused(
-                    "chrony is running but cannot reach or trust its sources, and the policy lists no others",
-                    "list NTP servers in the policy, for example: time: { servers: [ntp.example.com] }",
-                    "or allow UDP port 123 to the current sources: chronyc -n sources"));
+            return Optional.of(
+                    Remedy.refused(
+                            "chrony is running but cannot reach or trust its sources, and the policy lists no others",
+                            LIST_SERVERS,
+                            "or allow UDP port 123 to the current sources: chronyc -n sources",
+                            "an NTS source also needs TCP port 4460, and blocks all plain sources while it fails: chronyc -N authdata"));
         }
         if (!isSynchronized() && !servers.isEmpty()) {
             switch (facts.chrony().readsSources()) {
@@ -251,6 +289,7 @@ public final class ChronyFix {
                     FILE,
                     "time/holdfast.sources",
                     new Sources(servers.stream().map(HostName::new).toList())));
+            notes.add("chrony's default configuration also uses Debian's NTP pool, if it can be reached");
         } else {
             notes.add(
                     "the policy sets no time.servers, so chrony uses Debian's NTP pool, which requires outbound internet access on UDP port 123");

@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
  * @param masked the daemons whose units are masked
  * @param units each daemon's unit, by package name
  * @param chrony chrony's installation and configuration
+ * @param formerServers the servers of the other installed daemons
  * @param unmanaged daemons that adjust the clock outside these units, each with its process ID
  * @param statuses each running daemon's status, or why it did not respond
  */
@@ -35,6 +36,7 @@ record TimeState(
         List<String> masked,
         Map<String, ServiceUnit> units,
         Chrony chrony,
+        Reading<List<FormerServer>> formerServers,
         List<String> unmanaged,
         Map<String, Reading<DaemonStatus>> statuses) {
 
@@ -77,7 +79,9 @@ record TimeState(
 
     private static final Probe<TimeState> STATE = Probe.command(
             "time.state",
-            Perl.command(SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(TimeState.class, "state.pl")),
+            Perl.command(SourceReader.code(SourceReader.UNITS, SourceReader.SYSTEMD_SETTINGS)
+                    + ScriptFile.beside(TimeState.class, "former-servers.pl")
+                    + ScriptFile.beside(TimeState.class, "state.pl")),
             Duration.ofSeconds(15),
             output -> parse(Sections.parse(output.stdout())));
 
@@ -148,6 +152,7 @@ record TimeState(
                 masked,
                 found,
                 chrony(sections),
+                FormerServer.of(sections),
                 sections.section("strays")
                         .filter(Sections.Section::ok)
                         .orElseThrow(() -> new IllegalArgumentException("the output of the time probe is incomplete"))

@@ -31,7 +31,7 @@ measure() {
         for directory in $(configuration | sed -n 's/^sourcedir //p'); do cat "$directory"/*.sources 2>/dev/null; done
     )
     printf '%s\n' "$lines" | grep -qi '^refclock ' && return 0
-    lines=$(printf '%s\n' "$lines" | grep -Ei '^(server|pool|peer|keyfile|ntstrustedcerts|nocerttimecheck|bindacq[a-z]*) ')
+    lines=$(printf '%s\n' "$lines" | grep -Ei '^(server|pool|peer|authselectmode|minsources|keyfile|ntstrustedcerts|nocerttimecheck|bindacq[a-z]*) ')
     if has_chrony; then
         # Each line is an argument.
         # shellcheck disable=SC2086
@@ -49,10 +49,27 @@ measure() {
 exceeds() { awk -v offset="$offset" -v limit="$1" 'BEGIN { exit !(offset > limit || -offset > limit) }'; }
 size() { awk -v offset="$offset" 'BEGIN { s = offset < 0 ? -offset : offset; printf "%.1f s", s; if (s >= 3600) printf " (%.1f hours)", s / 3600 }'; }
 
+sources() { printf '%s\n' "$lines" | awk -v option="$1" 'tolower($0) ~ "^(server|pool|peer) .*" option { printf "%s%s", n++ ? " " : "", $2 }'; }
+
+# Prints why measure has failed. chrony also times out if it may not select a source that responds.
+no_source() {
+    nts=$(sources ' nts( |$)')
+    condition=$(printf '%s\n' "$lines" | grep -Eiow 'minsources [2-9]|require' | head -n 1)
+    if [ -n "$nts" ] && printf '%s\n' "$printed" | grep -Eq 'NTS-KE|TLS|Could not connect'; then
+        echo "the NTS key exchange with $nts on TCP port 4460 fails, and plain servers do not help while an NTS source is configured"
+    elif [ -n "$nts" ]; then
+        echo "the NTS source $nts does not resolve or respond, and plain servers do not help while it is configured"
+    elif [ -n "$condition" ]; then
+        echo "too few of its time sources respond ($(sources '')) to satisfy '$condition' in chrony's configuration"
+    else
+        echo "none of its time sources responds ($(sources ''))"
+    fi
+}
+
 # Prints why the clock would not be synchronized in time. chrony slews by at most 5 seconds per minute.
 obstacle() {
     if ! measure; then
-        echo "none of its time sources responds ($(printf '%s\n' "$lines" | awk '/^(server|pool|peer) / { printf "%s%s", n++ ? " " : "", $2 }'))"
+        no_source
     elif { is_member || ! may_step || ! exceeds "$threshold"; } && [ -n "$measured" ] && exceeds 15; then
         printf 'it is wrong by %s, and chrony only slews it, by at most 5 seconds per minute' "$(size)"
         if is_member; then echo ', because the node is a cluster member'; else echo ', because its configuration has no makestep for that offset'; fi

@@ -1,5 +1,5 @@
 # Reads the state of the time daemons. Only running daemons are queried, because the tools of the others would fail to
-# connect. Requires sections.pl.
+# connect. Requires sections.pl and former-servers.pl.
 installed("systemctl") or give_up("systemctl is not installed: the time daemons cannot be listed", 127);
 # Data for the fix. "chronyd -p" prints the merged configuration and exits (chronyd(8)).
 $time_limit = 4;
@@ -20,6 +20,9 @@ my ($units, $failed) = show_units("Id,LoadState,ActiveState,UnitFileState", map 
 give_up($failed == 124 ? "systemctl show timed out" : $units) if $failed;
 section("units", $units);
 my %runs = map { ($_->{Id} // "") =~ s/\.service$//r => 1 } grep { ($_->{ActiveState} // "") eq "active" } unit_properties($units);
+my %installed = map { ($_->{Id} // "") =~ s/\.service$//r => 1 } grep { ($_->{LoadState} // "") ne "not-found" } unit_properties($units);
+my $former = eval { join "", map { former_servers($_) } sort keys %installed };
+section("former-servers", $former // $@, defined $former ? 0 : 1) if $former // 1;
 section("now", time);
 if ($runs{chrony}) {
     command_section("chrony-tracking", "chronyc", "-c", "-n", "tracking");

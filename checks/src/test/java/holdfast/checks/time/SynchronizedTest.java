@@ -656,4 +656,57 @@ final class SynchronizedTest {
                                 Queries.run(Queries.query(steps, "serves time").command(), root))
                         .containsExactly("10.1.0.12"));
     }
+
+    @Test
+    void failedNtsKeyExchangeIsNotBlamedOnPlainServers(@TempDir Path root) {
+        measuring(root, "")
+                .program(
+                        "chronyd",
+                        "case $1 in -p) echo 'server nts.test iburst nts' ;; *) echo 'NTS-KE session timed out'; echo 'Timeout reached' ;; esac");
+        assertThat(found(root, OBSTACLE))
+                .singleElement()
+                .asString()
+                .contains("nts.test on TCP port 4460")
+                .doesNotContain("192.0.2.7");
+    }
+
+    private static CheckBench stopped(String daemon, ScriptNode node) {
+        node.program(
+                        "systemctl",
+                        "printf 'Id=%s.service\\nLoadState=loaded\\nActiveState=inactive\\n'".formatted(daemon))
+                .program("dpkg-query", "echo %s installed".formatted(daemon))
+                .file("/proc/uptime", "")
+                .moving("proc");
+        return bench(new Synchronized(), node.read(TimeState.PROBE));
+    }
+
+    @Test
+    void chronyTakesOverTheServersOfTimesyncd(@TempDir Path root) {
+        stopped(
+                        "systemd-timesyncd",
+                        new ScriptNode(root)
+                                .file("/etc/systemd/timesyncd.conf", "[Time]\nNTP=old.test\nFallbackNTP=spare.test\n")
+                                .file(
+                                        "/etc/systemd/timesyncd.conf.d/corp.conf",
+                                        "[Time]\r\nNTP=\r\nNTP=a.test b.test\r\n"))
+                .fixedBy(steps -> assertThat(steps.written().toString())
+                        .contains("a.test", "b.test")
+                        .doesNotContain("old.test", "spare.test"))
+                .under(TWO_SERVERS)
+                .fixedBy(steps -> assertThat(steps.notes())
+                        .anyMatch(note -> note.matches("chrony does not take over.*a.test.*")));
+    }
+
+    @Test
+    void authenticatedServerIsNotTakenOverAsAPlainOne(@TempDir Path root) {
+        ScriptNode node = new ScriptNode(root)
+                .file("/etc/ntpsec/ntp.conf", "pool 0.debian.pool.ntp.org\nserver 127.127.1.0\nincludefile more\n")
+                .file("/etc/ntpsec/more", "server -4 a.test iburst # nts\n");
+        stopped("ntpsec", node)
+                .fixedBy(steps -> assertThat(steps.written().toString())
+                        .contains("a.test")
+                        .doesNotContain("debian", "127."));
+        stopped("ntpsec", node.file("/etc/ntpsec/ntp.d/b.conf", "server b.test nts\n"))
+                .refusesToFix("b.test (ntpsec), which uses authentication");
+    }
 }
