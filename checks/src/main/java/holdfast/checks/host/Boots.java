@@ -52,7 +52,8 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         public List<String> unrecognized() {
             return services.values().stream()
                     .filter(service -> !(SERVICES.contains(service.id())
-                                    || service.id().matches("ssh\\.socket|proxmox-firewall\\.service"))
+                                    || service.id()
+                                            .matches("ssh\\.socket|(?:proxmox-firewall|corosync-qdevice)\\.service"))
                             || !service.active().matches("(?:in)?active|(?:de)?activating|reloading|refreshing|failed")
                             || !(service.unitFile()
                                             .matches("(?:enabled|masked)(?:-runtime)?|disabled|static|generated|alias")
@@ -101,12 +102,14 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                         startup.isProxmox() ? name(startup.name()).stream() : Stream.<BootFault>empty(),
                         startup.isProxmox() ? nextName(startup).stream() : Stream.<BootFault>empty(),
                         startup.isProxmox() ? corosync(startup, facts.services()).stream() : Stream.<BootFault>empty(),
-                        startup.network().stream().flatMap(network -> network.obstacles(startup.name()).stream()),
+                        startup.network().stream()
+                                .flatMap(network -> network.obstacles(startup.name(), startup.rings()).stream()),
                         // systemd skips devices in a container (systemd-fstab-generator(8)).
                         startup.isContainer() ? Stream.<BootFault>empty() : mounts(startup.mounts()),
                         startup.isProxmox() && startup.isNetworkPending()
                                 ? Stream.of(NETWORK)
                                 : Stream.<BootFault>empty(),
+                        startup.hasQuorumDevice() ? quorumDevice(facts.services()).stream() : Stream.<BootFault>empty(),
                         services(facts.services()))
                 .flatMap(all -> all)
                 .sorted(Comparator.comparing(BootFault::severity).reversed())
@@ -264,6 +267,24 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 .filter(name -> !(name.equals("ssh.service") && socketStarts))
                 .flatMap(name -> Optional.ofNullable(services.get(name)).stream()
                         .flatMap(service -> service(name, service).stream()));
+    }
+
+    /** The cluster expects the QDevice's vote, so its client must start even if it is stopped now. */
+    private static Optional<BootFault> quorumDevice(Map<String, ServiceState> services) {
+        String name = "corosync-qdevice.service";
+        return Optional.ofNullable(services.get(name))
+                .flatMap(
+                        client -> client.isActive() || client.unitFile().equals("enabled")
+                                ? service(name, client)
+                                : Optional.of(
+                                        new BootFault(
+                                                FaultId.of("service-disabled", name),
+                                                "corosync.conf has a QDevice, but %s will not start at the next boot"
+                                                        .formatted(name),
+                                                Severity.HIGH,
+                                                refused(
+                                                        "the QDevice client may not be set up on this member",
+                                                        "install and start the client: apt install corosync-qdevice && systemctl enable --now corosync-qdevice"))));
     }
 
     private static Optional<BootFault> service(String name, ServiceState service) {

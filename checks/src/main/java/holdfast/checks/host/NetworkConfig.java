@@ -91,7 +91,7 @@ record NetworkConfig(
                 .noneMatch(name -> isDynamic(name) || !values(name, "address").isEmpty());
     }
 
-    List<BootFault> obstacles(NodeName node) {
+    List<BootFault> obstacles(NodeName node, Map<String, String> rings) {
         List<BootFault> obstacles = new ArrayList<>();
         Set<String> started = new LinkedHashSet<>();
         for (String name : auto) {
@@ -110,14 +110,15 @@ record NetworkConfig(
                             (port.equals(name) ? "" : "%s needs %s, but ".formatted(name, port))
                                     + port
                                     + (links.containsKey(port) ? " has no ports configured" : " does not exist"),
-                            hasAddress(name, node) ? Severity.HIGH : Severity.MEDIUM)));
+                            hasAddress(name, node.addresses()) ? Severity.HIGH : Severity.MEDIUM)));
         }
         boolean resolvesToLocalAddress = node.addresses().stream()
                 .anyMatch(address -> !address.isLoopback() && node.own().contains(address));
-        if (resolvesToLocalAddress
+        boolean lacksOwnAddress = resolvesToLocalAddress
                 && !isEmpty()
                 && unrecognized.isEmpty()
-                && started.stream().noneMatch(name -> hasAddress(name, node) || mayGetAddress(name, node))) {
+                && started.stream().noneMatch(name -> hasAddress(name, node.addresses()) || mayGetAddress(name, node));
+        if (lacksOwnAddress) {
             obstacles.add(obstacle(
                     FaultId.of("address-not-configured", node.text()),
                     "no interface that starts at boot is configured with the address of " + node.text(),
@@ -126,6 +127,19 @@ record NetworkConfig(
                             ? Severity.LOW
                             : Severity.HIGH));
         }
+        rings.forEach((ring, link) -> {
+            Set<Cidr> address = Cidr.enclosing(ring).map(Set::of).orElse(Set.of());
+            boolean isReported = address.equals(node.addresses()) && lacksOwnAddress;
+            if (unrecognized.isEmpty()
+                    && !isReported
+                    && started.stream()
+                            .noneMatch(name -> hasAddress(name, address) || (name.equals(link) && isDynamic(name)))) {
+                obstacles.add(obstacle(
+                        FaultId.of("corosync-address-not-configured", ring),
+                        "no interface that starts at boot is configured with corosync's address " + ring,
+                        rings.size() == 1 ? Severity.HIGH : Severity.MEDIUM));
+            }
+        });
         return obstacles;
     }
 
@@ -136,7 +150,7 @@ record NetworkConfig(
                 severity,
                 refused(
                         "an incorrect network change can lock you out",
-                        "compare /etc/network/interfaces with the running interfaces: ip -br address"));
+                        "compare /etc/network/interfaces and its 'auto' lines with the running interfaces: ip -br address"));
     }
 
     /** Adds an interface and all interfaces below it. */
@@ -169,10 +183,10 @@ record NetworkConfig(
                 && ("other".equals(links.get(name)) || keys.contains("pre-up") || !options.containsKey(name));
     }
 
-    private boolean hasAddress(String name, NodeName node) {
+    private boolean hasAddress(String name, Set<Cidr> addresses) {
         return values(name, "address").stream()
                 .flatMap(address -> Cidr.enclosing(address.replaceFirst("/.*", "")).stream())
-                .anyMatch(node.addresses()::contains);
+                .anyMatch(addresses::contains);
     }
 
     /** Whether it gets a dynamic address of the same family as one of the node's. */

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
  * @param name the node's own name
  * @param nextName the host name in {@code /etc/hostname}, without a domain
  * @param corosync the state of corosync's key; empty without a {@code corosync.conf}
+ * @param rings the addresses of corosync, each with the interface that has it now
+ * @param hasQuorumDevice whether {@code corosync.conf} has a QDevice
  * @param network the contents of {@code /etc/network/interfaces}; read on Proxmox VE only
  * @param mounts the lines of {@code /etc/fstab}
  * @param isNetworkPending whether the next boot applies pending network changes
@@ -39,6 +41,8 @@ record Startup(
         NodeName name,
         String nextName,
         Optional<String> corosync,
+        Map<String, String> rings,
+        boolean hasQuorumDevice,
         Optional<NetworkConfig> network,
         List<Mount> mounts,
         boolean isNetworkPending,
@@ -186,6 +190,11 @@ record Startup(
                         addresses(needed(sections, "own"))),
                 needed(sections, "next-name").strip(),
                 isProxmox ? known(sections.file("corosync")) : Optional.empty(),
+                sections.section("rings").stream()
+                        .flatMap(any -> sections.rows("rings", "\\S+\t\\S+"))
+                        .collect(Collectors.toMap(
+                                row -> row[0], row -> row[1], (one, other) -> one, LinkedHashMap::new)),
+                is(sections, "qdevice"),
                 isProxmox
                         ? Optional.of(NetworkConfig.parse(needed(sections, "interfaces"), needed(sections, "links")))
                         : Optional.empty(),

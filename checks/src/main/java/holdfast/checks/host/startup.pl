@@ -91,6 +91,22 @@ sub grub_menu {
     return $rows;
 }
 
+# Rows: an address of corosync, or a name that does not resolve, and the interface that has it now. An address that a VPN
+# or FRR sets is left out.
+sub rings {
+    my ($interfaces, @names) = @_;
+    my %device = reverse((output("ip", "-o", "addr", "show"))[0] =~ /^\d+: ([^\s@]+)\S*\s+inet6? ([0-9a-f.:]+)/mg);
+    my $rows = "";
+    for my $name (@names) {
+        my @found = $name =~ /^[\d.]+$/ ? () : (output("getent", "ahosts", $name))[0] =~ /^([0-9a-f.:]+)\s/mg;
+        my ($address) = ((grep { $device{$_} } @found), @found, $name);
+        my $link = $device{$address} // "-";
+        my $is_foreign = $link =~ /^(?:zt|tap)/ || first_line("/sys/class/net/$link/type") eq "65534" || (slurp("/etc/frr/frr.conf") // "") =~ m{ address \Q$address\E/};
+        $rows .= "$address\t$link\n" if !$is_foreign || $interfaces =~ m{^address \Q$address\E\b}m;
+    }
+    return $rows;
+}
+
 contents("container", "/run/systemd/container");
 section("proxmox", "", -e "/usr/bin/pmxcfs" ? 0 : 1);
 my ($me) = first_line("/proc/sys/kernel/hostname") =~ /^([^.\s]+)/ or give_up("the node has no host name");
@@ -141,6 +157,10 @@ if (-e "/usr/bin/pmxcfs") {
         my $key = $option{keyfile} // "/etc/corosync/authkey";
         return ((-s $key || 0) >= 128 ? "key present" : "missing $key");
     });
+    my $corosync = (slurp("/etc/corosync/corosync.conf") // "") =~ s/^\s*#.*//mgr;
+    section("qdevice") if $corosync =~ /^\s*device\s*\{/m;
+    my ($node) = grep { /^\s*name\s*:\s*\Q$me\E\s*$/m } $corosync =~ /^\s*node\s*\{([^}]*)/mg;
+    section("rings", rings($interfaces, $node =~ /^\s*ring\d_addr\s*:\s*(\S+)/mg)) if $node && $interfaces =~ /^address | dhcp$/m;
 }
 # At the next boot, a Proxmox VE service replaces /etc/network/interfaces with this file.
 if (-e "/etc/network/interfaces.new") { section("network", needed("/etc/network/interfaces.new") eq needed("/etc/network/interfaces") ? "same" : "other") } else { absent("network") }

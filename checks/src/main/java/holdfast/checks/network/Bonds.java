@@ -34,8 +34,12 @@ public final class Bonds implements Check.OfNode<Bonds.Facts> {
 
     record Facts(Devices devices, Reading<List<Links.Link>> corosync) {}
 
+    /** Its failover takes 90 seconds, and HA fences a node after 60. */
+    private static final String SLOW_LACP = "802.3ad/slow";
+
     /** With these modes, a member that stops passing packets with its link up can fence the entire cluster. */
-    private static final Set<String> UNSUITABLE = Set.of("balance-rr", "balance-xor", "balance-tlb", "balance-alb");
+    private static final Set<String> UNSUITABLE =
+            Set.of("balance-rr", "balance-xor", "balance-tlb", "balance-alb", SLOW_LACP);
 
     private static final Probe<Facts> PROBE = Probe.both(
             Devices.PROBE,
@@ -64,16 +68,23 @@ public final class Bonds implements Check.OfNode<Bonds.Facts> {
         bonds.stream().filter(bond -> bond.working() < bond.expected()).forEach(bond -> degraded(bond, faults));
         List<Devices.Bond> unsuitable =
                 bonds.stream().filter(bond -> UNSUITABLE.contains(bond.mode())).toList();
-        Reading<List<String>> onlyLink = unsuitable.isEmpty() ? Reading.known(List.of()) : devicesOfOnlyLink(facts);
+        Reading<List<String>> onlyLink = unsuitable.isEmpty() ? Reading.known(List.of()) : devicesOfAllLinks(facts);
         unsuitable.stream()
                 .filter(bond -> onlyLink.matches(devices -> devices.contains(bond.name())))
                 .forEach(
                         bond -> faults.add(
                                 FaultId.of("corosync-mode", bond.name(), bond.mode()),
-                                "corosync's only link uses %s, which has the mode %s"
-                                        .formatted(bond.name(), bond.mode()),
-                                "add a second corosync link on another interface, or use the mode 802.3ad with bond-lacp-rate fast"));
-        return faults.failure("all members work, and corosync's only link is not on a balance-* bond")
+                                "%s uses %s, which has %s"
+                                        .formatted(
+                                                facts.corosync().matches(links -> links.size() == 1)
+                                                        ? "corosync's only link"
+                                                        : "every corosync link",
+                                                bond.name(),
+                                                bond.mode().equals(SLOW_LACP)
+                                                        ? "the slow LACP rate, with a failover of 90 seconds"
+                                                        : "the mode " + bond.mode()),
+                                "add a second corosync link on another interface, or use the mode 802.3ad with bond-lacp-rate fast on the node and the switch"));
+        return faults.failure("all members work, and corosync does not depend on a balance-* or slow LACP bond")
                 .orElseGet(() -> onlyLink instanceof Reading.Unknown<List<String>>(var why)
                         ? Verdict.unknown("the interfaces of corosync could not be determined: %s", why)
                         : Verdict.pass("all members of %s work", Plural.count(bonds.size(), "bond"))
@@ -92,11 +103,14 @@ public final class Bonds implements Check.OfNode<Bonds.Facts> {
                                         "cat /proc/net/bonding/*; ovs-appctl bond/show"));
     }
 
-    private static Reading<List<String>> devicesOfOnlyLink(Facts facts) {
+    /** Two links on VLANs of one bond fail together. */
+    private static Reading<List<String>> devicesOfAllLinks(Facts facts) {
         return facts.corosync()
-                .then(links -> links.size() == 1
-                        ? facts.devices().find(links.getFirst().address()).map(Devices.Address::devices)
-                        : Reading.known(List.of()));
+                .then(links -> links.stream()
+                        .map(link -> facts.devices().find(link.address()).map(Devices.Address::devices))
+                        .reduce((one, other) -> one.then(shared -> other.map(devices ->
+                                shared.stream().filter(devices::contains).toList())))
+                        .orElse(Reading.known(List.of())));
     }
 
     private static void degraded(Devices.Bond bond, Faults faults) {

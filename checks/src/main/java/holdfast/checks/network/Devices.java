@@ -37,7 +37,7 @@ record Devices(List<Address> addresses, List<Bond> bonds, Reading<Map<String, Li
      * A bond of the kernel or of Open vSwitch.
      *
      * @param configured how many members {@code /etc/network/interfaces} names
-     * @param mode the kernel's name, {@code ovs}, or {@code missing} if the bond does not exist
+     * @param mode the kernel's name, {@code 802.3ad/slow} for the slow LACP rate, {@code ovs}, or {@code missing} if the bond does not exist
      * @param members the state of each present member: {@code up}, {@code down} or {@code unaggregated}
      */
     record Bond(String name, int configured, String mode, SortedMap<String, String> members) {
@@ -52,7 +52,7 @@ record Devices(List<Address> addresses, List<Bond> bonds, Reading<Map<String, Li
     }
 
     private static final String BOND =
-            "\\S+ \\d{1,4} (?:balance-(?:rr|xor|tlb|alb)|active-backup|broadcast|802\\.3ad|ovs|missing)"
+            "\\S+ \\d{1,4} (?:balance-(?:rr|xor|tlb|alb)|active-backup|broadcast|802\\.3ad(?:/slow)?|ovs|missing)"
                     + "(?: [^\\s=]+=(?:up|down|unaggregated))*+";
 
     static final Probe<Devices> PROBE = Probe.command(

@@ -44,11 +44,17 @@ sub member_state {
 sub bond {
     my ($name) = @_;
     if (-d "$net/$name/bonding") {
-        return value("$name/bonding/mode") =~ s/ .*//r, map { "$_=" . member_state($name, $_) } split " ", value("$name/bonding/slaves");
+        my $mode = value("$name/bonding/mode") =~ s/ .*//r;
+        $mode .= "/slow" if $mode eq "802.3ad" && value("$name/bonding/lacp_rate") !~ /^fast/;
+        return $mode, map { "$_=" . member_state($name, $_) } split " ", value("$name/bonding/slaves");
     }
     return "missing" if !$is_ovs{$name};
     my ($text, $status) = output("ovs-appctl", "bond/show", $name);
-    return "missing" if $text =~ /^no such bond/;
+    # With one remaining member, Open vSwitch has an ordinary port instead of a bond.
+    if ($text =~ /^no such bond/) {
+        my @attached = grep { -e "$net/$_/upper_ovs-system" } sort keys %{ $members{$name} // {} };
+        return @attached == 1 ? ("ovs", "$attached[0]=" . (value("$attached[0]/carrier") eq "1" ? "up" : "down")) : "missing";
+    }
     give_up("ovs-appctl bond/show $name failed: $text") if $status;
     my %state = $text =~ /^(?:member|slave) (\S+): (\w+)$/mg;
     return "ovs", map { "$_=" . ($state{$_} eq "enabled" ? "up" : "down") } sort keys %state;

@@ -315,4 +315,15 @@ final class BootsTest {
         on(node().with("grub", StartupNode.menu("1>0", NEW).replace(NEW + "-advanced", NEW + "-recovery")))
                 .failsAs(Severity.HIGH, "GRUB boots into recovery mode");
     }
+
+    @Test
+    void configuredQuorumDeviceNeedsItsClientAtBoot() {
+        StartupNode node = node().service("corosync-qdevice", "active", "disabled");
+        on(node).passes();
+        runs(
+                on(node.with("qdevice", "")).fails("running but disabled"),
+                "systemctl enable -q corosync-qdevice.service");
+        on(node.service("corosync-qdevice", "inactive", "disabled")).fails("has a QDevice");
+        on(node.service("corosync-qdevice", "active", "enabled")).passes();
+    }
 }

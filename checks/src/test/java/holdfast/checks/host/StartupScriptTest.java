@@ -99,4 +99,23 @@ final class StartupScriptTest {
         node().file("/etc/corosync/corosync.conf", "totem {\n  secauth: off\n}\n");
         check().passes();
     }
+
+    @Test
+    void everyCorosyncAddressMustBeSetAtBoot() {
+        String stanza = "iface eno1:1 inet static\n address 10.99.0.11/24\n";
+        node().file(
+                        "/etc/corosync/corosync.conf",
+                        "nodelist {\n node {\n name: pve1\n ring0_addr: 192.0.2.11\n ring1_addr: ring\n }\n node {\n name: pve2\n ring0_addr: 192.0.2.12\n }\n}\n")
+                .program("getent", "echo '10.99.0.11 STREAM ring'")
+                .program("ip", "echo '3: link1    inet 10.99.0.11/24 scope global'")
+                .file("/etc/network/interfaces.d/ring", stanza);
+        check().fails("corosync's address 10.99.0.11");
+        node().file("/etc/network/interfaces.d/ring", "auto eno1:1\n" + stanza);
+        check().passes();
+        node().file("/etc/network/interfaces.d/ring", "auto eno1\niface eno1 inet dhcp\n");
+        check().fails("corosync's address 10.99.0.11");
+        // The type of WireGuard and tun devices.
+        node().file("/sys/class/net/link1/type", "65534\n");
+        check().passes();
+    }
 }

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class BondsTest {
 
     private static FakeSource node(int links, String bonds) {
-        return NetworkFixture.member(1, links, "192.0.2.11 1500 vmbr0 bond0.5 bond0 eno1 eno2", bonds, "");
+        return NetworkFixture.member(
+                1, links, "192.0.2.11 1500 vmbr0 bond0.5 bond0 eno1 eno2\n198.51.100.11 1500 eno5", bonds, "");
     }
 
     @Test
@@ -83,6 +84,25 @@ final class BondsTest {
         assertThat(node.run(Devices.PROBE.commands().findFirst().orElseThrow()).stdout())
                 .contains(
                         "192.0.2.11 9000 bond0 eno1\n",
-                        "bond0 3 802.3ad eno1=up eno2=unaggregated\nbond1 2 ovs a=up b=down\n\n");
+                        "bond0 3 802.3ad/slow eno1=up eno2=unaggregated\nbond1 2 ovs a=up b=down\n\n");
+
+        node.file("/sys/class/net/bond0/bonding/lacp_rate", "fast 1\n")
+                .file("/sys/class/net/a/upper_ovs-system", "")
+                .file("/sys/class/net/a/carrier", "1\n")
+                .program("ovs-appctl", "echo no such bond; exit 2");
+        assertThat(node.run(Devices.PROBE.commands().findFirst().orElseThrow()).stdout())
+                .contains("bond0 3 802.3ad ", "bond1 2 ovs a=up\n");
+    }
+
+    @Test
+    void slowLacpFailsUnlessALinkAvoidsTheBond() {
+        String bond = "bond0 2 802.3ad/slow eno1=up eno2=up";
+        bench(new Bonds(), node(1, bond)).fails("the slow LACP rate");
+        bench(new Bonds(), node(2, bond)).passesThoughUnread("1 bond");
+        bench(
+                        new Bonds(),
+                        NetworkFixture.member(
+                                1, 2, "192.0.2.11 1500 bond0.5 bond0\n198.51.100.11 1500 bond0.6 bond0", bond, ""))
+                .fails("every corosync link uses bond0");
     }
 }

@@ -38,7 +38,7 @@ public record ServiceState(
             small uptime /proc/uptime
             wanted() { for unit in /etc/systemd/system/multi-user.target.wants/*; do printf '%s\\n' "${unit##*/}"; done; }
             section wanted wanted
-            section units systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,NRestarts,ExecMainStartTimestampMonotonic pveproxy.service pvedaemon.service pve-firewall.service proxmox-firewall.service pve-cluster.service corosync.service pvestatd.service pve-guests.service networking.service ssh.service ssh.socket
+            section units systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,NRestarts,ExecMainStartTimestampMonotonic pveproxy.service pvedaemon.service pve-firewall.service proxmox-firewall.service pve-cluster.service corosync.service corosync-qdevice.service pvestatd.service pve-guests.service networking.service ssh.service ssh.socket
             """,
             Duration.ofSeconds(8),
             output -> parse(Sections.parse(output.stdout())));
