@@ -147,7 +147,7 @@ public final class Authentication implements Check.OfCluster<Authentication.Fact
         Map<String, String> codes = new TreeMap<>();
         Member.known(reports).values().stream()
                 .flatMap(report -> report.checks().stream())
-                .filter(check -> check.code().startsWith("AUTH_INSECURE_")
+                .filter(check -> check.code().matches("AUTH_INSECURE_.*|AUTH_EMERGENCY_CIPHERS_SET")
                         && !check.code().endsWith("_RECLAIM_ALLOWED"))
                 .forEach(check -> codes.put(check.code(), check.message()));
         codes.forEach((code, message) -> faults.add(FaultId.of("health", code), code + ": " + message, advice(code)));

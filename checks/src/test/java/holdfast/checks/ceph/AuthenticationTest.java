@@ -70,4 +70,14 @@ final class AuthenticationTest {
                 .under(policy)
                 .passes("the mode secure");
     }
+
+    @Test
+    void emergencyCiphersFail() {
+        with(
+                        HEALTHY.replace(
+                                "\"checks\":{}",
+                                "\"checks\":{\"AUTH_EMERGENCY_CIPHERS_SET\":{\"summary\":{\"message\":\"set\"},\"muted\":false}}"),
+                        SETTINGS)
+                .fails("AUTH_EMERGENCY_CIPHERS_SET");
+    }
 }
