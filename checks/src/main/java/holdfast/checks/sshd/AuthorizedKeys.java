@@ -101,7 +101,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 evaluate(facts, policy, failing -> policy.host().held().contains(failing.user()));
         // A running sshd that has not read its configuration may use other key files.
         return written instanceof Verdict.Pass
-                ? facts.sshd().ifLoaded(facts.sshd().ofOnlyServer(written))
+                ? facts.sshd().withoutAgents(facts.sshd().ifLoaded(facts.sshd().ofOnlyServer(written)))
                 : written;
     }
 

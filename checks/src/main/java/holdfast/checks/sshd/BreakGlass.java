@@ -68,10 +68,15 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         boolean isThisRun(String user) {
             return sshd.login().byKey()
                     && sshd.login().offered().isPresent()
+                    && sshd.login().otherServer().isEmpty()
                     && sshd.login().user().equals(user);
         }
 
         List<LoginTest> tests() {
+            // A login through another server does not test sshd.
+            if (sshd.login().otherServer().isPresent()) {
+                return List.of();
+            }
             return accounts.all().stream()
                     .filter(account -> !isThisRun(account.name()))
                     .flatMap(account -> logins(account).stream())

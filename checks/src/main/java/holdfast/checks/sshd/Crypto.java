@@ -62,8 +62,8 @@ public final class Crypto implements Check.OfNode<Sshd> {
     @Override
     public Verdict evaluateFixed(Sshd facts, Policy policy) {
         Optional<OfferedAlgorithms> offered = facts.login().offered();
-        if (offered.isEmpty()) {
-            // A local run has no key exchange to evaluate.
+        if (offered.isEmpty() || facts.login().otherServer().isPresent()) {
+            // This run had no key exchange with sshd.
             return facts.ifLoaded(evaluateWritten(facts, policy));
         }
         Map<String, List<String>> lists = new LinkedHashMap<>();

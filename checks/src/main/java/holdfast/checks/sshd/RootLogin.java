@@ -74,6 +74,11 @@ public final class RootLogin implements Check.OfNode<Sshd> {
 
     @Override
     public Verdict evaluate(Sshd facts, Policy policy) {
+        return facts.withoutAgents(evaluateFixed(facts, policy));
+    }
+
+    @Override
+    public Verdict evaluateFixed(Sshd facts, Policy policy) {
         return facts.ifLoaded(evaluateWritten(facts, policy));
     }
 

@@ -38,6 +38,7 @@ import java.util.stream.Stream;
  * @param login how this run logged in
  * @param keys the keys of root, the break-glass users and every account with a shell
  * @param otherServer a message about a second SSH server, which has its own configuration and was not queried
+ * @param agents the agents that accept logins without sshd, such as Tailscale SSH
  * @param staleReason a message on why the running daemon may differ from its files
  * @param socketActivated whether ssh.socket is active
  */
@@ -48,6 +49,7 @@ record Sshd(
         Optional<String> missingPeers,
         List<Cidr> peerNetworks,
         Optional<String> otherServer,
+        List<String> agents,
         Optional<String> staleReason,
         boolean socketActivated,
         LoginUsed login,
@@ -216,10 +218,11 @@ record Sshd(
      * connection that those blocks distinguish. Without Match blocks, one query covers all. Finally, it reads the keys
      * that sshd accepts.
      */
-    private static final String SCRIPT = SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER)
-            + Stream.of("key-files.pl", "effective.pl", "keys.pl")
-                    .map(name -> ScriptFile.beside(Sshd.class, name))
-                    .collect(Collectors.joining());
+    private static final String SCRIPT =
+            SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER, SourceReader.LOGIN_AGENTS)
+                    + Stream.of("key-files.pl", "effective.pl", "keys.pl")
+                            .map(name -> ScriptFile.beside(Sshd.class, name))
+                            .collect(Collectors.joining());
 
     /** The settings that the checks need. The probe reads their effective values and their configuration lines. */
     static final List<String> KEYWORDS = List.of(
@@ -300,6 +303,7 @@ record Sshd(
                                 .filter(line -> !line.isBlank())
                                 .findFirst())
                         .map("a second SSH server is running and was not checked: %s"::formatted),
+                sections.text("agents").orElse("").lines().toList(),
                 ReloadState.staleReason(sections),
                 sections.section("socket")
                         .filter(section -> section.text().strip().equals("yes"))
@@ -361,6 +365,7 @@ record Sshd(
                 missingPeers,
                 peerNetworks,
                 otherServer,
+                agents,
                 staleReason,
                 socketActivated,
                 used,
@@ -371,6 +376,15 @@ record Sshd(
     Verdict ofOnlyServer(Verdict verdict) {
         return verdict instanceof Verdict.Pass && otherServer.isPresent()
                 ? Verdict.unknown("%s", otherServer.get())
+                : verdict;
+    }
+
+    /** The rules of an agent are not on the node, so sshd alone does not decide who can log in. */
+    Verdict withoutAgents(Verdict verdict) {
+        return verdict instanceof Verdict.Pass && !agents.isEmpty()
+                ? Verdict.unknown(
+                        "sshd is compliant, but logins through %s bypass it; review the users that those access rules allow, and waive this check",
+                        String.join(" and ", agents))
                 : verdict;
     }
 

@@ -138,5 +138,6 @@ for my $owner (sort keys %{{ %key_report, map { $_ => 1 } @people, "*", "/" }}) 
     # sshd cannot use a key that ssh-keygen rejects.
     section("keys $owner", ($key_report{$owner} // "") =~ s/^key\t(\d+)\t(.*)\n/defined $prints{$1} ? "key\t$prints{$1}\t$2\n" : ""/gmer);
 }
+login_agents();
 clocks();
 section("finished");

@@ -158,8 +158,11 @@ public final class FixView {
         if (outcomes.stream().anyMatch(outcome -> outcome.state() == State.UNCONFIRMED)) {
             return command + "   (also queries the nodes whose state is unconfirmed)";
         }
-        List<Outcome> applied = outcomes.stream().filter(outcome -> outcome.state() == State.APPLIED).toList();
-        if (!applied.isEmpty() && applied.stream().allMatch(outcome -> outcome.plan().isIrreversible())) {
+        List<Outcome> applied = outcomes.stream()
+                .filter(outcome -> outcome.state() == State.APPLIED)
+                .toList();
+        if (!applied.isEmpty()
+                && applied.stream().allMatch(outcome -> outcome.plan().isIrreversible())) {
             return "not possible (for details: %s history %s)".formatted(RunOptions.program(), run);
         }
         return !applied.isEmpty()

@@ -330,7 +330,8 @@ final class UndoTest extends OwnState {
             }
             Invocation undone = run(cluster, "undo", journal(fixed).id(), "--yes");
             if (IRREVERSIBLE.contains(one)) {
-                return undone.out().contains("this change cannot be undone") && !fixed.out().contains("holdfast undo")
+                return undone.out().contains("this change cannot be undone")
+                                && !fixed.out().contains("holdfast undo")
                         ? List.of()
                         : List.of(one + ": " + undone.out());
             }

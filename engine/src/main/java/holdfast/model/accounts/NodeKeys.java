@@ -5,6 +5,7 @@ import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -17,11 +18,18 @@ import java.util.stream.Stream;
  * @param gaps what could not be read, and must be
  * @param unread the files of accounts other than root that could not be read
  * @param limits why keys may also be accepted from elsewhere
+ * @param agents the agents that accept logins without these keys, such as Tailscale SSH
  */
 public record NodeKeys(
-        List<KeyLine> keys, List<Session> sessions, List<String> gaps, List<String> unread, List<String> limits) {
+        List<KeyLine> keys,
+        List<Session> sessions,
+        List<String> gaps,
+        List<String> unread,
+        List<String> limits,
+        List<String> agents) {
 
-    private static final String SCRIPT = ScriptFile.beside(NodeKeys.class, "node-keys.pl");
+    private static final String SCRIPT =
+            SourceReader.code(SourceReader.LOGIN_AGENTS) + ScriptFile.beside(NodeKeys.class, "node-keys.pl");
     private static final String FINGERPRINT = "SHA256:[A-Za-z0-9+/]{43}";
 
     public enum Kind {
@@ -79,7 +87,8 @@ public record NodeKeys(
                         .toList(),
                 sections.rows("gaps", "[^\t]+").map(row -> row[0]).toList(),
                 sections.rows("unread", "[^\t]+").map(row -> row[0]).toList(),
-                sections.rows("limits", "[^\t]+").map(row -> row[0]).toList());
+                sections.rows("limits", "[^\t]+").map(row -> row[0]).toList(),
+                sections.text("agents").orElse("").lines().toList());
     }
 
     /** The lines that authorize a login. */

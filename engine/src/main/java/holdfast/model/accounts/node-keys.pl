@@ -1,4 +1,4 @@
-# Lists the SSH keys of all accounts, and the keys of the open SSH sessions. Requires sections.pl.
+# Lists the SSH keys of all accounts, and the keys of the open SSH sessions. Requires sections.pl and login-agents.pl.
 # Argument: the accounts whose own key pairs are listed too (space-separated).
 # Only fingerprints and comments leave the node: a key's options can contain a password.
 my ($accounts) = @ARGV;
@@ -150,4 +150,5 @@ section("sessions", sessions());
 section("gaps", $gaps);
 section("unread", $unread);
 section("limits", $limits);
+login_agents();
 section("finished");

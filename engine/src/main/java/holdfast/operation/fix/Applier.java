@@ -293,7 +293,9 @@ final class Applier {
         script.call("seal");
         Duration preparation = PREPARATION
                 .plus(plan.timerExtension())
-                .plus(session.scaled(VALIDATION).minus(VALIDATION).multipliedBy(plan.validations().size()));
+                .plus(session.scaled(VALIDATION)
+                        .minus(VALIDATION)
+                        .multipliedBy(plan.validations().size()));
         for (PlannedCommand command : plan.commands()) {
             if (!command.guarded()) {
                 preparation = preparation.plus(command.limit());

@@ -51,19 +51,23 @@ final class Preconditions {
         List<Proposal> kept = new ArrayList<>();
         Set<String> refused = new HashSet<>();
         Map<Remedy.Need, Optional<RefusalReason>> needs = new HashMap<>();
+        Optional<SshdBypass> bypass = SshdBypass.of(draft);
         for (Proposal proposal : draft.proposals()) {
-            Optional<RefusalReason> problem = proposal.steps().needs().stream()
-                    .sorted()
-                    .map(need -> needs.computeIfAbsent(need, wanted -> missing(wanted, draft)))
-                    .flatMap(Optional::stream)
-                    .findFirst();
+            Optional<RefusalReason> problem = bypass.flatMap(login -> login.refusal(proposal.steps()))
+                    .or(() -> proposal.steps().needs().stream()
+                            .sorted()
+                            .map(need -> needs.computeIfAbsent(need, wanted -> missing(wanted, draft)))
+                            .flatMap(Optional::stream)
+                            .findFirst());
             PlanQueries.Result result =
                     problem.isPresent() ? PlanQueries.Result.refused(problem.get()) : query(proposal, draft, session);
             if (result.refusal().isPresent()) {
                 refusals.add(draft.refusal(proposal, result.refusal().get()));
                 refused.add(proposal.finding().check());
             } else {
-                kept.add(proposal.planned(result.steps().orElseThrow(), result.ends()));
+                Remedy.Steps steps = result.steps().orElseThrow();
+                kept.add(
+                        proposal.planned(bypass.map(login -> login.noted(steps)).orElse(steps), result.ends()));
             }
         }
         // The members' proposals for one check are one change, so a refusal on any member applies to all.

@@ -197,7 +197,7 @@ public record Offboarding(Principal user, LinuxRemoval linux, NextCommands next,
                 plan.followUps()
                         .add(FollowUp.unknown(
                                 "the SSH keys on %s could not be read: %s".formatted(member.name(), why)));
-                yield new NodeKeys(List.of(), List.of(), List.of(), List.of(), List.of());
+                yield new NodeKeys(List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
             }
         };
         return new RemainingKeys.OfNode(

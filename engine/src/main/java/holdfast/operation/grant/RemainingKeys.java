@@ -1,5 +1,6 @@
 package holdfast.operation.grant;
 
+import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.accounts.NodeKeys;
 import holdfast.model.accounts.NodeKeys.KeyLine;
@@ -110,6 +111,11 @@ final class RemainingKeys {
             unread(node, found.gaps(), FollowUp.Kind.STEP, expected, all);
             unread(node, found.unread(), FollowUp.Kind.REVIEW, expected, all);
             unread(node, found.limits(), FollowUp.Kind.REVIEW, !linux.keys().isEmpty(), all);
+            found.agents()
+                    .forEach(agent -> all.add(FollowUp.review(
+                            "%s on %s accepts logins by its own access rules. Remove the person there too"
+                                    .formatted(Clean.line(agent, 80), node.name()),
+                            "")));
         }
         return all;
     }

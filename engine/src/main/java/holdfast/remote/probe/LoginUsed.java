@@ -29,6 +29,14 @@ public record LoginUsed(
         this(user, byKey, Optional.empty(), Optional.empty());
     }
 
+    /** Returns the server that accepted this login in place of sshd. A gateway that logs in to sshd itself is none. */
+    public Optional<String> otherServer() {
+        String software = offered.map(OfferedAlgorithms::software).orElse("");
+        return Stream.of("Tailscale", "Teleport", "Dropbear")
+                .filter(name -> software.regionMatches(true, 0, name, 0, name.length()))
+                .findFirst();
+    }
+
     /** Whether the operator has one of these keys. */
     public boolean hasAnyOf(Collection<String> fingerprints) {
         return Stream.concat(key.stream(), refusedKeys.stream()).anyMatch(fingerprints::contains);

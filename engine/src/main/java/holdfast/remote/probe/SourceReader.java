@@ -13,6 +13,7 @@ public enum SourceReader {
     DATACENTER("datacenter"),
     INTERFACES("interfaces"),
     LINES("lines"),
+    LOGIN_AGENTS("login-agents"),
     PAM("lines", "pam"),
     SUDOERS("sudoers"),
     SYSTEMD_SETTINGS("lines", "systemd-settings"),

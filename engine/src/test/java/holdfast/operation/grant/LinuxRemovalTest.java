@@ -27,6 +27,7 @@ class LinuxRemovalTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 List.of());
         assertThat(new LinuxRemoval(List.of("local", "ldap"), List.of("SHA256:a")).keyFiles(traces, found))
                 .containsExactly("/etc/ssh/keys", "/home/ldap/keys");

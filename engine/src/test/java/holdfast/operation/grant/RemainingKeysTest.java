@@ -16,7 +16,9 @@ class RemainingKeysTest {
 
     private static RemainingKeys.OfNode node(String name, List<NodeKeys.Session> sessions, KeyLine... keys) {
         return new RemainingKeys.OfNode(
-                name, new NodeKeys(List.of(keys), sessions, List.of(), List.of(), List.of()), List.of("login"));
+                name,
+                new NodeKeys(List.of(keys), sessions, List.of(), List.of(), List.of(), List.of()),
+                List.of("login"));
     }
 
     /** The kind and the command of each result. */
@@ -89,5 +91,12 @@ class RemainingKeysTest {
         List<NodeKeys.Session> sessions =
                 List.of(new NodeKeys.Session(7, "root", "a"), new NodeKeys.Session(8, "root", "other"));
         assertThat(remaining(List.of("a"), node("pve1", sessions))).containsExactly("STEP pkill -HUP -P 7; kill 7");
+    }
+
+    @Test
+    void agentWithItsOwnAccessRulesNeedsAReview() {
+        NodeKeys found = new NodeKeys(List.of(), List.of(), List.of(), List.of(), List.of(), List.of("Teleport"));
+        assertThat(remaining(List.of(), new RemainingKeys.OfNode("pve1", found, List.of())))
+                .containsExactly("REVIEW ");
     }
 }

@@ -38,6 +38,7 @@ import org.apache.sshd.common.session.SessionListener;
 import org.apache.sshd.common.util.buffer.Buffer;
 import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 import org.apache.sshd.common.util.security.SecurityUtils;
+import org.apache.sshd.core.CoreModuleProperties;
 import org.apache.sshd.server.SshServer;
 import org.apache.sshd.server.auth.keyboard.UserAuthKeyboardInteractiveFactory;
 import org.apache.sshd.server.auth.pubkey.UserAuthPublicKey;
@@ -565,5 +566,10 @@ public final class SimulatedNode implements AutoCloseable {
             }
         }
         tree.remove();
+    }
+
+    /** Sets the software name in the SSH server's identification. */
+    public void identifyAs(String software) {
+        CoreModuleProperties.SERVER_IDENTIFICATION.set(server, software);
     }
 }

@@ -1,0 +1,50 @@
+package holdfast.operation.fix;
+
+import holdfast.operation.fix.Drafts.Draft;
+import holdfast.operation.fix.PlanException.RefusalReason;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.FixRisk;
+import holdfast.remote.remedy.Lockout;
+import holdfast.remote.remedy.Remedy;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** A login of holdfast that another server accepts, so that it succeeds even if sshd admits nobody. */
+record SshdBypass(String node, String server) {
+
+    private static final Pattern SSHD_FILES = Pattern.compile("/etc/ssh/|/etc/pam\\.d/sshd|authorized_keys");
+
+    static Optional<SshdBypass> of(Draft draft) {
+        return draft.verifiedOn().stream()
+                .flatMap(seen -> Preconditions.login(seen).otherServer().stream()
+                        .map(server -> new SshdBypass(seen.assignment().target().name(), server)))
+                .findFirst();
+    }
+
+    /** Refuses a change of sshd or of its keys. */
+    Optional<RefusalReason> refusal(Remedy.Steps steps) {
+        boolean changesSshd = steps.needs().stream().anyMatch(need -> need != Remedy.Need.EVERY_MEMBER)
+                || (steps.risk() == FixRisk.GUARDED
+                        && steps.changes().stream()
+                                .flatMap(change ->
+                                        change instanceof Change.Run run ? Stream.of(run.command()) : change.paths())
+                                .anyMatch(SSHD_FILES.asPredicate()));
+        return changesSshd
+                ? Optional.of(new RefusalReason(
+                        "holdfast logs in to %s through %s, so a new login cannot verify a change of sshd or its keys"
+                                .formatted(node, server),
+                        List.of("set the node's ansible_host and ansible_port to an address and port of sshd")))
+                : Optional.empty();
+    }
+
+    /** Adds a warning to any other change that can lock an administrator out. */
+    Remedy.Steps noted(Remedy.Steps steps) {
+        return steps.risk() == FixRisk.GUARDED && steps.changes().stream().anyMatch(Lockout::isPossible)
+                ? steps.noting(
+                        "holdfast logs in to %s through %s, so its new login does not test sshd or the firewall rules for it; test your own login afterward",
+                        node, server)
+                : steps;
+    }
+}
