@@ -109,4 +109,15 @@ public final class Pem {
     public static String authority(Instant end) {
         return certificate(AUTHORITY, AUTHORITY, end);
     }
+
+    /** A name and its key, for building chains. */
+    public record Holder(String name, KeyPair key) {
+        public String signs(Holder other, Instant end, String... names) {
+            return certificate(other.name, name, Duration.ofDays(730), end, other.key, key, names);
+        }
+    }
+
+    public static Holder holder(String name) {
+        return new Holder(name, key());
+    }
 }

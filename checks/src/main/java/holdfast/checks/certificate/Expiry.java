@@ -43,8 +43,10 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
     /** pveupdate renews certificates once a day, at a random time between 1:00 and 6:00. */
     private static final Duration RENEWAL_GRACE = Duration.ofHours(36);
 
+    private static final List<String> FILES = List.of("pve-ssl.pem", "pveproxy-ssl.pem", "pve-root-ca.pem");
+
     /**
-     * One certificate file.
+     * One certificate file, or a CA in its chain.
      *
      * @param error why it is unusable; empty if it is readable
      * @param renewalDays the number of remaining days at which Proxmox VE renews it automatically; empty if it does not
@@ -108,6 +110,16 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                         now))
                 .ifPresent(certificateFiles::add);
         certificateFiles.add(CertificateFile.of("pve-root-ca.pem", certificates.authority(), Optional.empty(), now));
+        certificates
+                .chain()
+                .trusting(policy.certificates().caFile().authorities())
+                .limitingIssuer()
+                .filter(issuer -> !certificates.authority().matches(issuer::equals))
+                .ifPresent(issuer -> certificateFiles.add(CertificateFile.of(
+                        "%s: CA %s".formatted(certificates.servedFile(), issuer.subject()),
+                        Reading.known(issuer),
+                        Optional.empty(),
+                        now)));
         List<String> evidence = certificateFiles.stream().map(Expiry::describe).toList();
         List<CertificateFile> broken =
                 certificateFiles.stream().filter(one -> !one.error().isEmpty()).toList();
@@ -191,6 +203,14 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                 .filter(one -> one.fails(facts.now(), days))
                 .map(CertificateFile::file)
                 .toList();
+        if (!FILES.containsAll(files)) {
+            return Remedy.refused(
+                    "only the issuing CA can provide a chain that stays valid",
+                    facts.certificates().acme()
+                            ? "order a new certificate: pvenode acme cert renew --force 1"
+                            : Names.UPLOAD,
+                    "if your clients trust a root CA that makes this certificate unnecessary, add it to the policy: certificates: { ca_file: roots.pem }");
+        }
         return Reissue.of(files, facts.certificates(), facts.now());
     }
 

@@ -20,6 +20,7 @@ import holdfast.remote.remedy.Remedy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -55,16 +56,16 @@ public final class Names implements Check.OfNode<Names.Facts> {
     /** The maximum number of a certificate's names that a message lists. */
     private static final int MAX_LISTED = 10;
 
-    private static final String UPLOAD =
+    static final String UPLOAD =
             "upload a certificate with its full chain: pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1";
 
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 Probe.both(
-                        Certificates.PROBE, ApiEndpoint.probe(policy.pveproxy().port()), Served.Facts::new),
+                        Certificates.PROBE, ApiEndpoint.probe(policy.pveproxy().port()), Map::entry),
                 new Probe.Now(),
-                (served, now) -> new Facts(served.files(), served.endpoint(), now));
+                (served, now) -> new Facts(served.getKey(), served.getValue(), now));
     }
 
     @Override
@@ -84,12 +85,23 @@ public final class Names implements Check.OfNode<Names.Facts> {
         }
         boolean chainIncomplete = facts.endpoint().issuerMissing()
                 && !facts.isIssuedByClusterCa()
-                && facts.endpoint()
-                        .end()
-                        .filter(end -> policy.certificates().caFile().trusts(end, facts.now()))
-                        .isEmpty();
+                && !facts.endpoint()
+                        .sent()
+                        .leadsTo(one -> policy.certificates().caFile().trusts(one, facts.now()));
         if (!missing.isEmpty() || (chainIncomplete && facts.files().authority().isKnown())) {
             return failed(facts, port, missing, chainIncomplete);
+        }
+        if (!facts.endpoint().defects().isEmpty()) {
+            String defects = String.join("; ", facts.endpoint().defects());
+            return fail("OpenSSL rejects the certificate chain on port %d: %s", port, defects)
+                    .comparedOn("chain-invalid", port, served.fingerprint())
+                    .expected("a certificate chain that is valid for a TLS server")
+                    .actual(defects)
+                    .evidence(evidence(facts))
+                    .advice(
+                            facts.isIssuedByClusterCa()
+                                    ? "check the node's clock, then: pvecm updatecerts --force && systemctl reload pveproxy"
+                                    : UPLOAD);
         }
         if (facts.files().authority() instanceof Reading.Unknown<Certificate>(var why)) {
             return unknown("cannot determine whether the cluster CA issued the certificate on port %d: %s", port, why);
@@ -113,7 +125,11 @@ public final class Names implements Check.OfNode<Names.Facts> {
                                 UPLOAD));
             case Reading.Known<NodeNames>(var names) ->
                 pass("port %d serves a certificate for %s", port, list(served.names()))
-                        .evidence("names", served.names(), "openssl s_client -connect localhost:" + port);
+                        .evidence(
+                                "names",
+                                served.names(),
+                                "openssl s_client -connect %s:%d"
+                                        .formatted(facts.endpoint().host(), port));
         };
     }
 

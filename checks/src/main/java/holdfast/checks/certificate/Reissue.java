@@ -83,6 +83,8 @@ final class Reissue {
                     "Proxmox VE revokes the old certificate after the order, so undo restores a certificate that clients may reject");
         }
         changes.add(ApiEndpoint.RELOAD);
+        notes.add(
+                "a reverse proxy that uses this certificate needs its own reload, which certificate.served then reports");
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new)).settlingWithin(ApiEndpoint.SETTLE);
         for (String note : notes) {
             steps = steps.noting("%s", note);

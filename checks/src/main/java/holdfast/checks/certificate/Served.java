@@ -6,6 +6,8 @@ import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policy;
@@ -15,8 +17,10 @@ import holdfast.model.proxmox.Certificates.Certificate;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Remedy;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 
 /** Checks that port 8006 serves the certificate on disk, and that its CA is of the kind that the policy requires. */
 @CheckInfo(
@@ -31,16 +35,45 @@ import java.util.List;
         })
 public final class Served implements Check.OfNode<Served.Facts> {
 
-    record Facts(Certificates files, ApiEndpoint endpoint) {}
+    record Facts(Certificates files, ApiEndpoint endpoint, Reading<List<ReverseProxy>> proxies, Instant now) {}
 
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
-                Certificates.PROBE, ApiEndpoint.probe(policy.pveproxy().port()), Facts::new);
+                Probe.both(
+                        Certificates.PROBE, ApiEndpoint.probe(policy.pveproxy().port()), Map::entry),
+                Probe.both(Probe.attempt(ReverseProxy.PROBE), new Probe.Now(), Map::entry),
+                (api, others) -> new Facts(api.getKey(), api.getValue(), others.getKey(), others.getValue()));
     }
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
+        Verdict api = evaluateFixed(facts, policy);
+        if (api instanceof Verdict.Fail) {
+            return api;
+        }
+        Faults faults = new Faults();
+        for (ReverseProxy proxy : facts.proxies().orElse(List.of())) {
+            proxy.outdated(facts.files(), facts.now())
+                    .ifPresent(old -> faults.add(
+                            FaultId.of("proxy-not-reloaded", proxy.program(), proxy.port(), old.fingerprint()),
+                            "%s on port %s serves an earlier certificate of this node, valid until %s"
+                                    .formatted(
+                                            proxy.program(),
+                                            proxy.port(),
+                                            old.notAfter().toString().substring(0, 10)),
+                            proxy.advice()));
+        }
+        return faults.failure("the node's current certificate on every port")
+                .orElseGet(() -> api instanceof Verdict.Pass
+                                && facts.proxies() instanceof Reading.Unknown<List<ReverseProxy>>(var why)
+                        ? unknown("the certificates of reverse proxies could not be read: %s", why)
+                        : api);
+    }
+
+    /** The fix reloads only pveproxy. */
+    @Override
+    public Verdict evaluateFixed(Facts facts, Policy policy) {
         int port = policy.pveproxy().port();
         if (facts.endpoint().chain().isEmpty()) {
             return unknown("port %d serves no certificate: see pveproxy.listening", port);
@@ -85,6 +118,20 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .evidence(List.of("served: " + describe(served), file + ": " + describe(disk)))
                         .remedy(Remedy.steps(ApiEndpoint.RELOAD).settlingWithin(ApiEndpoint.SETTLE));
             case Reading.Known<Certificate>(var disk)
+            when facts.endpoint().foreign().isEmpty()
+                    && !facts.endpoint()
+                            .sent()
+                            .certificates()
+                            .containsAll(facts.files().chain().certificates()) ->
+                fail("port %d serves an older certificate chain than %s: pveproxy was not reloaded", port, file)
+                        .comparedOn("chain-not-reloaded", file, disk.fingerprint())
+                        .expected("all certificates of " + file)
+                        .actual(facts.endpoint().chain().size() + " in the served chain")
+                        .evidence(facts.endpoint().chain().stream()
+                                .map(one -> "served: " + describe(one))
+                                .toList())
+                        .remedy(Remedy.steps(ApiEndpoint.RELOAD).settlingWithin(ApiEndpoint.SETTLE));
+            case Reading.Known<Certificate>(var disk)
             when policy.certificates().requireTrusted() && isSelfIssued(facts.files(), served) ->
                 fail("port %d serves a certificate that is self-signed or issued by the cluster CA", port)
                         .comparedOn("untrusted-issuer", disk.issuer())
@@ -100,8 +147,8 @@ public final class Served implements Check.OfNode<Served.Facts> {
                 pass("port %d serves %s, issued by %s", port, file, disk.issuer())
                         .evidence(
                                 "served fingerprint " + displayed(served),
-                                "openssl s_client -connect localhost:%d </dev/null | openssl x509 -noout -fingerprint -sha256"
-                                        .formatted(port))
+                                "openssl s_client -connect %s:%d </dev/null | openssl x509 -noout -fingerprint -sha256"
+                                        .formatted(facts.endpoint().host(), port))
                         .evidence("%s has the fingerprint %s".formatted(file, displayed(disk)), "pvenode cert info");
         };
     }

@@ -19,6 +19,7 @@ import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -50,6 +51,11 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
     private static final List<Cidr> LOOPBACK = Stream.of("127.0.0.0/8", "::1")
             .flatMap(network -> Cidr.enclosing(network).stream())
             .toList();
+
+    private static final String LIST_IGNORED =
+            "; pveproxy ignores its access list, because www-data cannot read /etc/default/pveproxy";
+    private static final String READ_LIST =
+            "if the access list has the addresses of all administrators and members, activate it: chmod 644 /etc/default/pveproxy && systemctl reload pveproxy spiceproxy";
 
     @Override
     public Probe<Facts> probe(Policy policy) {
@@ -116,7 +122,11 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
         boolean hasAdminNetworks = !policy.firewall().adminNetworks().isEmpty();
         List<OpenPort> open = ports.open();
         if (!open.isEmpty()) {
-            return failure(open, facts.firewall())
+            boolean isListIgnored = filter.ignoresProxyAccessList()
+                    && open.stream()
+                            .anyMatch(port -> port.port() == policy.pveproxy().port());
+            Remedy remedy = DisableOpenRules.remedy(facts.firewall(), policy, open);
+            return failure(open, facts.firewall(), isListIgnored ? LIST_IGNORED : "")
                     .expected(
                             hasAdminNetworks
                                     ? "access only for administrators, cluster members and storage servers"
@@ -126,7 +136,11 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                             .distinct()
                             .collect(Collectors.joining("; ")))
                     .evidence(ports.evidence())
-                    .remedy(DisableOpenRules.remedy(facts.firewall(), policy, open));
+                    .remedy(
+                            isListIgnored
+                                    ? remedy.advising(Stream.concat(Stream.of(READ_LIST), remedy.advice().stream())
+                                            .toList())
+                                    : remedy);
         }
         if (!ports.uncertain().isEmpty()) {
             OpenPort first = ports.uncertain().getFirst();
@@ -188,7 +202,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
     }
 
     /** Builds one clause for each group of addresses, the widest first. */
-    private static Verdict.Fail failure(List<OpenPort> open, Enabled.Facts firewall) {
+    private static Verdict.Fail failure(List<OpenPort> open, Enabled.Facts firewall, String suffix) {
         Map<String, Set<String>> services = new LinkedHashMap<>();
         open.forEach(port -> services.computeIfAbsent(port.sources(), sources -> new LinkedHashSet<>())
                 .add(port.service()));
@@ -199,6 +213,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
         String rule = cause(open.getFirst(), firewall)
                 .map(text -> " (allowed by " + Clean.line(text, 200) + ")")
                 .orElse(" (no rule blocks it)");
-        return FaultId.addTo(fail("%s%s", sentence, rule), open.stream().map(OpenPort::id));
+        return FaultId.addTo(
+                fail("%s%s%s", sentence, rule, suffix), open.stream().map(OpenPort::id));
     }
 }

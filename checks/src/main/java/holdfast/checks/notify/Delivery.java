@@ -149,7 +149,9 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
         }
         Verdict delivery = delivery(facts);
         return delivery instanceof Verdict.Pass && !facts.worker().matches("absent|active")
-                ? unknown("the state of pve-notify-worker.service is %s: journalctl -u pve-notify-worker.service", facts.worker().isEmpty() ? "unknown" : facts.worker())
+                ? unknown(
+                        "the state of pve-notify-worker.service is %s: journalctl -u pve-notify-worker.service",
+                        facts.worker().isEmpty() ? "unknown" : facts.worker())
                 : delivery;
     }
 

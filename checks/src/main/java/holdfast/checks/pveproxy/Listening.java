@@ -10,6 +10,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
+import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.ServiceState;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +45,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     private static final Remedy LISTEN_IP = Remedy.refused(
             "an administrator must choose the API's listen address: changing it requires a restart, and clients and members may depend on it",
             "set or remove LISTEN_IP in /etc/default/pveproxy, or pveproxy.addresses in the policy",
+            "make sure that the user www-data can read that file",
             "then restart pveproxy (without quorum, the API is down for 93 seconds): systemctl restart pveproxy");
 
     private static final Remedy UNKNOWN_CAUSE = Remedy.refused(
@@ -215,15 +216,26 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                     ? pass("pveproxy responds on port %d over TLS (%s)", port, status)
                             .evidence(
                                     "HTTP " + status,
-                                    "curl -ki https://localhost:%d/api2/json/access/domains".formatted(port))
+                                    "curl -ki https://%s:%d/api2/json/access/domains".formatted(endpoint.host(), port))
                     : Verdict.unrecognized(List.of("GET /api2/json/access/domains: " + status));
         }
-        boolean restricted = endpoint.settings().stream()
-                .anyMatch(line -> line.contains("DENY_FROM=") || line.matches(".*POLICY=\"?'?deny.*"));
-        if (endpoint.connected() && endpoint.chain().isEmpty() && restricted) {
-            return unknown(
-                    "the API could not be tested: pveproxy closes connections from the node itself, possibly because of /etc/default/pveproxy (%s)",
-                    endpoint.settings().stream().collect(Collectors.joining("; ")));
+        if (endpoint.connected() && endpoint.chain().isEmpty() && ProxyAccess.isRestrictive(endpoint.settings())) {
+            String settings = String.join("; ", endpoint.settings());
+            if (ProxyAccess.deniesAll(endpoint.settings())) {
+                return fail("the access list in /etc/default/pveproxy denies every address")
+                        .comparedOn("access-list-denies-all", port)
+                        .expected("an access list that admits the administrators and the cluster members")
+                        .actual(settings)
+                        .evidence(evidence)
+                        .advice(
+                                "in /etc/default/pveproxy, list the administrators' and the nodes' networks in ALLOW_FROM, with DENY_FROM=\"all\" and POLICY=\"allow\"",
+                                "then: systemctl reload pveproxy spiceproxy");
+            }
+            if (!endpoint.error().isEmpty()) {
+                return unknown(
+                        "the API could not be tested: pveproxy closes connections from all of the node's addresses; add one to ALLOW_FROM in /etc/default/pveproxy (%s)",
+                        settings);
+            }
         }
         if (!endpoint.connected()) {
             return fail(

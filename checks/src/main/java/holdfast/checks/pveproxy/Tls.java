@@ -8,6 +8,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.Certificates;
@@ -74,7 +75,7 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
         if (endpoint.chain().isEmpty()) {
             return unknown("port %d does not complete a TLS handshake: see pveproxy.listening", port);
         }
-        String client = "OPENSSL_CONF=/dev/null openssl s_client -connect localhost:%d ".formatted(port);
+        String client = "OPENSSL_CONF=/dev/null openssl s_client -connect %s:%d ".formatted(endpoint.host(), port);
         return unread.isEmpty()
                 ? pass("port %d rejects TLS 1.1 and older, and cipher suites without forward secrecy", port)
                         .evidence(
@@ -119,6 +120,13 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
         }
         changes.add(ACCEPTED);
         changes.add(ApiEndpoint.RELOAD);
+        // firewall.exposure trusts an access list only if both of its services have loaded the file since it changed.
+        if (ProxyAccess.isRestrictive(endpoint.settings())) {
+            changes.add(new Change.Reload(
+                            "! systemctl is-active -q spiceproxy.service || systemctl reload spiceproxy.service",
+                            "reload spiceproxy, which reads the same file")
+                    .manual("systemctl reload spiceproxy"));
+        }
         return Remedy.steps(changes.toArray(Change[]::new))
                 .settlingWithin(ApiEndpoint.SETTLE)
                 .guarded()

@@ -142,9 +142,23 @@ final class CertificateNode {
         return this;
     }
 
+    private String roots = "";
+    private String proxies = "";
+
+    CertificateNode roots(String pem) {
+        roots = section("roots", pem);
+        return this;
+    }
+
+    CertificateNode proxies(String sections) {
+        proxies = sections;
+        return this;
+    }
+
     FakeSource source() {
         ApiEndpointOutput api = new ApiEndpointOutput().listeners(listeners).serves(served);
         return new FakeSource()
+                .outputs("proxmox.reverse-proxies", proxies + section("tested", proxies.isEmpty() ? "0" : "1"))
                 .outputs(
                         "proxmox.certificates",
                         section("local", local)
@@ -158,6 +172,7 @@ final class CertificateNode {
                                 + nodeSection
                                 + custom
                                 + authority
+                                + roots
                                 + section("members", members)
                                 + section("hosts", hosts)
                                 + section("resolv.conf", resolver)

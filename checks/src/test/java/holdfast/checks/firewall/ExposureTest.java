@@ -475,4 +475,14 @@ final class ExposureTest {
         hostRule("-p tcp -m tcp --sport 20 -j DROP");
         node().passes();
     }
+
+    @Test
+    void accessListCountsOnlyIfPveproxyHasLoadedIt() {
+        hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
+        String list = section("proxies", "ALLOW_FROM=10.0.0.0/8\nDENY_FROM=all\n");
+        proxies = list + section("proxy-states", "unreadable pveproxy");
+        node().fails("www-data cannot read /etc/default/pveproxy").advising("chmod 644");
+        proxies = list + section("proxy-states", "stale pveproxy");
+        node().isUnknown("systemctl reload pveproxy");
+    }
 }

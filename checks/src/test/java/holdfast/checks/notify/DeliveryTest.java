@@ -222,7 +222,7 @@ final class DeliveryTest {
         node.program("systemctl", "echo active");
         bench().passes();
         node.program("systemctl", "echo activating");
-        bench().isUnknown("scan again");
+        bench().isUnknown("is activating: journalctl");
         node.program("systemctl", "echo Failed to connect to bus; exit 1");
         bench().isUnknown("Failed to connect to bus");
     }

@@ -242,11 +242,11 @@ final class ListeningTest {
         on(new ApiEndpointOutput()
                         .tls("CONNECTED(00000003)\nwrite:errno=104")
                         .settings("ALLOW_FROM=\"10.0.0.0/8\"\nDENY_FROM=\"all\"\nPOLICY=\"allow\""))
-                .isUnknown("pveproxy closes connections from the node itself");
+                .isUnknown("pveproxy closes connections from all of the node's addresses");
         on(new ApiEndpointOutput()
                         .tls("CONNECTED(00000003)\nwrite:errno=104")
                         .settings("ALLOW_FROM=10.0.0.0/8\nPOLICY=deny"))
-                .isUnknown("pveproxy closes connections from the node itself");
+                .isUnknown("pveproxy closes connections from all of the node's addresses");
     }
 
     @Test
@@ -363,5 +363,13 @@ final class ListeningTest {
     void fixIsRefusedIfServiceDoesNotExist() {
         on(api().listeners(""), unit("pveproxy", "not-found", "inactive", "dead", 0, 0), unit("pvedaemon"))
                 .refusesToFix("pveproxy.service does not exist");
+    }
+
+    @Test
+    void accessListThatDeniesEveryAddressFails() {
+        on(new ApiEndpointOutput()
+                        .tls("CONNECTED(00000003)\nwrite:errno=104")
+                        .settings("ALLOW_FROM=127.0.0.1,10.0.0.0/8\nDENY_FROM=all\nPOLICY=deny\nCIPHERS=HIGH"))
+                .fails("denies every address");
     }
 }

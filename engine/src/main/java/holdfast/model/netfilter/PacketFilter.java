@@ -70,6 +70,11 @@ public final class PacketFilter {
         return unrecognized;
     }
 
+    /** Whether pveproxy has an access list that its user cannot read. */
+    public boolean ignoresProxyAccessList() {
+        return proxies.isUnreadable();
+    }
+
     /** The sockets that other hosts can address directly. */
     public List<ListeningSocket> sockets() {
         return sockets.stream().filter(socket -> !socket.isLocal()).toList();

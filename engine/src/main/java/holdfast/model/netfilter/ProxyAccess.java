@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The access list of pveproxy and spiceproxy in {@code /etc/default/pveproxy}. {@code POLICY} decides for an address
@@ -16,8 +17,10 @@ import java.util.regex.Pattern;
  *
  * @param policy {@code POLICY}
  * @param literal false if the file, which bash evaluates, contains more than literal assignments
+ * @param states {@code unreadable PROGRAM} if its user cannot read the file, and {@code stale PROGRAM} if the file has
+ *     changed since it was loaded
  */
-record ProxyAccess(Networks allowed, Networks denied, String policy, boolean literal) {
+public record ProxyAccess(Networks allowed, Networks denied, String policy, boolean literal, List<String> states) {
 
     private static final Pattern LINE =
             Pattern.compile("\\s*(?:export\\s+)?(ALLOW_FROM|DENY_FROM|POLICY)=([\"']?)([^\"'#]*?)\\2(?:\\s+#.*|\\s*)");
@@ -51,7 +54,29 @@ record ProxyAccess(Networks allowed, Networks denied, String policy, boolean lit
         }
     }
 
-    static ProxyAccess parse(String lines) {
+    /** Whether these lines of the file may deny any address. */
+    public static boolean isRestrictive(List<String> settings) {
+        return Stream.of(false, true)
+                .anyMatch(ipv6 ->
+                        !of(settings).callers(ipv6, false).complement(true).isEmpty());
+    }
+
+    public static boolean deniesAll(List<String> settings) {
+        return Stream.of(false, true)
+                .allMatch(ipv6 -> of(settings).callers(ipv6, true).isEmpty());
+    }
+
+    private static ProxyAccess of(List<String> settings) {
+        return parse(
+                String.join(
+                        "\n",
+                        settings.stream()
+                                .filter(line -> line.matches(".*(?:_FROM|POLICY)=.*"))
+                                .toList()),
+                "");
+    }
+
+    static ProxyAccess parse(String lines, String states) {
         Map<String, String> values = new HashMap<>();
         boolean literal = true;
         for (String text : lines.lines().toList()) {
@@ -66,14 +91,26 @@ record ProxyAccess(Networks allowed, Networks denied, String policy, boolean lit
                 Networks.parse(values.getOrDefault("ALLOW_FROM", "")),
                 Networks.parse(values.getOrDefault("DENY_FROM", "")),
                 values.getOrDefault("POLICY", ""),
-                literal);
+                literal,
+                states.lines().toList());
     }
 
     Reachability restrict(ListeningSocket socket, Reachability reachability) {
         boolean ipv6 = reachability.in().isIpv6();
-        return socket.program().startsWith("pveproxy") || socket.program().startsWith("spiceproxy")
-                ? reachability.refusing(callers(ipv6, false), callers(ipv6, true), "/etc/default/pveproxy")
-                : reachability;
+        String program = socket.program().replaceFirst(" .*", "");
+        if (!program.matches("pveproxy|spiceproxy") || states.contains("unreadable " + program)) {
+            return reachability;
+        }
+        return states.contains("stale " + program)
+                ? reachability.refusing(
+                        callers(ipv6, false),
+                        AddressSet.all(ipv6),
+                        "/etc/default/pveproxy, which has changed since it was loaded: systemctl reload pveproxy spiceproxy")
+                : reachability.refusing(callers(ipv6, false), callers(ipv6, true), "/etc/default/pveproxy");
+    }
+
+    boolean isUnreadable() {
+        return states.stream().anyMatch(state -> state.startsWith("unreadable "));
     }
 
     private AddressSet callers(boolean ipv6, boolean upperBound) {

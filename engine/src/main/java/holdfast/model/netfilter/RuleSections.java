@@ -62,7 +62,7 @@ record RuleSections(Sections sections) {
         return new PacketFilter(
                 netfilters,
                 ListeningSocket.parse(text("sockets")),
-                ProxyAccess.parse(text("proxies")),
+                ProxyAccess.parse(text("proxies"), text("proxy-states")),
                 LoginAccess.parse(text("logins")),
                 unrecognized.stream().distinct().toList(),
                 false);

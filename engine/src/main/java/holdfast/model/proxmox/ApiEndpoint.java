@@ -20,7 +20,8 @@ import java.util.regex.Pattern;
  * @param connected whether the TCP connection succeeded
  * @param chain the served certificates, leaf first; empty if the TLS handshake failed
  * @param issuerMissing whether an issuer certificate is neither served nor trusted by the node
- * @param end the last served certificate
+ * @param sent the same certificates, for building paths
+ * @param defects why OpenSSL rejects them, apart from trust and expiry
  * @param outdated the session that a client limited to TLS 1.1 gets; empty if it is rejected
  * @param staticKey the session that a client without forward secrecy gets, whose recorded traffic can later be
  *     decrypted with the server's key; empty if it is rejected
@@ -34,7 +35,8 @@ public record ApiEndpoint(
         boolean connected,
         List<Certificates.Certificate> chain,
         boolean issuerMissing,
-        Optional<X509Certificate> end,
+        CertificateChain sent,
+        List<String> defects,
         Reading<Optional<String>> outdated,
         Reading<Optional<String>> staticKey,
         Optional<String> status,
@@ -62,6 +64,9 @@ public record ApiEndpoint(
     /** The node cannot find a certificate's issuer (openssl-verification-options(1)). */
     private static final Pattern ISSUER_MISSING = Pattern.compile("(?m)^depth=\\d+ .*\\R+verify error:num=20:");
 
+    private static final Pattern DEFECT =
+            Pattern.compile("(?m)^verify error:num=(?!(?:2|10|18|19|20|21|27):)\\d+:(.{1,100})");
+
     private static final Pattern SESSION =
             Pattern.compile("(?m)^Protocol version: (TLSv[0-9.]{1,3})\\R+Ciphersuite: ([A-Z0-9-]{1,60})$");
 
@@ -85,19 +90,26 @@ public record ApiEndpoint(
     private static final String REQUEST = ScriptFile.beside(ApiEndpoint.class, "api-request.sh");
 
     /**
-     * Returns shell text that sets {@code listeners} to the sockets on the port and {@code ask} to the address to
-     * connect to.
+     * Returns shell text that sets {@code listeners} to the sockets on the port, {@code address} to the address to
+     * connect to, and {@code bind} to the options of {@code s_client} for the source address.
      *
      * @param port the API port, 1 to 65535
      */
     public static String address(int port) {
-        return (LISTENERS + CHOOSE).replace("@PORT@", Integer.toString(port));
+        return ("PORT=@PORT@\n" + LISTENERS + CHOOSE).replace("@PORT@", Integer.toString(port));
     }
 
     public ApiEndpoint {
         listeners = List.copyOf(listeners);
         chain = List.copyOf(chain);
         settings = List.copyOf(settings);
+    }
+
+    /** Returns the host for a command that repeats the test. */
+    public String host() {
+        return requestAddress
+                .filter(address -> !address.equals("127.0.0.1") && address.matches("[\\[\\]0-9a-f.:]+"))
+                .orElse("localhost");
     }
 
     /** Returns the programs other than pveproxy that listen on the port; empty if there are none. */
@@ -155,7 +167,12 @@ public record ApiEndpoint(
                 connected(tls),
                 Certificates.parse(chain),
                 ISSUER_MISSING.matcher(tls).find(),
-                chain.stream().reduce((first, last) -> last),
+                new CertificateChain(chain, List.of()),
+                DEFECT.matcher(tls)
+                        .results()
+                        .map(error -> error.group(1))
+                        .distinct()
+                        .toList(),
                 offer(sections, "outdated"),
                 offer(sections, "static-key"),
                 status.find() ? Optional.of(status.group(1).strip()) : Optional.empty(),

@@ -36,6 +36,7 @@ import java.util.regex.Pattern;
  * @param nodeName the node's directory name in {@code /etc/pve/nodes}; empty if it could not be read
  * @param names the node's names and addresses
  * @param acme whether Proxmox VE orders this node's certificate automatically through ACME
+ * @param chain all certificates of the file that pveproxy should serve, with the root CAs that the node has for them
  */
 public record Certificates(
         Reading<Certificate> node,
@@ -44,7 +45,8 @@ public record Certificates(
         Reading<Certificate> authority,
         Optional<String> nodeName,
         Reading<NodeNames> names,
-        boolean acme) {
+        boolean acme,
+        CertificateChain chain) {
 
     private static final Pattern OWN_FOLDER = Pattern.compile("nodes/([A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?)");
 
@@ -77,19 +79,24 @@ public record Certificates(
                 .filter(Matcher::matches)
                 .map(match -> match.group(1));
         boolean absent = custom.matches(Optional::isEmpty);
+        boolean hasKey = sections.section("pveproxy-ssl.key")
+                .orElseThrow(() -> new IllegalArgumentException("the certificate data is incomplete"))
+                .ok();
         return new Certificates(
                 sections.text("pve-ssl.pem").then(text -> first("pve-ssl.pem", text)),
                 absent
                         ? Optional.empty()
                         : Optional.of(sections.text("pveproxy-ssl.pem").then(text -> first("pveproxy-ssl.pem", text))),
-                sections.section("pveproxy-ssl.key")
-                        .orElseThrow(() -> new IllegalArgumentException("the certificate data is incomplete"))
-                        .ok(),
+                hasKey,
                 sections.text("pve-root-ca.pem").then(text -> first("pve-root-ca.pem", text)),
                 name,
                 name.map(own -> NodeNames.of(own, sections))
                         .orElseGet(() -> Reading.unknown("could not determine the node name from /etc/pve/local")),
-                sections.section("acme").map(Sections.Section::ok).orElse(false));
+                sections.section("acme").map(Sections.Section::ok).orElse(false),
+                new CertificateChain(
+                        chain(sections.text(!absent && hasKey ? "pveproxy-ssl.pem" : "pve-ssl.pem")
+                                .orElse("")),
+                        chain(sections.text("roots").orElse(""))));
     }
 
     /** Returns the certificate that pveproxy should serve: the custom one if its key exists. */

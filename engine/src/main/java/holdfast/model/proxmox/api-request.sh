@@ -8,7 +8,7 @@ file=/etc/pve/local/pve-ssl.pem
 tls() {
     # shellcheck disable=SC2154 # given
     printf 'GET /api2/json/access/domains HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' |
-        { timeout -k 1 "$1" openssl s_client -ign_eof -showcerts -no-CAfile -connect "$address:$PORT" 2>&1; printf '\nstatus %s\n' "$?"; } |
+        { timeout -k 1 "$1" openssl s_client -ign_eof -showcerts -no-CAfile ${bind:+"$bind"} -connect "$address:$PORT" 2>&1; printf '\nstatus %s\n' "$?"; } |
         awk -v file="$file" '
             function leaf(line) { gsub(/[ \r]/, "", line); return line }
             # Session keys must not leave the node. Dropping lines that vary also lets unchanged output be recognized.
@@ -42,7 +42,7 @@ while [ "$other" = 3 ] && [ "$now" -lt "$until" ] && young; do
 done
 # A handshake limited to these cipher suites. The node's OpenSSL configuration must not prevent the attempt.
 handshake() {
-    OPENSSL_CONF=/dev/null timeout -k 1 2 openssl s_client -brief -verify_quiet -no-CAfile -no-CApath -connect "$address:$PORT" "$@" </dev/null 2>&1
+    OPENSSL_CONF=/dev/null timeout -k 1 2 openssl s_client -brief -verify_quiet -no-CAfile -no-CApath ${bind:+"$bind"} -connect "$address:$PORT" "$@" </dev/null 2>&1
 }
 # Test obsolete protocols only after a handshake has ended, successfully or not: a hung server is not tried again. The
 # first offer has every TLS 1.1 suite and every suite without forward secrecy; if it is rejected, no second test is

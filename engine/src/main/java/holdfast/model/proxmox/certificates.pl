@@ -43,6 +43,15 @@ sub lines { my ($wanted) = @_; return sub { join "\n", grep { $_ =~ $wanted } sp
 contents("members", "/etc/pve/.members");
 contents("hosts", "/etc/hosts", lines(qr/\s\Q$name\E(?:\s|$)/i));
 contents("resolv.conf", "/etc/resolv.conf", lines(qr/^(?:search|domain)\s/));
-# The last section marks the output as complete.
 my $named = (slurp("/etc/default/pveproxy") // "") =~ /^[ \t]*(?:export[ \t]+)?TLS_KEY_FILE=./m;
+
+# The root CAs that OpenSSL finds for a chain from another CA.
+my @chain = map { (slurp("/etc/pve/local/$_-ssl.pem") // "") =~ /(-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----)/g } qw(pveproxy pve);
+if (@chain > 1) {
+    my ($hashes) = output("sh", "-c", 'for one; do echo "$one" | openssl x509 -noout -issuer_hash; done', "sh", splice @chain, 0, 10);
+    my %files = map { my $hash = $_; map { ("/etc/ssl/certs/$hash.$_" => 1) } 0 .. 4 } $hashes =~ /^([0-9a-f]{8})$/mg;
+    section("roots", join "", map { certificates(needed($_)) } sort keys %files);
+}
+
+# The last section marks the output as complete.
 section("pveproxy-ssl.key", "", $named || -e "/etc/pve/local/pveproxy-ssl.key" ? 0 : 1);

@@ -6,5 +6,5 @@ case $listeners in *'("pveproxy'*) ;; *) echo "pveproxy is not listening on port
 ticket=$(perl -MPVE::AccessControl -e 'PVE::Cluster::cfs_update();
     print PVE::AccessControl::assemble_ticket(pack "H*", shift) =~ s/([^A-Za-z0-9])/sprintf "%%%02X", ord $1/ger' "$user") || exit 1
 printf 'GET /api2/json%s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nCookie: PVEAuthCookie=%s\r\n\r\n' "$path" "$ticket$suffix" |
-    timeout -k 1 12 openssl s_client -quiet -ign_eof -connect "$address:$port" 2>/dev/null |
+    timeout -k 1 12 openssl s_client -quiet -ign_eof ${bind:+"$bind"} -connect "$address:$port" 2>/dev/null |
     sed -n '1p; /^{"data":{"\//p' | head -c 65536

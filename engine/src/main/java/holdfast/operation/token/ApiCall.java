@@ -85,7 +85,7 @@ public record ApiCall(String path, String description) {
                 case $listeners in *'("pveproxy'*) ;; *) echo 'port @PORT@ is in use by a process other than pveproxy' >&2; exit 1 ;; esac
                 token=@TOKEN@
                 printf 'GET /api2/json%s HTTP/1.1\\r\\nHost: localhost\\r\\nConnection: close\\r\\nAuthorization: PVEAPIToken=%s\\r\\n\\r\\n' @PATH@ "$token" |
-                    timeout -k 1 12 openssl s_client -quiet -ign_eof -connect "$address:@PORT@" 2>/dev/null | head -c 65536 | grep -a -m1 '^HTTP/1'
+                    timeout -k 1 12 openssl s_client -quiet -ign_eof ${bind:+"$bind"} -connect "$address:@PORT@" 2>/dev/null | head -c 65536 | grep -a -m1 '^HTTP/1'
                 """.replace("@PORT@", Integer.toString(port))
                         .replace("@PATH@", Shell.quote(path))
                         // Substitute the id last: it may contain anything, including a placeholder.

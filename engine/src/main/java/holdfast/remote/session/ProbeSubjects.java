@@ -40,6 +40,7 @@ final class ProbeSubjects {
             Map.entry("notify", "the notification settings"),
             Map.entry("proxmox.api-endpoint", "the API port"),
             Map.entry("proxmox.certificates", "certificates"),
+            Map.entry("proxmox.reverse-proxies", "the certificates of reverse proxies"),
             Map.entry("proxmox.services", "the state of Proxmox VE's services"),
             Map.entry("sshd", "the SSH server's configuration"),
             Map.entry("storage", "disks and storages"),

@@ -2,6 +2,7 @@ package holdfast.model.proxmox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
 import holdfast.testkit.ApiEndpointOutput;
@@ -9,6 +10,7 @@ import holdfast.testkit.FakeSource;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Pem;
 import holdfast.testkit.Property;
+import holdfast.testkit.ScriptNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -222,5 +225,28 @@ final class ApiEndpointTest {
                                     .outputs("proxmox.api-endpoint", "#: listeners\n" + text + "\n#= 0\n")))
                     .isNotNull();
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "*, 192.0.2.11:0, -bind=192.0.2.11:0 192.0.2.11",
+        "*, ::11]:0, -bind=[2001:db8::11]:0 [2001:db8::11]",
+        "192.0.2.11, 127.0.0.1:0, -bind=127.0.0.1:0 192.0.2.11",
+        "0.0.0.0, ::11]:8006, 127.0.0.1",
+        "*, 127.0.0.1:8006, 127.0.0.1"
+    })
+    void connectsFromAnAddressThatTheAccessListAccepts(
+            String listener, String accepted, String chosen, @TempDir Path root) {
+        ScriptNode node = new ScriptNode(root)
+                .file("/etc/default/pveproxy", "DENY_FROM=all\n")
+                .program("ss", "echo 'LISTEN 0 4096 %s:8006 *:*'".formatted(listener))
+                .program("ip", "printf '1: x inet %s scope global\\n' 127.0.0.1/8 192.0.2.11/24 2001:db8::11/64")
+                .program("openssl", "echo \"$*\" | grep -qF '%s'".formatted(accepted));
+        String script = ApiEndpoint.address(8006).replace(" /etc/", " " + root + "/etc/") + "echo \"$bind $address\"";
+
+        assertThat(node.run(new ProbeCommand("address", script, Duration.ofSeconds(9)))
+                        .stdout()
+                        .strip())
+                .isEqualTo(chosen);
     }
 }
