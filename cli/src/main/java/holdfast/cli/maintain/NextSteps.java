@@ -109,9 +109,9 @@ final class NextSteps {
                     .map(MaintainedNode::name)
                     .collect(Collectors.joining(","));
             if (!names.isEmpty()) {
-                lines.add("to reboot%s:  %s maintain --reboot if-needed%s -l %s%s"
+                lines.add("to reboot%s  %s maintain --reboot if-needed%s -l %s%s"
                         .formatted(
-                                isAlone ? ", with a shutdown of the guests" : "",
+                                isAlone ? ", with a shutdown of the guests:" : ":  ",
                                 Shell.word(RunOptions.program()),
                                 isAlone ? " --unmovable shutdown" : "",
                                 Shell.word(names),

@@ -28,14 +28,14 @@ if ((grep { /^\s*AllowUsers[\s=].*\@/mi } @sshd) && !grep { /^\s*Match[\s=].*^\s
 }
 my ($sockets, $unlisted) = output("ss", "-H", "-ltunp");
 section("sockets", $sockets, $unlisted);
-# Each proxy reads its access list as its own user, without any settings if that fails, and then writes its PID file.
+# Each proxy reads its access list as its own user when it starts or reloads, and has none if that fails.
 sub proxy_state {
     my ($program, $file) = @_;
     my ($process) = grep { defined } map { slurp("/proc/$_/status") } $sockets =~ /"$program[^"]*",pid=(\d+)/g or return;
     my %id = $process =~ /^(Uid|Gid):\s+(\d+)/mg;
     my (undef, $denied) = output(sub { $) = "$id{Gid} $id{Gid}"; $> = $id{Uid}; exit(defined(scalar slurp($file)) ? 0 : 1) });
     return "unreadable $program\n" if $denied;
-    my $loaded = (stat "/run/pveproxy/$program.pid")[9] // 0;
+    my $loaded = (output(qw(systemctl show --timestamp=unix -p StateChangeTimestamp), "$program.service"))[0] =~ /=\@(\d+)/ ? $1 : 0;
     return (stat $file)[10] > $loaded || (lstat $file)[10] > $loaded ? "stale $program\n" : ();
 }
 if (proxy_settings(slurp("/etc/default/pveproxy") // "")) { section("proxy-states", join "", map { proxy_state($_, "/etc/default/pveproxy") } qw(pveproxy spiceproxy)) }

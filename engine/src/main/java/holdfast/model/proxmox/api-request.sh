@@ -49,7 +49,11 @@ handshake() {
 # needed.
 case $response in
     *'-----END CERTIFICATE'* | *'SSL routines'*)
-        outdated=$(handshake -min_protocol TLSv1 -max_protocol TLSv1.2 -cipher kRSA:SHA1:@SECLEVEL=0)
+        # After a reload, the old workers also have the old ciphers.
+        while
+            outdated=$(handshake -min_protocol TLSv1 -max_protocol TLSv1.2 -cipher kRSA:SHA1:@SECLEVEL=0)
+            [ "${outdated#*Ciphersuite:}" != "$outdated" ] && uptime && [ "$now" -lt "$until" ] && young
+        do sleep 1; done
         static=$outdated
         case $outdated in
             *Ciphersuite:*)
