@@ -3,8 +3,10 @@ package holdfast.testkit;
 import holdfast.base.problem.Problems;
 import holdfast.model.vulnerability.Advisory;
 import holdfast.model.vulnerability.AdvisoryFile;
+import holdfast.model.vulnerability.DebianFeed;
 import holdfast.model.vulnerability.VulnerabilityData;
 import holdfast.remote.probe.Reading;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.DeflaterOutputStream;
 
-/** A small feed in the format of debsecan, and the packages of a node. */
+/** Small feeds in both formats, and the packages of a node. */
 public final class FeedSamples {
 
     public static final String FEED = """
@@ -35,6 +37,25 @@ public final class FeedSamples {
             nginx,6,S ?F,1.28.0-1,
 
             openssl,libssl3t64 openssl
+            """;
+
+    /**
+     * Entries of the Debian security tracker's JSON, without descriptions and some releases. They are from
+     * google/osv.dev (25be96ad, debian_security_tracker_mock.json) and, for chromium, anchore/vunnel (2b325af7,
+     * debian.json).
+     */
+    public static final String JSON = """
+            {"apparmor": {
+              "CVE-2014-1424": {"scope": "local", "releases": {
+                "bookworm": {"status": "resolved", "repositories": {"bookworm": "3.0.8-3"}, "fixed_version": "0", "urgency": "unimportant"},
+                "trixie": {"status": "resolved", "repositories": {"trixie": "3.0.12-1"}, "fixed_version": "0", "urgency": "unimportant"}}},
+              "CVE-2016-1585": {"debianbug": 929990, "scope": "local", "releases": {
+                "bookworm": {"status": "open", "repositories": {"bookworm": "3.0.8-3"}, "urgency": "unimportant"},
+                "trixie": {"status": "resolved", "repositories": {"trixie": "3.0.12-1"}, "fixed_version": "3.0.12-1", "urgency": "unimportant"}}}},
+             "chromium": {
+              "CVE-2022-0456": {"releases": {
+                "bookworm": {"status": "resolved", "repositories": {"bookworm": "98.0.4758.102-1"}, "fixed_version": "98.0.4758.80-1", "urgency": "not yet assigned"},
+                "buster": {"status": "open", "repositories": {"buster": "89.0.4389.114-1~deb10u1", "buster-security": "90.0.4430.212-1~deb10u1"}, "urgency": "end-of-life"}}}}}
             """;
 
     private FeedSamples() {}
@@ -73,18 +94,21 @@ public final class FeedSamples {
 
     /** Returns the feed with an age, and the advisories of a YAML list. */
     public static VulnerabilityData data(int days, String advisories) {
+        return data("trixie", FEED, days, advisories);
+    }
+
+    public static VulnerabilityData data(String codename, String feed, int days, String advisories) {
         Problems problems = new Problems();
         List<Advisory> own = AdvisoryFile.find("own.yml", "advisories: " + advisories, problems)
                 .orElseThrow();
         problems.throwIfAny();
         return new VulnerabilityData(
                 Map.of(
-                        "trixie",
+                        codename,
                         Reading.known(new VulnerabilityData.FeedFile(
-                                "trixie",
-                                "trixie",
                                 FakeSource.NOW.minus(Duration.ofDays(days)),
-                                FEED.getBytes(StandardCharsets.UTF_8)))),
+                                feed.length(),
+                                () -> DebianFeed.parse(codename, new ByteArrayInputStream(feed.getBytes(StandardCharsets.UTF_8)))))),
                 own);
     }
 }

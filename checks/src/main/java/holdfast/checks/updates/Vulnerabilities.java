@@ -116,7 +116,7 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
                                 .isBefore(now))
                 .toList();
         if (!overdue.isEmpty()) {
-            return failure(overdue, days);
+            return failure(overdue, days, matched.formatGap());
         }
         List<String> gaps = matched.gaps(now);
         if (!gaps.isEmpty()) {
@@ -145,7 +145,7 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
                                 "no package from Debian has a known vulnerability with a fix, and none of your advisories applies")
                         : Verdict.pass(
                                 "no fix has been pending for more than %s: %s", Plural.count(days, "day"), names))
-                .and(advisories)
+                .and(advisories + matched.formatGap().map("; "::concat).orElse(""))
                 .evidence(
                         "vulnerable versions with a fix: " + (open.isEmpty() ? "none" : names),
                         "holdfast vulnerabilities")
@@ -159,7 +159,7 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
         return advisories.isEmpty() ? "" : "; %s: %s".formatted(label, Plural.list(advisories, SHOWN));
     }
 
-    private static Verdict failure(List<List<Exposure>> overdue, int days) {
+    private static Verdict failure(List<List<Exposure>> overdue, int days, Optional<String> formatGap) {
         List<String> names =
                 overdue.stream().map(same -> same.getFirst().name()).distinct().toList();
         String limit = days == 0 ? "" : " for more than " + Plural.count(days, "day");
@@ -167,12 +167,12 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
                 .comparedOn("overdue", names)
                 .expected("no fix is pending" + limit)
                 .actual(Plural.count(names.size(), "vulnerable package"))
-                .evidence(overdue.stream()
+                .evidence(Stream.concat(overdue.stream()
                         .map(same -> "%s: %s"
                                 .formatted(
                                         Exposure.needingLatest(same).describe(),
                                         Plural.list(
-                                                same.stream().map(Exposure::id).toList(), SHOWN)))
+                                                same.stream().map(Exposure::id).toList(), SHOWN))), formatGap.stream())
                         .toList())
                 .advice(
                         "list them: holdfast vulnerabilities",

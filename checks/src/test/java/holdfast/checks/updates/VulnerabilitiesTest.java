@@ -97,4 +97,10 @@ final class VulnerabilitiesTest {
                         FeedSamples.node(CURRENT, ""))
                 .passesThoughUnread("not installed: PSA-2 (pve-manger)");
     }
+
+    @Test
+    void resultsNameTheGapOfDebsecansFormat() {
+        check(CURRENT, "").passes("debsecan's format can omit");
+        check(OLD, "", 90, 31, 90).fails("openssl").showing("debsecan's format can omit").showing("CVE-1");
+    }
 }

@@ -41,6 +41,7 @@ final class ExposureJson {
         fleet.gaps.forEach((why, nodes) ->
                 nodes.forEach(unknown.addObject().put("reason", why).putArray("nodes")::add));
         fleet.notCovered.forEach(root.putArray("notCovered")::add);
+        fleet.notes.forEach(root.putArray("notes")::add);
         return root.toPrettyString();
     }
 }

@@ -40,6 +40,7 @@ record ExposureView(Terminal terminal, FleetExposure fleet, boolean verbose) {
                 .forEach((release, time) -> print(
                         "data: ",
                         "Debian %s, %s old".formatted(release, Plural.duration(Duration.between(time, fleet.now)))));
+        fleet.notes.forEach(note -> print("note: ", note));
         if (fleet.isExposed()) {
             terminal.out().println("next: " + upgrade);
         }

@@ -33,6 +33,9 @@ final class FleetExposure {
     /** The reasons why a node's list is incomplete. */
     final Map<String, Set<String>> gaps = new TreeMap<>();
 
+    /** Limits of the data that change no result. */
+    final Set<String> notes = new TreeSet<>();
+
     final Set<String> notCovered = new TreeSet<>();
     final Set<String> releases = new TreeSet<>();
     final VulnerabilityData data;
@@ -57,6 +60,7 @@ final class FleetExposure {
             case Reading.Known<InstalledPackages>(var installed) -> {
                 NodeExposure matched = new NodeExposure(data, installed);
                 releases.add(installed.codename());
+                matched.formatGap().ifPresent(notes::add);
                 notCovered.addAll(matched.notCovered());
                 ids.forEach(id -> put(answers, new Query(id, matched.answer(id, now)), node));
                 if (ids.isEmpty()) {

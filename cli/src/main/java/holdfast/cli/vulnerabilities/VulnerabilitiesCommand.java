@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  holdfast vulnerabilities --download",
-            "  holdfast vulnerabilities CVE-2024-6387 --data /srv/debsecan"
+            "  holdfast vulnerabilities CVE-2024-6387 --data /srv/tracker.json"
         })
 public final class VulnerabilitiesCommand implements Callable<Integer> {
 

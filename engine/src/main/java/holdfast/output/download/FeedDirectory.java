@@ -5,15 +5,18 @@ import holdfast.model.vulnerability.DebianFeed;
 import holdfast.model.vulnerability.VulnerabilityData;
 import holdfast.remote.probe.Reading;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Debian's vulnerability data on the controller: one file for each release, with its codename as the name. */
+/** Debian's vulnerability data on the controller: the tracker's JSON, or debsecan's file for each release. */
 public final class FeedDirectory {
 
-    static final int MAX_BYTES = 32 << 20;
+    static final String JSON = "json";
 
     private FeedDirectory() {}
 
@@ -24,21 +27,55 @@ public final class FeedDirectory {
     }
 
     private static Reading<VulnerabilityData.FeedFile> read(Path path, String codename) {
-        Path file = Files.isRegularFile(path) ? path : path.resolve(codename);
-        if (!String.valueOf(file.getFileName()).startsWith(codename)) {
-            return Reading.unknown(
-                    "%s is not the data for Debian %s; its name must start with the codename", file, codename);
-        }
         try {
-            return Files.size(file) > MAX_BYTES
-                    ? Reading.unknown("%s is larger than 32 MiB", file)
-                    : Reading.known(new VulnerabilityData.FeedFile(
-                            codename,
-                            file.toString(),
-                            Files.getLastModifiedTime(file).toInstant(),
-                            Files.readAllBytes(file)));
+            Path file = Files.isRegularFile(path) ? path : choose(path.resolve(JSON), path.resolve(codename));
+            if (Files.notExists(file)) {
+                return Reading.unknown("%s has neither the file json nor %s", path, codename);
+            }
+            // Only its name shows the release of a file for debsecan.
+            String name = String.valueOf(file.getFileName());
+            boolean isOfRelease = name.startsWith(codename);
+            if (!isOfRelease && !isJson(name)) {
+                return Reading.unknown(
+                        "%s is not the data for Debian %s; its name must end with json, or start with the codename",
+                        file, codename);
+            }
+            // An unreadable file is reported before any node is contacted.
+            Files.newInputStream(file).close();
+            return Reading.known(new VulnerabilityData.FeedFile(
+                    modified(file), Files.size(file), () -> switch (parse(file, codename, isOfRelease)) {
+                        case Reading.Unknown<DebianFeed>(var why) -> Reading.unknown("cannot use %s: %s; download it again", file, why);
+                        case Reading.Known<DebianFeed> known -> known;
+                    }));
         } catch (IOException e) {
-            return Reading.unknown("cannot read the data for Debian %s from %s: %s", codename, file, Reasons.of(e));
+            return Reading.unknown("cannot read the data for Debian %s from %s: %s", codename, path, Reasons.of(e));
+        }
+    }
+
+    /** Whether a file name or an address is that of the tracker's JSON. */
+    static boolean isJson(String name) {
+        return name.endsWith(JSON) || name.endsWith(JSON + ".gz");
+    }
+
+    /** Prefers the JSON, unless only the other file is still being updated. */
+    private static Path choose(Path json, Path debsecan) throws IOException {
+        return Files.exists(json)
+                        && (!Files.exists(debsecan)
+                                || modified(json).plus(Duration.ofDays(1)).isAfter(modified(debsecan)))
+                ? json
+                : debsecan;
+    }
+
+    private static Instant modified(Path file) throws IOException {
+        return Files.getLastModifiedTime(file).toInstant();
+    }
+
+    static Reading<DebianFeed> parse(Path file, String codename, boolean allowsDebsecan) {
+        try (InputStream in = Files.newInputStream(file)) {
+            Reading<DebianFeed> feed = DebianFeed.parse(codename, in);
+            return !allowsDebsecan && feed.matches(DebianFeed::isDebsecan) ? Reading.unknown("it is not JSON") : feed;
+        } catch (IOException e) {
+            return Reading.unknown("%s", Reasons.of(e));
         }
     }
 }

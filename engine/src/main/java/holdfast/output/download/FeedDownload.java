@@ -7,6 +7,7 @@ import holdfast.model.vulnerability.VulnerabilityData;
 import holdfast.remote.probe.Reading;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
@@ -16,11 +17,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -35,42 +38,72 @@ import java.util.stream.Stream;
 /**
  * Downloads Debian's vulnerability data. A file is replaced only by complete and current data.
  *
- * @param base the address of the directory with the releases' files
+ * @param base the address of the tracker's JSON, or of a directory with debsecan's files
  * @param variables the environment, for the proxy settings
  * @param limit the time for one file
  */
 public record FeedDownload(URI base, Map<String, String> variables, Duration limit) {
 
-    public static final String DEBIAN = "https://security-tracker.debian.org/tracker/debsecan/release/1/";
+    public static final String DEBIAN = "https://security-tracker.debian.org/tracker/data/json";
 
     private static final Pattern PROXY =
             Pattern.compile("(?:http://)?([\\w.-]+|\\[[\\p{XDigit}:]+])(?::([1-5]?\\d{1,4}|6[0-4]\\d{3}))?/?");
 
-    /** Returns why the download failed; empty if it succeeded. */
-    public Optional<String> to(Path directory, String codename, Instant now) throws InterruptedException {
+    /** The names of the files that this address supplies. */
+    public List<String> files() {
+        return FeedDirectory.isJson(base.getPath()) ? List.of(FeedDirectory.JSON) : releases();
+    }
+
+    private static List<String> releases() {
+        return DebianFeed.RELEASES.keySet().stream().sorted().toList();
+    }
+
+    /** Returns why the download of one of the {@link #files} failed; empty if it succeeded. */
+    public Optional<String> to(Path directory, String name, Instant now) throws InterruptedException {
+        boolean isJson = name.equals(FeedDirectory.JSON);
         try {
-            byte[] bytes = fetch(URI.create(base.toString().replaceFirst("/*$", "/") + codename), now);
-            if (DebianFeed.parse(codename, bytes) instanceof Reading.Unknown<DebianFeed>(var why)) {
-                return Optional.of("the response is invalid: " + why);
-            }
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            AtomicFile.replace(
-                    directory.resolve(codename),
-                    temporary -> Files.setLastModifiedTime(Files.write(temporary, bytes), FileTime.from(now)));
+            AtomicFile.replace(directory.resolve(name), temporary -> {
+                fetch(isJson ? base : URI.create(base.toString().replaceFirst("/*$", "/") + name), temporary, now);
+                validate(temporary, isJson ? releases() : List.of(name), !isJson);
+                Files.setLastModifiedTime(temporary, FileTime.from(now));
+            });
             return Optional.empty();
         } catch (IOException e) {
+            if (e.getCause() instanceof InterruptedException interrupted) {
+                throw interrupted;
+            }
             return Optional.of(e instanceof ConnectException ? "cannot connect to the server or proxy" : Reasons.of(e));
         }
     }
 
-    private byte[] fetch(URI address, Instant now) throws IOException, InterruptedException {
+    /** One release suffices, because the tracker drops a release at the end of its support. */
+    private static void validate(Path file, List<String> codenames, boolean allowsDebsecan) throws IOException {
+        String reason = "";
+        for (String codename : codenames) {
+            if (!(FeedDirectory.parse(file, codename, allowsDebsecan) instanceof Reading.Unknown<DebianFeed>(var why))) {
+                return;
+            }
+            reason = why;
+        }
+        throw new IOException("the response is invalid: " + reason);
+    }
+
+    private void fetch(URI address, Path file, Instant now) throws IOException {
         HttpClient client = client(address);
-        FutureTask<byte[]> transfer = new FutureTask<>(() -> body(
-                client.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofInputStream()), now));
+        HttpRequest request = HttpRequest.newBuilder(address)
+                .header("Accept-Encoding", address.getPath().endsWith(FeedDirectory.JSON) ? "gzip" : "identity")
+                .build();
+        FutureTask<Path> transfer = new FutureTask<>(() -> {
+            save(client.send(request, HttpResponse.BodyHandlers.ofInputStream()), file, now);
+            return file;
+        });
         Thread.ofVirtual().start(transfer);
         try {
-            return transfer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            transfer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            throw new IOException(e);
         } catch (TimeoutException e) {
             throw new IOException("it took longer than %d s".formatted(limit.toSeconds()), e);
         } catch (ExecutionException e) {
@@ -81,8 +114,9 @@ public record FeedDownload(URI base, Map<String, String> variables, Duration lim
         }
     }
 
-    private static byte[] body(HttpResponse<InputStream> response, Instant now) throws IOException {
-        try (InputStream in = response.body()) {
+    private static void save(HttpResponse<InputStream> response, Path file, Instant now) throws IOException {
+        try (InputStream in = response.body();
+                OutputStream out = Files.newOutputStream(file, StandardOpenOption.WRITE)) {
             if (response.statusCode() != 200) {
                 throw new IOException("the server responded with status " + response.statusCode());
             }
@@ -93,11 +127,15 @@ public record FeedDownload(URI base, Map<String, String> variables, Duration lim
                     .isPresent()) {
                 throw new IOException("the server's copy has not been updated since " + modified.get());
             }
-            byte[] bytes = in.readNBytes(FeedDirectory.MAX_BYTES + 1);
-            if (bytes.length > FeedDirectory.MAX_BYTES) {
-                throw new IOException("the response is larger than 32 MiB");
+            byte[] buffer = new byte[1 << 16];
+            long size = 0;
+            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                size += count;
+                if (size > DebianFeed.MAX_BYTES) {
+                    throw new IOException("the response is larger than 256 MiB");
+                }
+                out.write(buffer, 0, count);
             }
-            return bytes;
         }
     }
 

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import holdfast.model.vulnerability.DebianFeed;
 import holdfast.testkit.FeedSamples;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,6 +14,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,11 +59,20 @@ final class FeedDownloadTest {
     private void respond(HttpExchange exchange) throws IOException {
         requests.add(exchange.getRequestURI().toString());
         String kind = exchange.getRequestURI().getPath().split("/", -1)[1];
+        if (kind.equals("oversized")) {
+            exchange.sendResponseHeaders(200, 0);
+            for (int sent = 0; sent <= DebianFeed.MAX_BYTES; sent += 1 << 16) {
+                exchange.getResponseBody().write(new byte[1 << 16]);
+            }
+            exchange.close();
+            return;
+        }
         byte[] feed = FeedSamples.compressed(FeedSamples.FEED);
         byte[] body = switch (kind) {
             case "truncated", "dropped", "stalled" -> Arrays.copyOf(feed, feed.length - 5);
-            case "oversized" -> new byte[FeedDirectory.MAX_BYTES + 1];
-            case "bomb" -> FeedSamples.compressed("\n".repeat(129 << 20));
+            case "tracker" -> gzip(FeedSamples.JSON);
+            case "cut" -> gzip(FeedSamples.JSON.substring(0, 400));
+            case "bomb" -> FeedSamples.compressed("VERSION 1\n" + "x".repeat(2 << 20));
             case "portal" -> "<html>Log in</html>".getBytes(StandardCharsets.UTF_8);
             case "generic" -> FeedSamples.compressed(FeedSamples.FEED.replace("openssl,libssl3t64 openssl\n", ""));
             default -> feed;
@@ -97,7 +110,7 @@ final class FeedDownloadTest {
 
     @ParameterizedTest
     @CsvSource({
-        "truncated, truncated", "dropped, ''", "stalled, longer than 1 s", "oversized, 32 MiB", "bomb, 128 MiB",
+        "truncated, truncated", "dropped, ''", "stalled, longer than 1 s", "oversized, 256 MiB", "bomb, 1 MiB",
         "portal, invalid", "generic, incomplete", "loop, status 302", "missing, status 404", "stale, since 2026-12-01"
     })
     void failedDownloadKeepsThePreviousData(String kind, String reason) throws InterruptedException {
@@ -118,5 +131,26 @@ final class FeedDownloadTest {
                 .asString()
                 .contains("login")
                 .doesNotContain("secret");
+    }
+
+    private static byte[] gzip(String text) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        return bytes.toByteArray();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tracker, 0, true", "tracker, 48, false", "cut, 0, false", "good, 0, false"})
+    void validJsonIsPreferredUnlessItIsOutdated(String kind, int hours, boolean isUsed)
+            throws IOException, InterruptedException {
+        Instant other = NOW.plus(Duration.ofHours(hours + 1L));
+        Files.setLastModifiedTime(directory.resolve("trixie"), FileTime.from(other));
+        FeedDownload source =
+                new FeedDownload(URI.create(address() + "/" + kind + "/json"), Map.of(), Duration.ofMinutes(1));
+        assertThat(source.files()).containsExactly("json");
+        assertThat(source.to(directory, "json", NOW).isEmpty()).isEqualTo(kind.equals("tracker"));
+        assertThat(FeedDirectory.read(directory).get("trixie").orThrow().time()).isEqualTo(isUsed ? NOW : other);
     }
 }
