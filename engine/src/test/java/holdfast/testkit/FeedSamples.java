@@ -4,8 +4,11 @@ import holdfast.base.problem.Problems;
 import holdfast.model.vulnerability.Advisory;
 import holdfast.model.vulnerability.AdvisoryFile;
 import holdfast.model.vulnerability.DebianFeed;
+import holdfast.model.vulnerability.InstalledPackages;
+import holdfast.model.vulnerability.KernelChangelogs;
 import holdfast.model.vulnerability.VulnerabilityData;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -57,6 +60,9 @@ public final class FeedSamples {
                 "bookworm": {"status": "resolved", "repositories": {"bookworm": "98.0.4758.102-1"}, "fixed_version": "98.0.4758.80-1", "urgency": "not yet assigned"},
                 "buster": {"status": "open", "repositories": {"buster": "89.0.4389.114-1~deb10u1", "buster-security": "90.0.4430.212-1~deb10u1"}, "urgency": "end-of-life"}}}}}
             """;
+
+    public static final KernelChangelogs NO_CHANGELOGS =
+            new KernelChangelogs(InstalledPackages.parse(Sections.parse(node("1", ""))), Reading.unknown("not read"));
 
     private FeedSamples() {}
 

@@ -5,9 +5,11 @@ import holdfast.model.vulnerability.Advisory;
 import holdfast.model.vulnerability.Answer;
 import holdfast.model.vulnerability.Exposure;
 import holdfast.model.vulnerability.InstalledPackages;
+import holdfast.model.vulnerability.KernelChangelogs;
 import holdfast.model.vulnerability.NodeExposure;
 import holdfast.model.vulnerability.VulnerabilityData;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,6 +43,7 @@ final class FleetExposure {
     final VulnerabilityData data;
     final List<String> ids;
     final Instant now;
+    boolean needsReboot;
 
     /** Without ids, it collects all vulnerabilities that have a fix. */
     FleetExposure(VulnerabilityData data, List<String> ids, Instant now) {
@@ -49,7 +52,7 @@ final class FleetExposure {
         this.now = now;
     }
 
-    synchronized void add(String node, Reading<InstalledPackages> packages) {
+    synchronized void add(String node, Reading<InstalledPackages> packages, Reading<Sections> changelogs) {
         switch (packages) {
             case Reading.Unknown<InstalledPackages>(var why) -> {
                 ids.forEach(id -> put(answers, new Query(id, Answer.unknown(why)), node));
@@ -62,7 +65,11 @@ final class FleetExposure {
                 releases.add(installed.codename());
                 matched.formatGap().ifPresent(notes::add);
                 notCovered.addAll(matched.notCovered());
-                ids.forEach(id -> put(answers, new Query(id, matched.answer(id, now)), node));
+                KernelChangelogs kernels = new KernelChangelogs(installed, changelogs);
+                for (String id : ids) {
+                    put(answers, new Query(id, matched.answer(id, kernels, now)), node);
+                    needsReboot |= kernels.answer(id).state() == Answer.State.EXPOSED;
+                }
                 if (ids.isEmpty()) {
                     list(node, matched);
                 }

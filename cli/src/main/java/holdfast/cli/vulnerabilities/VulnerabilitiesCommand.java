@@ -16,9 +16,11 @@ import holdfast.cli.options.VulnerabilityOptions;
 import holdfast.inventory.Host;
 import holdfast.model.vulnerability.AdvisoryFile;
 import holdfast.model.vulnerability.InstalledPackages;
+import holdfast.model.vulnerability.KernelChangelogs;
 import holdfast.model.vulnerability.VulnerabilityData;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +48,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Debian's data does not cover the packages that Proxmox builds; add your own advisories for those. To include the check updates.vulnerabilities in scans, set vulnerability_download or vulnerability_data. See docs/guides/vulnerabilities.md.",
+            "Debian's data does not cover the packages that Proxmox builds; add your own advisories for those. A CVE id is also looked up in the changelogs of the installed Proxmox kernels. To include the check updates.vulnerabilities in scans, set vulnerability_download or vulnerability_data. See docs/guides/vulnerabilities.md.",
             "",
             "Examples:",
             "  holdfast vulnerabilities --download",
@@ -111,7 +113,9 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
         // Unlike a scan, this command also uses an earlier download without being told to.
         VulnerabilityData data = sources.vulnerabilityData(
                 options.location().or(() -> Optional.of(options.downloaded()).filter(Files::isDirectory)));
-        if (data.advisories().isEmpty() && data.feeds().values().stream().noneMatch(Reading::isKnown)) {
+        boolean hasCve = ids.stream().anyMatch(id -> id.matches("(?i)CVE-.*"));
+        boolean changelogsSuffice = hasCve && options.location().isEmpty();
+        if (!changelogsSuffice && data.advisories().isEmpty() && data.feeds().values().stream().noneMatch(Reading::isKnown)) {
             throw new UsageError(new TreeMap<>(data.feeds())
                             .descendingMap().values().stream()
                                     .flatMap(feed -> feed instanceof Reading.Unknown<?>(var why)
@@ -123,21 +127,23 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
         }
         FleetExposure fleet = new FleetExposure(data, ids.stream().distinct().toList(), environment.now());
         Probe<InstalledPackages> probe = InstalledPackages.probe("", InstalledPackages::parse);
+        Probe<Sections> changelogs = hasCve ? KernelChangelogs.PROBE : Probe.constant(Sections.parse(""));
         ssh.on(
                 hosts,
                 notices,
                 (sessions, nodes, progress) -> new NodeReader(sessions, forks.reads(), progress)
-                        .readAll(nodes, node -> probe.commands().toList(), node -> {
+                        .readAll(nodes, node -> Stream.concat(probe.commands(), changelogs.commands()).toList(), node -> {
                             fleet.add(
                                     node.assignment().target().name(),
-                                    node.source().then(probe::read));
+                                    node.source().then(probe::read),
+                                    node.source().then(changelogs::read));
                             return node.state();
                         }));
         if (format.json()) {
             screen.out().println(ExposureJson.of(fleet));
         } else {
             new ExposureView(screen, fleet, verbose)
-                    .show(RunOptions.program() + " maintain --upgrade --in-place"
+                    .show(RunOptions.program() + " maintain --upgrade " + (fleet.needsReboot ? "--reboot" : "--in-place")
                             + RunOptions.targetOptions(spec, true));
         }
         return screen.out().checkError() ? 3 : fleet.exitCode();
