@@ -145,9 +145,10 @@ controls:
   "A.8.7": Defense against malicious software
   "A.8.8":
     title: Patching known weaknesses
-    reason: The checks are not a vulnerability scan, and cannot show that advisories are assessed. Software in guests and device firmware are not checked.
+    reason: Known vulnerabilities are matched only if their data is configured, and in Proxmox's packages only with your own advisories. The checks cannot show that advisories are assessed. Software in guests and device firmware are not checked.
     checks:
       updates.security: Shows whether security or Proxmox updates have been pending for longer than the policy allows.
+      updates.vulnerabilities: Shows whether the fix for a known vulnerability is overdue, if vulnerability data is configured.
       updates.running: Shows whether the kernel, services and QEMU processes run the installed versions.
       updates.possible: Shows whether the release is supported and its signed repositories can supply security updates.
       host.cpu-vulnerabilities: Shows whether the kernel reports a CPU vulnerability without mitigation.

@@ -30,6 +30,7 @@ controls:
     reason: Only the maintenance of the nodes is covered. Procurement, development, vulnerability disclosure and software in guests are not checked.
     checks:
       updates.security: Shows whether security or Proxmox updates have been pending for longer than the policy allows.
+      updates.vulnerabilities: Shows whether the fix for a known vulnerability is overdue, if vulnerability data is configured.
       updates.running: Shows whether the kernel, services and QEMU processes run the installed versions.
       updates.possible: Shows whether the release is supported and its signed repositories can supply security updates.
       host.cpu-vulnerabilities: Shows whether the kernel reports a CPU vulnerability without mitigation.
