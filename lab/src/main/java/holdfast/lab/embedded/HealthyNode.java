@@ -41,7 +41,8 @@ final class HealthyNode {
                 .file("/proc/sys/kernel/osrelease", "6.8.12-11-pve\n")
                 .file(
                         "/etc/os-release",
-                        "PRETTY_NAME=\"Debian GNU/Linux 12 (bookworm)\"\nID=debian\nVERSION_ID=\"12\"\n")
+                        "PRETTY_NAME=\"Debian GNU/Linux 12 (bookworm)\"\nID=debian\nVERSION_ID=\"12\"\nVERSION_CODENAME=bookworm\n")
+                .file("/state/debian-packages", "dpkg 1.21.22 dpkg\nopenssh-server 1:9.2p1-2+deb12u6 openssh\n")
                 .file(
                         "/state/packages",
                         "pve-manager 8.4.21 installed\npve-cluster 8.1.3 installed\npve-firewall 5.1.2 installed\nlibpve-access-control 8.2.3 installed\npve-qemu-kvm 9.2.0-7 installed\nqemu-server 8.4.4 installed\n")
