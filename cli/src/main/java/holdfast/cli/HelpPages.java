@@ -138,6 +138,8 @@ final class HelpPages {
                 ? all
                 : all.stream()
                         .filter(option -> heading(option).isEmpty()
+                                || (help.commandSpec().name().equals("vulnerabilities")
+                                        && Stream.of(option.names()).anyMatch(Set.of("--data", "--download")::contains))
                                 || Stream.of(option.names()).anyMatch(DAILY_OPTIONS::contains))
                         .toList();
     }

@@ -127,7 +127,7 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
             return Verdict.notApplicable("exposed, and there is no fix yet: %s", Plural.list(exposed, SHOWN));
         }
         String advisories =
-                note("exposed", exposed) + note("not installed", matched.advisories(Answer.State.NOT_INSTALLED));
+                note("exposed", exposed) + note("misspelled or not installed", matched.advisories(Answer.State.NOT_INSTALLED));
         if (data.feeds().isEmpty()) {
             return Verdict.notApplicable(
                     "Debian's data is not configured, and none of your advisories is overdue%s", advisories);

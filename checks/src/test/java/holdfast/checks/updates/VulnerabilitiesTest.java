@@ -95,7 +95,7 @@ final class VulnerabilitiesTest {
         check(
                         FeedSamples.data(1, "[{id: PSA-2, package: pve-manger, releases: {9: {fixed: 9.9}}}]"),
                         FeedSamples.node(CURRENT, ""))
-                .passesThoughUnread("not installed: PSA-2 (pve-manger)");
+                .passesThoughUnread("misspelled or not installed: PSA-2 (pve-manger)");
     }
 
     @Test

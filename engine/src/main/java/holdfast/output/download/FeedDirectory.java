@@ -30,15 +30,16 @@ public final class FeedDirectory {
         try {
             Path file = Files.isRegularFile(path) ? path : choose(path.resolve(JSON), path.resolve(codename));
             if (Files.notExists(file)) {
-                return Reading.unknown("%s has neither the file json nor %s", path, codename);
+                return DebianFeed.RELEASES.keySet().stream().map(path::resolve).anyMatch(Files::exists)
+                        ? Reading.unknown("%s has neither the file json nor %s", path, codename)
+                        : Reading.unknown("%s has none of the files json, bookworm and trixie", path);
             }
             // Only its name shows the release of a file for debsecan.
             String name = String.valueOf(file.getFileName());
             boolean isOfRelease = name.startsWith(codename);
             if (!isOfRelease && !isJson(name)) {
                 return Reading.unknown(
-                        "%s is not the data for Debian %s; its name must end with json, or start with the codename",
-                        file, codename);
+                        "the name of %s must end with json, or start with the codename of the node's release", file);
             }
             // An unreadable file is reported before any node is contacted.
             Files.newInputStream(file).close();
