@@ -38,6 +38,7 @@ nav:
       - reference/scanning.md
       - reference/baselines.md
       - reference/frameworks.md
+      - reference/vulnerabilities.md
       - reference/schedule.md
       - reference/scale.md
       - reference/reports.md
