@@ -143,7 +143,7 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
             screen.out().println(ExposureJson.of(fleet));
         } else {
             new ExposureView(screen, fleet, verbose)
-                    .show(RunOptions.program() + " maintain --upgrade " + (fleet.needsReboot ? "--reboot" : "--in-place")
+                    .show(RunOptions.program() + " maintain --upgrade " + (fleet.needsReboot ? "--reboot if-needed" : "--in-place")
                             + RunOptions.targetOptions(spec, true));
         }
         return screen.out().checkError() ? 3 : fleet.exitCode();

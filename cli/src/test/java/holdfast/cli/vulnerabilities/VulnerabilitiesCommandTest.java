@@ -79,7 +79,7 @@ final class VulnerabilitiesCommandTest extends OwnState {
                             "/usr/share/doc/proxmox-kernel-6.8.12-12-pve/changelog.Debian.gz",
                             "proxmox-kernel-6.8 (6.8.12-12) bookworm; urgency=medium\n\n  * fix CVE-2026-1002\n");
             assertThat(run(cluster, "CVE-2026-1001").code()).isZero();
-            assertThat(run(cluster, "CVE-2026-1002").out()).contains("6.8.12-12", "--reboot");
+            assertThat(run(cluster, "CVE-2026-1002").out()).contains("6.8.12-12", "--reboot if-needed");
             assertThat(run(cluster, "CVE-2026-1003").code()).isEqualTo(3);
         }
     }
