@@ -114,7 +114,8 @@ public final class FeedSamples {
                         Reading.known(new VulnerabilityData.FeedFile(
                                 FakeSource.NOW.minus(Duration.ofDays(days)),
                                 feed.length(),
-                                () -> DebianFeed.parse(codename, new ByteArrayInputStream(feed.getBytes(StandardCharsets.UTF_8)))))),
+                                () -> DebianFeed.parse(
+                                        codename, new ByteArrayInputStream(feed.getBytes(StandardCharsets.UTF_8)))))),
                 own);
     }
 }

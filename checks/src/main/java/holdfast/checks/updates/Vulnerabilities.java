@@ -126,8 +126,8 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
         if (open.isEmpty() && !exposed.isEmpty()) {
             return Verdict.notApplicable("exposed, and there is no fix yet: %s", Plural.list(exposed, SHOWN));
         }
-        String advisories =
-                note("exposed", exposed) + note("misspelled or not installed", matched.advisories(Answer.State.NOT_INSTALLED));
+        String advisories = note("exposed", exposed)
+                + note("misspelled or not installed", matched.advisories(Answer.State.NOT_INSTALLED));
         if (data.feeds().isEmpty()) {
             return Verdict.notApplicable(
                     "Debian's data is not configured, and none of your advisories is overdue%s", advisories);
@@ -167,12 +167,18 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
                 .comparedOn("overdue", names)
                 .expected("no fix is pending" + limit)
                 .actual(Plural.count(names.size(), "vulnerable package"))
-                .evidence(Stream.concat(overdue.stream()
-                        .map(same -> "%s: %s"
-                                .formatted(
-                                        Exposure.needingLatest(same).describe(),
-                                        Plural.list(
-                                                same.stream().map(Exposure::id).toList(), SHOWN))), formatGap.stream())
+                .evidence(Stream.concat(
+                                overdue.stream()
+                                        .map(same -> "%s: %s"
+                                                .formatted(
+                                                        Exposure.needingLatest(same)
+                                                                .describe(),
+                                                        Plural.list(
+                                                                same.stream()
+                                                                        .map(Exposure::id)
+                                                                        .toList(),
+                                                                SHOWN))),
+                                formatGap.stream())
                         .toList())
                 .advice(
                         "list them: holdfast vulnerabilities",

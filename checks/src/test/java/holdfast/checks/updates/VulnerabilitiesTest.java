@@ -101,6 +101,9 @@ final class VulnerabilitiesTest {
     @Test
     void resultsNameTheGapOfDebsecansFormat() {
         check(CURRENT, "").passes("debsecan's format can omit");
-        check(OLD, "", 90, 31, 90).fails("openssl").showing("debsecan's format can omit").showing("CVE-1");
+        check(OLD, "", 90, 31, 90)
+                .fails("openssl")
+                .showing("debsecan's format can omit")
+                .showing("CVE-1");
     }
 }

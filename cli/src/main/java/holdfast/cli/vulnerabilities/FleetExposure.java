@@ -92,7 +92,8 @@ final class FleetExposure {
                                         .toList()),
                         node));
         matched.advisories(Answer.State.NOT_INSTALLED)
-                .forEach(advisory -> notes.add("%s matches no package on at least one node; check its spelling".formatted(advisory)));
+                .forEach(advisory -> notes.add(
+                        "%s matches no package on at least one node; check its spelling".formatted(advisory)));
         matched.gaps(now).forEach(gap -> put(gaps, gap, node));
         if (data.feeds().isEmpty()) {
             put(gaps, "Debian's data is not configured; use --download or --data", node);

@@ -115,7 +115,9 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
                 options.location().or(() -> Optional.of(options.downloaded()).filter(Files::isDirectory)));
         boolean hasCve = ids.stream().anyMatch(id -> id.matches("(?i)CVE-.*"));
         boolean changelogsSuffice = hasCve && options.location().isEmpty();
-        if (!changelogsSuffice && data.advisories().isEmpty() && data.feeds().values().stream().noneMatch(Reading::isKnown)) {
+        if (!changelogsSuffice
+                && data.advisories().isEmpty()
+                && data.feeds().values().stream().noneMatch(Reading::isKnown)) {
             throw new UsageError(new TreeMap<>(data.feeds())
                             .descendingMap().values().stream()
                                     .flatMap(feed -> feed instanceof Reading.Unknown<?>(var why)
@@ -132,18 +134,23 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
                 hosts,
                 notices,
                 (sessions, nodes, progress) -> new NodeReader(sessions, forks.reads(), progress)
-                        .readAll(nodes, node -> Stream.concat(probe.commands(), changelogs.commands()).toList(), node -> {
-                            fleet.add(
-                                    node.assignment().target().name(),
-                                    node.source().then(probe::read),
-                                    node.source().then(changelogs::read));
-                            return node.state();
-                        }));
+                        .readAll(
+                                nodes,
+                                node -> Stream.concat(probe.commands(), changelogs.commands())
+                                        .toList(),
+                                node -> {
+                                    fleet.add(
+                                            node.assignment().target().name(),
+                                            node.source().then(probe::read),
+                                            node.source().then(changelogs::read));
+                                    return node.state();
+                                }));
         if (format.json()) {
             screen.out().println(ExposureJson.of(fleet));
         } else {
             new ExposureView(screen, fleet, verbose)
-                    .show(RunOptions.program() + " maintain --upgrade " + (fleet.needsReboot ? "--reboot if-needed" : "--in-place")
+                    .show(RunOptions.program() + " maintain --upgrade "
+                            + (fleet.needsReboot ? "--reboot if-needed" : "--in-place")
                             + RunOptions.targetOptions(spec, true));
         }
         return screen.out().checkError() ? 3 : fleet.exitCode();

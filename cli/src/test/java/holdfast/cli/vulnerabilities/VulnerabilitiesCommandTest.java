@@ -18,7 +18,8 @@ final class VulnerabilitiesCommandTest extends OwnState {
 
     private Invocation run(SimulatedCluster cluster, String words) {
         return program()
-                .run(Stream.concat(Stream.of(("vulnerabilities " + words).split(" ")), TokenNodes.with(cluster).stream())
+                .run(Stream.concat(
+                                Stream.of(("vulnerabilities " + words).split(" ")), TokenNodes.with(cluster).stream())
                         .toList());
     }
 
@@ -32,7 +33,9 @@ final class VulnerabilitiesCommandTest extends OwnState {
     @ParameterizedTest
     @ValueSource(strings = {"iso27001", "nis2"})
     void frameworkMapsTheCheck(String name) {
-        assertThat(Invocation.of("checks", "--framework", name, "--format", "json").out()).contains("updates.vulnerabilities");
+        assertThat(Invocation.of("checks", "--framework", name, "--format", "json")
+                        .out())
+                .contains("updates.vulnerabilities");
     }
 
     @Test

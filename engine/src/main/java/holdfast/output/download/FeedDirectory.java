@@ -45,7 +45,8 @@ public final class FeedDirectory {
             Files.newInputStream(file).close();
             return Reading.known(new VulnerabilityData.FeedFile(
                     modified(file), Files.size(file), () -> switch (parse(file, codename, isOfRelease)) {
-                        case Reading.Unknown<DebianFeed>(var why) -> Reading.unknown("cannot use %s: %s; download it again", file, why);
+                        case Reading.Unknown<DebianFeed>(var why) ->
+                            Reading.unknown("cannot use %s: %s; download it again", file, why);
                         case Reading.Known<DebianFeed> known -> known;
                     }));
         } catch (IOException e) {

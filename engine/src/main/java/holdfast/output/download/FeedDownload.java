@@ -82,7 +82,8 @@ public record FeedDownload(URI base, Map<String, String> variables, Duration lim
     private static void validate(Path file, List<String> codenames, boolean allowsDebsecan) throws IOException {
         String reason = "";
         for (String codename : codenames) {
-            if (!(FeedDirectory.parse(file, codename, allowsDebsecan) instanceof Reading.Unknown<DebianFeed>(var why))) {
+            if (!(FeedDirectory.parse(file, codename, allowsDebsecan)
+                    instanceof Reading.Unknown<DebianFeed>(var why))) {
                 return;
             }
             reason = why;
