@@ -383,7 +383,7 @@ record Sshd(
     Verdict withoutAgents(Verdict verdict) {
         return verdict instanceof Verdict.Pass && !agents.isEmpty()
                 ? Verdict.unknown(
-                        "sshd is compliant, but logins through %s bypass it; review the users that those access rules allow, and waive this check",
+                        "sshd is compliant, but logins through %s bypass it; review those access rules, then accept this result with 'holdfast waive CHECK --on NODE'",
                         String.join(" and ", agents))
                 : verdict;
     }
