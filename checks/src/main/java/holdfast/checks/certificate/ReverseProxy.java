@@ -19,7 +19,9 @@ import java.util.Set;
  *
  * @param unit its systemd service, or {@code -}
  */
-record ReverseProxy(String port, String program, String unit, List<Certificate> served) {
+record ReverseProxy(String port, String program, String unit, List<Certificate> served, boolean timedOut) {
+
+    private static final int ACME_LIFETIME_DAYS = 100;
 
     static final Probe<List<ReverseProxy>> PROBE = Probe.command(
             "proxmox.reverse-proxies",
@@ -35,12 +37,13 @@ record ReverseProxy(String port, String program, String unit, List<Certificate> 
                 .filter(name -> name.startsWith("proxy "))
                 .sorted()
                 .map(name -> {
-                    String[] words = name.split(" ", 4);
+                    Sections.Section section = sections.section(name).orElseThrow();
+String[] words = name.split(" ", 4);
                     return new ReverseProxy(
                             words[1].replaceFirst(".*:", ""),
                             words[2],
                             words[3],
-                            Certificates.parse(sections.required(name)));
+                            Certificates.parse(section.text()), !section.ok());
                 })
                 .distinct()
                 .toList();
@@ -48,8 +51,11 @@ record ReverseProxy(String port, String program, String unit, List<Certificate> 
 
     /** Returns a served certificate that one of the node's has replaced. */
     Optional<Certificate> outdated(Certificates files, Instant now) {
+        List<Certificate> chain = Certificates.parse(files.chain().certificates());
+        boolean hasOtherChain = files.served().matches(served::contains) && !served.containsAll(chain);
         return served.stream()
-                .filter(old -> files.node().matches(node -> isReplaced(old, node, false, now))
+                .filter(old -> (hasOtherChain && chain.stream().skip(1).anyMatch(issuer -> issuer.subject().equals(old.subject()) && issuer.notAfter().isAfter(old.notAfter())))
+|| files.node().matches(node -> isReplaced(old, node, false, now))
                         || files.served().matches(custom -> isReplaced(old, custom, files.acme(), now)))
                 .findFirst();
     }
@@ -57,11 +63,11 @@ record ReverseProxy(String port, String program, String unit, List<Certificate> 
     /** A proxy may order its own certificate for the same names. ACME clients renew with a third of the lifetime left. */
     private static boolean isReplaced(Certificate old, Certificate current, boolean isAcme, Instant now) {
         boolean sameNames = (!old.subject().isEmpty() && old.subject().equals(current.subject()))
-                || Set.copyOf(old.names()).equals(Set.copyOf(current.names()));
+                || (!old.names().isEmpty() && Set.copyOf(old.names()).equals(Set.copyOf(current.names())));
         Duration lifetime = Duration.between(old.notBefore(), old.notAfter());
         return sameNames
-                && old.notAfter().isBefore(current.notAfter())
-                && ((!isAcme && old.issuer().equals(current.issuer()))
+                && (old.notBefore().isBefore(current.notBefore()) || old.notAfter().isBefore(current.notAfter()))
+                && ((!isAcme && lifetime.toDays() > ACME_LIFETIME_DAYS && old.issuer().equals(current.issuer()))
                         || now.plus(lifetime.dividedBy(4)).isAfter(old.notAfter()));
     }
 

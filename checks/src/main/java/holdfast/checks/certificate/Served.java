@@ -1,5 +1,7 @@
 package holdfast.checks.certificate;
 
+import holdfast.remote.remedy.Change;
+import java.util.Optional;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -37,6 +39,14 @@ public final class Served implements Check.OfNode<Served.Facts> {
 
     record Facts(Certificates files, ApiEndpoint endpoint, Reading<List<ReverseProxy>> proxies, Instant now) {}
 
+    private static final Remedy.Steps RELOAD = Remedy.steps(ApiEndpoint.RELOAD).settlingWithin(ApiEndpoint.SETTLE);
+
+    private static final Change.Precondition KEY_READABLE = new Change.Precondition(
+            "! grep -qs '^[^#]*TLS_KEY_FILE=.' /etc/default/pveproxy || setpriv --reuid www-data --regid www-data --clear-groups"
+                    + " bash -c '. /etc/default/pveproxy && [ -r \"${TLS_KEY_FILE:-/dev/null}\" ]' >/dev/null 2>&1",
+            "pveproxy runs as www-data, which cannot read /etc/default/pveproxy or the key in its TLS_KEY_FILE",
+            "let the group www-data read both files, and enter their directories");
+
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
@@ -64,10 +74,14 @@ public final class Served implements Check.OfNode<Served.Facts> {
                                             old.notAfter().toString().substring(0, 10)),
                             proxy.advice()));
         }
+        Optional<String> unread = switch (facts.proxies()) {
+            case Reading.Unknown<List<ReverseProxy>>(var why) -> Optional.of(why);
+            case Reading.Known<List<ReverseProxy>>(var all) -> all.stream().filter(ReverseProxy::timedOut).findFirst()
+                    .map(proxy -> "%s on port %s timed out".formatted(proxy.program(), proxy.port()));
+        };
         return faults.failure("the node's current certificate on every port")
-                .orElseGet(() -> api instanceof Verdict.Pass
-                                && facts.proxies() instanceof Reading.Unknown<List<ReverseProxy>>(var why)
-                        ? unknown("the certificates of reverse proxies could not be read: %s", why)
+                .orElseGet(() -> api instanceof Verdict.Pass && unread.isPresent()
+                        ? unknown("the certificates of reverse proxies could not be read: %s", unread.get())
                         : api);
     }
 
@@ -116,7 +130,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .expected(disk.fingerprint())
                         .actual(served.fingerprint())
                         .evidence(List.of("served: " + describe(served), file + ": " + describe(disk)))
-                        .remedy(Remedy.steps(ApiEndpoint.RELOAD).settlingWithin(ApiEndpoint.SETTLE));
+                        .remedy(file.equals("pve-ssl.pem") ? RELOAD : RELOAD.given(KEY_READABLE));
             case Reading.Known<Certificate>(var disk)
             when facts.endpoint().foreign().isEmpty()
                     && !facts.endpoint()
@@ -130,7 +144,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .evidence(facts.endpoint().chain().stream()
                                 .map(one -> "served: " + describe(one))
                                 .toList())
-                        .remedy(Remedy.steps(ApiEndpoint.RELOAD).settlingWithin(ApiEndpoint.SETTLE));
+                        .remedy(RELOAD);
             case Reading.Known<Certificate>(var disk)
             when policy.certificates().requireTrusted() && isSelfIssued(facts.files(), served) ->
                 fail("port %d serves a certificate that is self-signed or issued by the cluster CA", port)

@@ -91,17 +91,18 @@ sub grub_menu {
     return $rows;
 }
 
-# Rows: an address of corosync, or a name that does not resolve, and the interface that has it now. An address that a VPN
-# or FRR sets is left out.
+# Rows: an address of corosync, or a name that does not resolve, and the interface that has it now. An address that a VPN,
+# FRR or systemd-networkd sets is left out.
 sub rings {
     my ($interfaces, @names) = @_;
     my %device = reverse((output("ip", "-o", "addr", "show"))[0] =~ /^\d+: ([^\s@]+)\S*\s+inet6? ([0-9a-f.:]+)/mg);
+    my $others = join "\n", map { slurp($_) // "" } "/etc/frr/frr.conf", map { matching_files($_) } "/etc/systemd/network/*.network", "/run/systemd/network/*.network";
     my $rows = "";
     for my $name (@names) {
         my @found = $name =~ /^[\d.]+$/ ? () : (output("getent", "ahosts", $name))[0] =~ /^([0-9a-f.:]+)\s/mg;
         my ($address) = ((grep { $device{$_} } @found), @found, $name);
         my $link = $device{$address} // "-";
-        my $is_foreign = $link =~ /^(?:zt|tap)/ || first_line("/sys/class/net/$link/type") eq "65534" || (slurp("/etc/frr/frr.conf") // "") =~ m{ address \Q$address\E/};
+        my $is_foreign = -e "/sys/class/net/$link/tun_flags" || first_line("/sys/class/net/$link/type") eq "65534" || $others =~ m{\baddress[ =]+\Q$address\E/}i;
         $rows .= "$address\t$link\n" if !$is_foreign || $interfaces =~ m{^address \Q$address\E\b}m;
     }
     return $rows;
@@ -159,7 +160,8 @@ if (-e "/usr/bin/pmxcfs") {
     });
     my $corosync = (slurp("/etc/corosync/corosync.conf") // "") =~ s/^\s*#.*//mgr;
     section("qdevice") if $corosync =~ /^\s*device\s*\{/m;
-    my ($node) = grep { /^\s*name\s*:\s*\Q$me\E\s*$/m } $corosync =~ /^\s*node\s*\{([^}]*)/mg;
+    my $mine = join "|", map { quotemeta } $me, own_addresses();
+    my ($node) = grep { /^\s*(?:name|ring\d_addr)\s*:\s*(?:$mine)\s*$/m } $corosync =~ /^\s*node\s*\{([^}]*)/mg;
     section("rings", rings($interfaces, $node =~ /^\s*ring\d_addr\s*:\s*(\S+)/mg)) if $node && $interfaces =~ /^address | dhcp$/m;
 }
 # At the next boot, a Proxmox VE service replaces /etc/network/interfaces with this file.

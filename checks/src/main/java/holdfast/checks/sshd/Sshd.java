@@ -383,7 +383,7 @@ record Sshd(
     Verdict withoutAgents(Verdict verdict) {
         return verdict instanceof Verdict.Pass && !agents.isEmpty()
                 ? Verdict.unknown(
-                        "sshd is compliant, but logins through %s bypass it; review those access rules, then accept this result with 'holdfast waive CHECK --on NODE'",
+                        "sshd is compliant, but %s may accept logins without it: review those access rules; a waiver would also hide later failures of sshd",
                         String.join(" and ", agents))
                 : verdict;
     }

@@ -30,5 +30,8 @@ sub former_servers {
         ntp => ["/etc/ntp.conf"],
         openntpd => ["/etc/openntpd/ntpd.conf"]);
     my @servers = $daemon eq "systemd-timesyncd" ? timesyncd_servers() : map { ntpd_servers($_, 0) } @{ $files{$daemon} // [] };
-    return map { "$daemon\t$_\n" } grep { !/^127[.]127[.]|[.]debian[.]pool[.]ntp[.]org\t/ } @servers;
+    @servers = grep { !/^127[.]127[.]|[.]debian[.]pool[.]ntp[.]org\t/ } @servers or return;
+    # A removed package leaves its configuration, and a masked unit.
+    return if (output("dpkg-query", "-W", "-f", '${db:Status-Status}', $daemon))[0] !~ /(?<!not-)installed/;
+    return map { "$daemon\t$_\n" } @servers;
 }

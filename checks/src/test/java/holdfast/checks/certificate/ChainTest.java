@@ -36,6 +36,7 @@ final class ChainTest {
     void everyCaOnThePathCounts() {
         expiry(EXPIRED, TRUSTED).fails("CA CN=Issuing expired 2 days ago").advising("pvenode cert set");
         expiry(ROOT.signs(ISSUING, in(3)), "").fails("CA CN=Issuing expires in 3 days");
+        expiry(EXPIRED, VALID + TRUSTED).fails("CA CN=Issuing expired");
         expiry(VALID, ROOT.signs(ROOT, in(3))).fails("CA CN=Root expires in 3 days");
         expiry(CROSS + VALID, OLD_ROOT.signs(OLD_ROOT, in(700))).fails("CA CN=Root expired");
     }
@@ -103,6 +104,8 @@ final class ChainTest {
                 .advising("systemctl reload-or-restart nginx.service");
         behindProxy(new CertificateNode(), "", 124).isUnknown("reverse proxies");
         behindProxy(new CertificateNode(), LEAF, 0).passes();
+        behindProxy(new CertificateNode().custom(LEAF + VALID), LEAF + EXPIRED, 0).fails("nginx");
+        behindProxy(new CertificateNode().custom(LEAF + VALID), LEAF + VALID, 0).passes();
     }
 
     @Test

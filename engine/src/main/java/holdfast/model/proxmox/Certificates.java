@@ -96,7 +96,8 @@ public record Certificates(
                 new CertificateChain(
                         chain(sections.text(!absent && hasKey ? "pveproxy-ssl.pem" : "pve-ssl.pem")
                                 .orElse("")),
-                        chain(sections.text("roots").orElse(""))));
+                        // An intermediate CA in the node's store does not help its clients.
+chain(sections.text("roots").orElse("")).stream().filter(root -> root.getSubjectX500Principal().equals(root.getIssuerX500Principal())).toList()));
     }
 
     /** Returns the certificate that pveproxy should serve: the custom one if its key exists. */
@@ -119,7 +120,7 @@ public record Certificates(
         return parse(chain(text));
     }
 
-    static List<Certificate> parse(List<X509Certificate> chain) {
+    public static List<Certificate> parse(List<X509Certificate> chain) {
         List<Certificate> found = new ArrayList<>();
         for (X509Certificate x509 : chain) {
             try {

@@ -1,6 +1,6 @@
 # Root's logins to the other members, all at once, and then from each of them back to this one. Given: sections.pl, etc-pve.pl, and peer-ssh.sh as an argument.
 my ($function) = @ARGV;
-# The function runs in other shells, also on other members, which do not apply the time factor.
+my $factor = $ENV{HOLDFAST_TIME_FACTOR} // 1;
 mounted();
 my $members = needed("/etc/pve/.members");
 my ($me) = $members =~ /"nodename":\s*"([A-Za-z0-9-]+)"/ or give_up("/etc/pve/.members does not contain the node's name");
@@ -34,7 +34,7 @@ for my $in (@running) {
 # A change on this node breaks logins to it, which the others have cached, or which a member outside the inventory never tries.
 # One at a time, to stay below MaxStartups.
 for my $peer ($own ? @reached : ()) {
-    login("return", @$peer, "$function\npeer_ssh $me $own true -oLogLevel=VERBOSE") if time - $begun < 8 * ($ENV{HOLDFAST_TIME_FACTOR} // 1);
+    login("return", @$peer, "$function\nHOLDFAST_TIME_FACTOR=$factor\npeer_ssh $me $own true -oLogLevel=VERBOSE") if time - $begun < 8 * ($ENV{HOLDFAST_TIME_FACTOR} // 1);
 }
 # Retry a connection that is dropped before sshd's banner while time remains; newer clients report this only in verbose
 # mode. Retry nothing else: failed logins count against this member.

@@ -113,7 +113,7 @@ final class RemainingKeys {
             unread(node, found.limits(), FollowUp.Kind.REVIEW, !linux.keys().isEmpty(), all);
             found.agents()
                     .forEach(agent -> all.add(FollowUp.review(
-                            "%s on %s accepts logins by its own access rules. Remove the person there too"
+                            "%s on %s may accept logins by its own access rules. Remove the person there too"
                                     .formatted(Clean.line(agent, 80), node.name()),
                             "")));
         }
