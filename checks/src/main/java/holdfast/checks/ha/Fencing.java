@@ -1,5 +1,6 @@
 package holdfast.checks.ha;
 
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -12,7 +13,6 @@ import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
-import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.GuestConfig;
@@ -106,10 +106,9 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                 .map(View::status)
                 .max(Comparator.comparingLong(one -> one.ha().timestamp()))
                 .orElseThrow();
-        return open(views)
-                .or(() -> inactive(status, views))
-                .or(() -> armed(views))
-                .or(() -> unrecoverable(views, status.ha()))
+        // A stopped service also leaves the watchdog unarmed and its member unavailable as a target.
+        return Faults.all(List.of(open(views), inactive(status, views)))
+                .or(() -> Faults.all(List.of(armed(views), unrecoverable(views, status.ha()))))
                 .or(() -> Optional.of(status.unrecognized())
                         .filter(lines -> !lines.isEmpty())
                         .map(Verdict::unrecognized))
@@ -150,15 +149,12 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
 
     private static Optional<Verdict> inactive(HaStatus status, List<View> views) {
         List<HaStatus.Fault> faults = status.faults();
-        return faults.stream()
-                .findFirst()
-                .map(first -> FaultId.addTo(
-                                fail("%s%s", first.text(), Plural.moreClauses(faults.size(), 1)),
-                                faults.stream().map(HaStatus.Fault::id))
-                        .expected(
+        if (faults.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Faults.of(faults.stream().map(fault -> new FaultMessage(fault.id(), fault.text())))
+.expected(
                                 "an active HA manager, a running agent on each member, and no resource in error or frozen")
-                        .actual(first.text())
-                        .evidence(faults.stream().map(HaStatus.Fault::text).toList())
                         .alsoEvidence(evidence(views))
                         .remedy(Remedy.refused(
                                 "HA may have been stopped intentionally, and starting it can migrate or restart guests",

@@ -1,5 +1,6 @@
 package holdfast.checks.host;
 
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.notApplicable;
 
 import holdfast.audit.check.Check;
@@ -111,16 +112,9 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
     }
 
     private static Verdict.Fail merged(List<Verdict.Fail> failures) {
-        return new Verdict.Fail(
-                joined(failures, Verdict::because),
-                joined(failures, Verdict.Fail::expected),
-                joined(failures, Verdict.Fail::actual),
-                failures.stream().flatMap(one -> one.evidence().stream()).toList(),
-                Optional.empty(),
-                List.of(),
-                Optional.of(AdminAccountFix.combined(
-                        failures.stream().flatMap(one -> one.remedy().stream()).toList())),
-                failures.stream().flatMap(one -> one.identity().stream()).toList());
+        return Faults.merged(failures)
+                .remedy(AdminAccountFix.combined(
+                        failures.stream().flatMap(one -> one.remedy().stream()).toList()));
     }
 
     private static <T> String joined(List<T> all, Function<? super T, String> text) {

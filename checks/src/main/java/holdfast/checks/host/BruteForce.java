@@ -1,5 +1,6 @@
 package holdfast.checks.host;
 
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -108,8 +109,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
                 .toList();
         return FaultId.addTo(
                         fail(
-                                "%s exceeded 100 failed logins in an hour and is not blocked%s",
-                                evidence.getFirst(), Plural.moreClauses(unblocked.size(), 1)),
+                                "%s exceeded 100 failed logins in an hour and %s not blocked", Plural.list(evidence, 10), Plural.of(evidence.size(), "is", "are")),
                         unblocked.stream()
                                 .map(attacker -> FaultId.of("not-banned", attacker.address(), attacker.method())))
                 .expected("a ban after a few failures")
@@ -130,12 +130,8 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
                 required.orElse(List.of()),
                 policy.pveproxy().port());
         if (!faults.isEmpty()) {
-            return FaultId.addTo(
-                            fail("%s", faults.getFirst().text()),
-                            faults.stream().map(FaultMessage::id))
+            return Faults.of(faults.stream())
                     .expected("active jails for all SSH and API ports, with members and admin networks exempt")
-                    .actual(faults.getFirst().text())
-                    .evidence(faults.stream().map(FaultMessage::text).toList())
                     .remedy(setUp(facts, policy));
         }
         return required.isPresent()

@@ -1,6 +1,7 @@
 package holdfast.checks.host;
 
-import static holdfast.audit.check.Verdict.fail;
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.remote.remedy.Remedy.refused;
@@ -108,15 +109,18 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
         }
         violations.sort(Comparator.comparing(Violation::severity).reversed());
         if (!violations.isEmpty()) {
-            return FaultId.addTo(
-                            fail("%s%s", violations.getFirst().message(), Plural.moreClauses(violations.size(), 1)),
-                            violations.stream().map(Violation::id))
-                    .severity(violations.getFirst().severity())
+            Remedy remedy = remedy(violations, facts, policy);
+            ManagedAccounts managed = facts.managed().orElse(ManagedAccounts.NONE);
+            List<FaultId> fixable = violations.stream()
+                    .filter(one -> remedy instanceof Remedy.Steps && !managed.contains(one.account().name()))
+                    .map(Violation::id)
+                    .toList();
+            return Faults.of(violations.stream().map(one -> new FaultMessage(one.id(), one.message())), fixable::contains)
+.severity(violations.getFirst().severity())
                     .expected(
                             "only root, holdfast's login user, and the accounts in host.root_users and sshd.break_glass")
                     .actual(names(violations))
-                    .evidence(violations.stream().map(Violation::message).toList())
-                    .remedy(remedy(violations, facts, policy));
+                    .remedy(remedy);
         }
         List<String> unread = accounts.withUnknownRules().stream()
                 .filter(user -> !named.contains(user))

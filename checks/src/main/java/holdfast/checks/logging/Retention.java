@@ -1,6 +1,6 @@
 package holdfast.checks.logging;
 
-import static holdfast.audit.check.Verdict.fail;
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.pass;
 
 import holdfast.audit.check.Check;
@@ -143,20 +143,20 @@ public final class Retention implements Check.OfNode<Retention.Facts> {
                             facts.rotation().map(Rotation::observed).orElse("the access log is never rotated"),
                             "logrotate -d /etc/logrotate.conf");
         }
-        Verdict.Fail failed = FaultId.addTo(
-                        fail("%s%s", faults.getFirst().text(), Plural.moreClauses(faults.size(), 1)),
-                        faults.stream().map(FaultMessage::id))
-                .expected("logs on disk for at least " + Plural.count(days, "day"))
-                .actual(faults.getFirst().text())
-                .evidence(faults.stream().map(FaultMessage::text).toList())
+        Verdict.Fail failed = Faults.of(faults.stream())
+.expected("logs on disk for at least " + Plural.count(days, "day"))
                 .alsoEvidence(List.of(tasks));
         if (gaps.isEmpty()) {
             return failed.remedy(remedy(facts, days));
         }
         // log2ram copies the logs to disk, so only a crash loses some.
         boolean isCopied = faults.stream().allMatch(fault -> fault.text().endsWith(" log2ram mount"));
+        List<String> advice = new ArrayList<>(gaps.stream().map(Gap::advice).distinct().toList());
+        if (faults.size() > gaps.size()) {
+            advice.add("then fix the retention: holdfast fix --checks logging.retention");
+        }
         return (isCopied ? failed.severity(Severity.LOW) : failed)
-                .advice(gaps.stream().map(Gap::advice).distinct().toArray(String[]::new));
+                .advice(advice.toArray(String[]::new));
     }
 
     private static Remedy remedy(Facts facts, int days) {

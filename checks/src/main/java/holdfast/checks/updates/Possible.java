@@ -1,6 +1,7 @@
 package holdfast.checks.updates;
 
-import static holdfast.audit.check.Verdict.fail;
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
@@ -80,11 +81,14 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
         faults.addAll(securityComponents(facts.apt()));
         faults.addAll(pins(facts.apt()));
         if (!faults.isEmpty()) {
-            Verdict.Fail failure = failure(faults);
-            return release.flatMap(one -> policy.updates()
-                            .channel()
-                            .flatMap(channel -> RepositoryFix.of(facts.apt(), one, channel, !mixed.isEmpty())))
-                    .map(remedy -> failure.remedy(remedy.advising(advice(faults, remedy))))
+            Optional<Remedy> fix = release.flatMap(one -> policy.updates()
+                    .channel()
+                    .flatMap(channel -> RepositoryFix.of(facts.apt(), one, channel, !mixed.isEmpty())));
+            List<FaultId> fixable = fix.filter(Remedy.Steps.class::isInstance).isPresent()
+                    ? ofProxmox(facts, policy).stream().map(Fault::id).toList()
+                    : List.of();
+            Verdict.Fail failure = failure(faults, fixable);
+            return fix.map(remedy -> failure.remedy(remedy.advising(advice(faults, fixable, remedy))))
                     .orElse(failure);
         }
         if (!isSupported && extended.isEmpty()) {
@@ -117,40 +121,36 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
     /** The fix is responsible only for the repositories of Proxmox VE and Ceph. */
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
-        List<Fault> faults = repositories(facts.apt(), policy, one -> one.isPve() || one.isOfficial());
+        List<Fault> faults = ofProxmox(facts, policy);
         return faults.isEmpty()
                 ? pass("apt fetched the Proxmox repositories").evidence("current lists", "/var/lib/apt/lists")
-                : failure(faults);
+                : failure(faults, List.of());
     }
 
-    /** A fix's own steps replace the advice for the faults that it addresses. */
-    private static List<String> advice(List<Fault> faults, Remedy remedy) {
+    private static List<Fault> ofProxmox(Facts facts, Policy policy) {
+        return repositories(facts.apt(), policy, one -> one.isPve() || one.isOfficial());
+    }
+
+    /** A fix's own steps replace the advice for the faults that it addresses, but do not enable the timer. */
+    private static List<String> advice(List<Fault> faults, List<FaultId> fixable, Remedy remedy) {
         return Stream.concat(
                         faults.stream()
                                 .filter(
-                                        fault -> remedy instanceof Remedy.Refused
-                                                || fault.id()
-                                                        .key()
-                                                        .matches(
-                                                                "end-of-life|no-security-(repository|component)|pinned-out|lists-stale"))
+                                        fault -> !fixable.contains(fault.id()) || fault.id().key().equals("lists-stale"))
                                 .map(Fault::advice),
                         remedy.advice().stream())
                 .distinct()
                 .toList();
     }
 
-    private static Verdict.Fail failure(List<Fault> faults) {
+    private static Verdict.Fail failure(List<Fault> faults, List<FaultId> fixable) {
         List<Fault> sorted = faults.stream()
                 .sorted(Comparator.comparing(Fault::severity).reversed())
                 .toList();
-        return FaultId.addTo(
-                        fail("%s%s", sorted.getFirst().message(), Plural.moreClauses(sorted.size(), 1)),
-                        sorted.stream().map(Fault::id))
-                .severity(sorted.getFirst().severity())
+        return Faults.of(sorted.stream().map(fault -> new FaultMessage(fault.id(), fault.message())), fixable::contains)
+.severity(sorted.getFirst().severity())
                 .expected(
                         "a supported release, with Proxmox and security repositories that were updated in the last 3 days")
-                .actual(Plural.count(sorted.size(), "fault"))
-                .evidence(sorted.stream().map(Fault::message).toList())
                 .advice(sorted.stream().map(Fault::advice).distinct().toArray(String[]::new));
     }
 

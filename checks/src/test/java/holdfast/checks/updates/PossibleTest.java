@@ -154,4 +154,12 @@ final class PossibleTest {
         check(changed("deb.debian.org - trixie main Debian trixie", "example.com - buster main Vendor buster"))
                 .passes();
     }
+
+    @Test
+    void endOfLifeDoesNotHideTheFixableFault() {
+        check(pve(8, recorded("pve9-installed").replace("trixie", "bookworm")))
+                .under(PUBLIC)
+                .fails("end of life in 2026-08 [manual fix]; ")
+                .fails("requires a subscription [fixable by holdfast]");
+    }
 }

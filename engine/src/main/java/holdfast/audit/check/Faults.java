@@ -1,5 +1,11 @@
 package holdfast.audit.check;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.function.Predicate;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.HashSet;
 import holdfast.base.text.Plural;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -10,9 +16,15 @@ import java.util.Set;
 /** Collects the faults that a check finds, and turns them into one failure. */
 public final class Faults {
 
-    private static final int SHOWN = 3;
+    /** Beyond this number, only faults and steps of a further kind are shown. */
+    private static final int SHOWN = 10;
+    /** A finding cuts its message at 1,000 characters, and its actual value at 400. */
+    private static final int MESSAGE_LENGTH = 980;
+
+    private static final int ACTUAL_LENGTH = 380;
 
     private final List<FaultMessage> faults = new ArrayList<>();
+    private final Set<String> kinds = new HashSet<>();
     private final Set<String> advice = new LinkedHashSet<>();
 
     /**
@@ -22,24 +34,82 @@ public final class Faults {
      */
     public void add(FaultId id, String text, String step) {
         faults.add(new FaultMessage(id, text));
-        if (advice.size() < 2 * SHOWN) {
+        if (kinds.add(id.key()) || advice.size() < SHOWN) {
             advice.add(step);
         }
     }
 
     /** Returns the failure, or nothing if there is no fault. */
     public Optional<Verdict> failure(String expected) {
-        if (faults.isEmpty()) {
-            return Optional.empty();
+        return faults.isEmpty()
+                ? Optional.empty()
+                : Optional.of(of(faults.stream()).expected(expected).advice(advice.toArray(String[]::new)));
+    }
+
+    /** Returns a failure that shows each fault, for a check whose fix covers all of them or none. */
+    public static Verdict.Fail of(Stream<FaultMessage> faults) {
+        return of(faults, id -> false);
+    }
+
+    /** Returns a failure that shows each fault, and marks each one if the fix covers only some. */
+    public static Verdict.Fail of(Stream<FaultMessage> faults, Predicate<FaultId> isFixable) {
+        List<FaultMessage> all = faults.toList();
+        List<FaultId> ids = all.stream().map(FaultMessage::id).toList();
+        List<FaultMessage> marked = ids.stream().allMatch(isFixable) || ids.stream().noneMatch(isFixable)
+                ? all
+                : all.stream()
+                        .map(fault -> new FaultMessage(
+                                fault.id(),
+                                fault.text() + (isFixable.test(fault.id()) ? " [fixable by holdfast]" : " [manual fix]")))
+                        .toList();
+        return FaultId.addTo(Verdict.fail("%s", listed(marked, MESSAGE_LENGTH)), ids.stream())
+                .actual(listed(all, ACTUAL_LENGTH))
+                .evidence(marked.stream().map(FaultMessage::text).distinct().toList());
+    }
+
+    /** The first fault of each kind has precedence, so that many faults of one kind do not hide another kind. */
+    private static String listed(List<FaultMessage> faults, int length) {
+        List<String> texts = faults.stream().map(FaultMessage::text).distinct().toList();
+        Map<String, String> firsts = new LinkedHashMap<>();
+        faults.forEach(fault -> firsts.putIfAbsent(fault.id().key(), fault.text()));
+        Set<String> shown = new HashSet<>();
+        int used = 0;
+        for (String text : Stream.concat(firsts.values().stream(), texts.stream())
+                .distinct()
+                .limit(Math.max(SHOWN, firsts.size()))
+                .toList()) {
+            used += text.length() + 2;
+            if (used <= length || shown.isEmpty()) {
+                shown.add(text);
+            }
         }
-        List<String> texts = faults.stream().map(FaultMessage::text).toList();
-        String message = String.join("; ", texts.subList(0, Math.min(SHOWN, texts.size())));
-        return Optional.of(FaultId.addTo(
-                        Verdict.fail("%s%s", message, Plural.moreClauses(texts.size(), SHOWN)),
-                        faults.stream().map(FaultMessage::id))
-                .expected(expected)
-                .actual(texts.getFirst())
-                .evidence(texts)
-                .advice(advice.toArray(String[]::new)));
+        return joined(texts.stream().filter(shown::contains)) + Plural.moreClauses(texts.size(), shown.size());
+    }
+
+    /** Merges the independent failures of a check without a fix, so that the first does not hide the others. */
+    public static Optional<Verdict> all(List<Optional<Verdict>> results) {
+        List<Verdict.Fail> failures = results.stream()
+                .flatMap(Optional::stream)
+                .map(Verdict.Fail.class::cast)
+                .toList();
+        return failures.isEmpty() ? Optional.empty() : Optional.of(merged(failures));
+    }
+
+    /** Merges failures that have the check's severity. The first remedy applies, with the advice of all. */
+    public static Verdict.Fail merged(List<Verdict.Fail> failures) {
+        List<String> steps = failures.stream().flatMap(one -> one.advice().stream()).distinct().toList();
+        return new Verdict.Fail(
+                joined(failures.stream().map(Verdict::because)),
+                joined(failures.stream().map(Verdict.Fail::expected)),
+                joined(failures.stream().map(Verdict.Fail::actual)),
+                failures.stream().flatMap(one -> one.evidence().stream()).distinct().toList(),
+                Optional.empty(),
+                steps,
+                failures.getFirst().remedy().map(remedy -> remedy.advising(steps)),
+                failures.stream().flatMap(one -> one.identity().stream()).toList());
+    }
+
+    private static String joined(Stream<String> texts) {
+        return texts.distinct().collect(Collectors.joining("; "));
     }
 }
