@@ -101,8 +101,7 @@ public final class AccessCanCommand implements Callable<Integer> {
             new AccessView(screen).impacts(changed, false);
         }
         // A script that reads the output must not mistake an empty file for success.
-        if (screen.out().checkError()) {
-            screen.err().println("holdfast: failed to write the output");
+        if (screen.checkWriteError()) {
             return 3;
         }
         return switch (decision) {

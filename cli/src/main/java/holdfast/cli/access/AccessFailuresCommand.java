@@ -107,8 +107,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
         } else {
             show(screen, nodes, hours);
         }
-        if (screen.out().checkError()) {
-            screen.err().println("holdfast: failed to write the output");
+        if (screen.checkWriteError()) {
             return 3;
         }
         return nodes.stream().allMatch(node -> node.logins().isKnown()) ? 0 : 3;

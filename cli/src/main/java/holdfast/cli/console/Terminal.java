@@ -1,5 +1,6 @@
 package holdfast.cli.console;
 
+import java.io.IOException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -92,7 +93,35 @@ public record Terminal(
     }
 
     private static PrintStream stream(FileDescriptor descriptor) {
-        return new PrintStream(new FileOutputStream(descriptor), true, StandardCharsets.UTF_8);
+        return new ProcessStream(new FileOutputStream(descriptor));
+    }
+
+    /** A standard stream of the process. */
+    static final class ProcessStream extends PrintStream {
+        private final FileOutputStream file;
+
+        ProcessStream(FileOutputStream file) {
+            super(file, true, StandardCharsets.UTF_8);
+            this.file = file;
+        }
+
+        /** A pipe has no position. The message of a write error would not do, because it depends on the locale. */
+        boolean isPipe() {
+            try {
+                return file.getChannel().position() < 0;
+            } catch (IOException e) {
+                return true;
+            }
+        }
+    }
+
+    /** Whether output was lost. This is reported, unless a reader such as {@code head} has closed the pipe. */
+    public boolean checkWriteError() {
+        boolean failed = out.checkError();
+        if (failed && !(out instanceof ProcessStream stream && stream.isPipe())) {
+            err.println("holdfast: failed to write the result");
+        }
+        return failed;
     }
 
     public Terminal withoutColour() {

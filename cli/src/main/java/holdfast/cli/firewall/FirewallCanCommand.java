@@ -94,8 +94,7 @@ public final class FirewallCanCommand implements Callable<Integer> {
             results.forEach(result -> show(screen, result));
         }
         // A consumer must not interpret empty output as "blocked".
-        if (screen.out().checkError()) {
-            screen.err().println("holdfast: failed to write the result");
+        if (screen.checkWriteError()) {
             return 3;
         }
         return switch (FirewallPoll.overall(results)) {

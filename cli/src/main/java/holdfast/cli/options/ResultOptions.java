@@ -90,8 +90,7 @@ public final class ResultOptions {
         } catch (IOException e) {
             throw new IllegalStateException("a PrintStream does not throw", e);
         }
-        if (screen.out().checkError()) {
-            screen.err().println("holdfast: failed to write the result");
+        if (screen.checkWriteError()) {
             return false;
         }
         return true;

@@ -133,8 +133,7 @@ public final class QuorumCommand implements Callable<Integer> {
             new QuorumView(screen).show(run);
         }
         // A consumer must not interpret empty output as GO.
-        if (screen.out().checkError()) {
-            screen.err().println("holdfast: failed to write the result");
+        if (screen.checkWriteError()) {
             return 3;
         }
         return run.exitCode();

@@ -59,8 +59,7 @@ record TokenContext(FleetContext fleet, int forks, LiveProgress progress, List<A
             screen.err().println("holdfast: " + Clean.line(String.valueOf(e.getMessage()), 1000));
             return 3;
         }
-        if (screen.out().checkError()) {
-            screen.err().println("holdfast: failed to write the output");
+        if (screen.checkWriteError()) {
             return 3;
         }
         return code;
