@@ -1,5 +1,7 @@
 package holdfast.checks.access;
 
+import holdfast.base.text.Cidr;
+import java.util.stream.Stream;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
@@ -18,8 +20,8 @@ import java.util.stream.Collectors;
 /** Without verified TLS, an attacker between a node and its directory server can read passwords or forge logins. */
 @CheckInfo(
         id = "access.realm-encryption",
-        title = "LDAP and AD realms use TLS with certificate verification",
-        problem = "An LDAP or AD realm does not use TLS with certificate verification",
+        title = "LDAP, AD and OpenID realms use TLS with certificate verification",
+        problem = "An LDAP, AD or OpenID realm does not use TLS with certificate verification",
         severity = Severity.HIGH,
         tags = {"realms", "tls"},
         references = {
@@ -28,6 +30,9 @@ import java.util.stream.Collectors;
         })
 public final class RealmEncryption implements AccessCheck {
 
+    private static final String ISSUER = "issuer-url";
+    private static final String OTHER_REALM = "make sure that an administrator in another realm can log in";
+
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
         return Access.evaluate(members, List.of(Observed.REALMS), access -> evaluate(access));
@@ -35,40 +40,38 @@ public final class RealmEncryption implements AccessCheck {
 
     private static Verdict evaluate(Access access) {
         List<Realm> realms = access.files().realms().values().stream()
-                .filter(Realm::isDirectory)
+                .filter(realm -> realm.isDirectory() || realm.option(ISSUER).isPresent())
                 .toList();
         if (realms.isEmpty()) {
-            return notApplicable("no LDAP or AD realm is configured");
+            return notApplicable("no LDAP, AD or OpenID realm is configured");
         }
         List<Violation> insecure = realms.stream()
-                .filter(realm -> realm.mode().equals("ldap") || !realm.flag("verify"))
-                .map(RealmEncryption::violationOf)
+                .filter(realm -> realm.isDirectory() ? realm.mode().equals("ldap") || !realm.flag("verify") : !realm.option(ISSUER).orElse("").matches("(?i)https://.*"))
+                .map(realm -> realm.isDirectory() ? violationOf(realm) : unencryptedIssuer(realm))
                 .toList();
         if (insecure.isEmpty()) {
             return pass(
                     "%s",
                     realms.stream()
-                            .map(realm -> "%s: %s, verified".formatted(realm.name(), realm.mode()))
+                            .map(realm -> "%s: %s, verified".formatted(realm.name(), realm.isDirectory() ? realm.mode() : "https"))
                             .collect(Collectors.joining("; ")));
         }
         return AdvisedRemedy.refused(
-                        "all users of the realm would be locked out if the directory server does not support TLS or a node does not trust its CA")
+                        "all users of the realm would be locked out if its server does not support TLS or a node does not trust its CA")
                 .on(failFor("realms where an attacker could intercept passwords or forge directory responses", insecure)
-                        .expected("mode ldaps or ldap+starttls, and verify 1"));
+                        .expected("mode ldaps or ldap+starttls, and verify 1; for OpenID, an https issuer"));
     }
 
     private static Violation violationOf(Realm realm) {
         boolean clear = realm.mode().equals("ldap");
         String server = realm.option("server1").orElse("SERVER");
-        String port = realm.option("port").filter(number -> clear).isPresent() ? " --port 636" : "";
-        String authority = realm.option("capath").orElse("/etc/ssl/certs");
-        boolean startTls = realm.mode().equals("ldap+starttls");
-        String testCommand = "openssl s_client -connect %s%s -verify_return_error -CApath %s </dev/null"
-                .formatted(
-                        PveumAdvice.quote(server + ":"
-                                + (clear ? "636" : realm.option("port").orElse(startTls ? "389" : "636"))),
-                        startTls ? " -starttls ldap" : "",
-                        PveumAdvice.quote(authority));
+        // A global catalog has its own TLS port, and port 636 would not find the users of other domains.
+        String port = clear
+                ? realm.option("port").orElse("").equals("3268") ? "3269" : "636"
+                : realm.option("port").orElse(realm.mode().equals("ldaps") ? "636" : "389");
+        String testCommand = PveumAdvice.chain(Stream.concat(Stream.of(server), realm.option("server2").stream())
+                .map(host -> test(realm, host, port))
+                .toList());
         return violation(
                 Fault.of("unverified-directory", realm.name())
                         .with("type", realm.type())
@@ -78,14 +81,39 @@ public final class RealmEncryption implements AccessCheck {
                 "%s (%s)".formatted(realm.name(), clear ? "unencrypted" : "certificate not verified"),
                 "domains.cfg: realm %s, %s, server %s, mode %s, verify %s"
                         .formatted(realm.name(), realm.type(), server, realm.mode(), realm.flag("verify") ? "1" : "0"),
-                "make sure that an administrator in another realm can log in",
+                OTHER_REALM,
+                realm.option("capath")
+                        .map(path -> "make sure that %s has the server's CA on every node".formatted(PveumAdvice.quote(path)))
+                        .orElse("if you use a private CA, copy it to /usr/local/share/ca-certificates/NAME.crt on every node, and run: update-ca-certificates"),
                 "verify that each node trusts the server's certificate: " + testCommand,
-                "then run on one node: %s && pveum realm modify %s --mode %s --verify 1%s"
+                "if that reports a mismatch, enter the names from the certificates, and scan again: pveum realm modify %s --server1 NAME%s"
+                        .formatted(PveumAdvice.quote(realm.name()), realm.option("server2").isPresent() ? " --server2 NAME2" : ""),
+                "then run on one node: %s && pveum realm modify %s --mode %s --verify 1%s --check-connection 1"
                         .formatted(
                                 testCommand,
                                 PveumAdvice.quote(realm.name()),
                                 clear ? "ldaps" : PveumAdvice.quote(realm.mode()),
-                                port),
-                "if you use a private CA, add it to /usr/local/share/ca-certificates on every node and run update-ca-certificates");
+                                clear && realm.option("port").isPresent() ? " --port " + port : ""));
+    }
+
+    /** Verifies the chain and the name, as a login does. Like capath, -CAstore takes a file or a directory. */
+    private static String test(Realm realm, String host, String port) {
+        return "openssl s_client -connect %s%s -brief -verify_return_error %s %s -CAstore %s </dev/null"
+                .formatted(
+                        PveumAdvice.quote((host.contains(":") ? "[" + host + "]" : host) + ":" + port),
+                        realm.mode().equals("ldap+starttls") ? " -starttls ldap" : "",
+                        Cidr.parse(host).isPresent() ? "-verify_ip" : "-verify_hostname",
+                        PveumAdvice.quote(host),
+                        PveumAdvice.quote(realm.option("capath").orElse("/etc/ssl/certs")));
+    }
+
+    private static Violation unencryptedIssuer(Realm realm) {
+        return violation(
+                Fault.of("unencrypted-issuer", realm.name()),
+                realm.name() + " (unencrypted OpenID issuer)",
+                "domains.cfg: realm %s, openid, issuer-url without https".formatted(realm.name()),
+                OTHER_REALM,
+                "enable HTTPS at the provider, and verify on each node that it reports the new URL as its issuer: curl -fsS HTTPS_URL/.well-known/openid-configuration",
+                "then run on one node: pveum realm modify %s --issuer-url HTTPS_URL".formatted(PveumAdvice.quote(realm.name())));
     }
 }

@@ -45,6 +45,24 @@ final class RealmEncryptionTest {
                 .passes("corp: ldaps, verified")
                 .neverPassesUnread()
                 .detectsMutations();
-        bench(new RealmEncryption(), alice("").source()).skips("no LDAP or AD realm is configured");
+        bench(new RealmEncryption(), alice("").source()).skips("no LDAP, AD or OpenID realm is configured");
+    }
+
+    @Test
+    void adviceVerifiesTheNamesOfBothServersWithTheRealmsCa() {
+        String realm = "ad: corp\n\tserver1 2001:db8::5\n\tserver2 dc2.test\n\tport 3268\n\tcapath /etc/pve/ca.pem\n";
+        bench(new RealmEncryption(), alice("").realms(realm).source())
+                .advising("-connect '[2001:db8::5]:3269' -brief -verify_return_error -verify_ip '2001:db8::5'")
+                .advising("-verify_hostname 'dc2.test' -CAstore '/etc/pve/ca.pem' </dev/null && pveum realm modify")
+                .advising("--port 3269 --check-connection 1");
+    }
+
+    @Test
+    void openIdIssuerNeedsHttps() {
+        bench(new RealmEncryption(), alice("").realms("openid: sso\n\tissuer-url http://id.test\n").source())
+                .fails("sso (unencrypted OpenID issuer)")
+                .advising("--issuer-url");
+        bench(new RealmEncryption(), alice("").realms("openid: sso\n\tissuer-url https://id.test\n").source())
+                .passes("sso: https");
     }
 }
