@@ -25,6 +25,7 @@ final class AdviceTest {
                 "on it: ip -s link, and a ping § on it: ip -s link, and a ping § ``",
                 "on it: systemctl status x on each § on it: systemctl status x on each § ``",
                 "name it: pveum user modify a --comment 'runs on ci and it' § name it § pveum user modify a --comment 'runs on ci and it'",
+                "when done: ha-manager remove vm:1 § when done § ha-manager remove vm:1",
                 "an open quote: cat 'a § an open quote: cat 'a § ``",
             })
     void commandFollowsColonOrIsEntireLine(String step, String prose, String copy) {
