@@ -14,9 +14,6 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.AccessList;
-import holdfast.model.access.AccessList.TokenEntry;
-import holdfast.model.access.Pveum;
-import holdfast.model.access.TokenNote;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
@@ -55,14 +52,9 @@ public final class TokenOwnership implements AccessCheck {
     private static Verdict evaluate(Access access, Optional<AccessList> list) {
         List<Violation> tokens = new ArrayList<>();
         for (Token token : access.liveTokens()) {
-            Optional<TokenEntry> entry = list.flatMap(known -> known.token(token.id()));
-            TokenNote note = token.note();
-            boolean hasOwner =
-                    note.owner().isPresent() || entry.flatMap(TokenEntry::owner).isPresent();
-            boolean hasPurpose = note.purpose().isPresent()
-                    || entry.flatMap(TokenEntry::purpose).isPresent();
-            if (!hasOwner || !hasPurpose) {
-                tokens.add(violationOf(token, hasOwner, hasPurpose));
+            TokenComment comment = TokenComment.of(token, list, access.today());
+            if (!comment.hasOwner() || !comment.hasPurpose()) {
+                tokens.add(violationOf(token, comment));
             }
         }
         if (tokens.isEmpty()) {
@@ -79,21 +71,18 @@ public final class TokenOwnership implements AccessCheck {
                 .expected("an owner and a purpose for each token, in the access list or the token's comment");
     }
 
-    private static Violation violationOf(Token token, boolean hasOwner, boolean hasPurpose) {
-        String missing = hasOwner ? "purpose" : hasPurpose ? "owner" : "owner and purpose";
-        String placeholders = (hasOwner ? "" : " owner=NAME") + (hasPurpose ? "" : " purpose=\"PURPOSE\"");
+    private static Violation violationOf(Token token, TokenComment comment) {
+        String missing = comment.hasOwner() ? "purpose" : comment.hasPurpose() ? "owner" : "owner and purpose";
         return violation(
                 Fault.of("undocumented-token", token.id())
-                        .with("owner", hasOwner)
-                        .with("purpose", hasPurpose)
+                        .with("owner", comment.hasOwner())
+                        .with("purpose", comment.hasPurpose())
                         .with("comment", token.comment()),
                 token.id(),
                 line(
                         token.line(),
                         "token %s has no %s; its comment is '%s'"
                                 .formatted(token.id(), missing, Clean.line(token.comment(), 100))),
-                Pveum.LOCALE
-                        + PveumAdvice.modifyToken(
-                                token, "--comment " + PveumAdvice.quote((token.comment() + placeholders).strip())));
+                comment.advice());
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.base.text.Plural.count;
@@ -14,7 +15,6 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.AccessList;
-import holdfast.model.access.Pveum;
 import holdfast.model.access.RotationSchedule;
 import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Token;
@@ -68,26 +68,22 @@ public final class TokenRotation implements AccessCheck {
         for (Token token : access.liveTokens()) {
             Optional<LocalDate> since = schedule.since(token);
             Optional<Long> age = schedule.age(token, today);
+            TokenComment comment = TokenComment.of(token, list, today);
             if (age.isEmpty()) {
-                unknown.add(undated(token, since));
+                unknown.add(undated(token, comment, since));
             } else if (age.get() > schedule.days(token)) {
-                old.add(old(access.config(), token, since.orElseThrow(), today));
+                old.add(old(access.config(), token, comment, since.orElseThrow(), today));
             }
         }
         if (!old.isEmpty()) {
-            List<Violation> all = new ArrayList<>(old);
-            all.addAll(unknown);
             Verdict.Fail fail = failFor(
                             "API tokens with secrets older than %s%s".formatted(Plural.count(limit, "day"), own), old)
-                    .expected("secrets at most %s old%s".formatted(Plural.count(limit, "day"), own));
-            return Access.comparedOn(fail, unknown)
-                    .comparedOn("max-days", limit)
-                    .evidence(all.stream().map(Violation::evidence).toList());
+                    .expected("secrets at most %s old%s".formatted(Plural.count(limit, "day"), own))
+                    .comparedOn("max-days", limit);
+            return unknown.isEmpty() ? fail : Faults.merged(List.of(fail, ofUnknownAge(unknown)));
         }
         if (!unknown.isEmpty()) {
-            return failFor("API tokens with secrets of unknown age", unknown)
-                    .expected("a creation or rotation date for each token, in the access list or the token's comment")
-                    .severity(Severity.LOW);
+            return ofUnknownAge(unknown).severity(Severity.LOW);
         }
         return access.liveTokens().isEmpty()
                 ? pass("there are no unexpired API tokens")
@@ -98,7 +94,20 @@ public final class TokenRotation implements AccessCheck {
                         own);
     }
 
-    private static Violation old(UserConfig config, Token token, LocalDate since, LocalDate today) {
+    private static Verdict.Fail ofUnknownAge(List<Violation> tokens) {
+        return failFor("API tokens with secrets of unknown age", tokens)
+                .expected("a creation or rotation date for each token, in the access list or the token's comment");
+    }
+
+    private static Violation old(UserConfig config, Token token, TokenComment comment, LocalDate since, LocalDate today) {
+        List<String> advice = new ArrayList<>(List.of("create a replacement token with the same permissions: holdfast token rotate %s --secret-file FILE"
+                        .formatted(PveumAdvice.quote(token.id())),
+                "once the old token is no longer used, repeat that command or run: "
+                        + PveumAdvice.removeToken(config, token)));
+        // Otherwise, this command and that of access.token-ownership would overwrite each other's comment.
+        if (comment.hasOwner() && comment.hasPurpose()) {
+            advice.add("or, with libpve-access-control 9.1 or later, regenerate the secret, which invalidates the old one immediately: " + comment.regenerate());
+        }
         return violation(
                 Fault.of("old-secret", token.id()).with("since", since),
                 token.id(),
@@ -109,15 +118,10 @@ public final class TokenRotation implements AccessCheck {
                                         token.id(),
                                         since,
                                         Plural.count(today.toEpochDay() - since.toEpochDay(), "day"))),
-                "create a replacement token with the same permissions: holdfast token rotate %s --secret-file FILE"
-                        .formatted(PveumAdvice.quote(token.id())),
-                "once the old token is no longer used, repeat that command or run: "
-                        + PveumAdvice.removeToken(config, token),
-                "or, with libpve-access-control 9.1 or later, regenerate the secret, which invalidates the old one immediately: "
-                        + PveumAdvice.modifyToken(token, "--regenerate 1"));
+                advice.toArray(String[]::new));
     }
 
-    private static Violation undated(Token token, Optional<LocalDate> since) {
+    private static Violation undated(Token token, TokenComment comment, Optional<LocalDate> since) {
         return violation(
                 Fault.of("undated-secret", token.id())
                         .with("since", since.stream().toList()),
@@ -129,10 +133,6 @@ public final class TokenRotation implements AccessCheck {
                                         token.id(),
                                         since.map(day -> "the date %s is in the future".formatted(day))
                                                 .orElse("no date in the access list or the token's comment"))),
-                "add the secret's creation date to the token's comment: "
-                        + Pveum.LOCALE
-                        + PveumAdvice.modifyToken(
-                                token,
-                                "--comment " + PveumAdvice.quote((token.comment() + " created=YYYY-MM-DD").strip())));
+                comment.advice());
     }
 }

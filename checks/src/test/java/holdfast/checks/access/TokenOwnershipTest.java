@@ -13,7 +13,7 @@ final class TokenOwnershipTest {
                 .failsAs(Severity.LOW, "API tokens without a recorded owner or purpose: ci@pve!run, ci@pve!two")
                 .showing("token ci@pve!run has no owner and purpose; its comment is 'full token'")
                 .showing("token ci@pve!two has no purpose")
-                .advising("--comment 'full token owner=NAME purpose=\"PURPOSE\"'");
+                .advising("--comment 'full token owner=NAME purpose=\"PURPOSE\" created=YYYY-MM-DD'");
     }
 
     @Test

@@ -39,7 +39,7 @@ final class TokenRotationTest {
     void tokenWithoutValidDateFails() {
         ofCi(new TokenRotation(), "token:ci@pve!run:0:1:for the build:\n")
                 .failsAs(Severity.LOW, "API tokens with secrets of unknown age: ci@pve!run")
-                .advising("--comment 'for the build created=YYYY-MM-DD'");
+                .advising("--comment 'for the build owner=NAME purpose=\"PURPOSE\" created=YYYY-MM-DD'");
         ofCi(new TokenRotation(), "token:ci@pve!run:0:1:rotated=2030-01-01:\n")
                 .failsAs(Severity.LOW, "secrets of unknown age")
                 .showing("the date 2030-01-01 is in the future");
@@ -49,6 +49,7 @@ final class TokenRotationTest {
     void oldSecretTakesPrecedenceOverUnknownAge() {
         ofCi(new TokenRotation(), "token:ci@pve!old:0:1:created=2025-01-01:\ntoken:ci@pve!who:0:1::\n")
                 .failsAs(Severity.MEDIUM, "older than 365 days: ci@pve!old")
+                .fails("unknown age: ci@pve!who")
                 .showing("token ci@pve!who: no date");
     }
 
@@ -69,5 +70,20 @@ final class TokenRotationTest {
                 .under(
                         "access: { lists: [ { cluster: pve1, tokens: [ { id: 'ci@pve!run', created: 2026-11-01 } ] } ] }")
                 .passesThoughUnread("1 token has a secret at most 365 days old");
+    }
+
+    @Test
+    void bothChecksAdviseTheSameCommentWithoutTheInvalidDate() {
+        String token = "token:ci@pve!run:0:1:purpose=ci rotated=2030-01-01:\n";
+        String comment = "--comment 'purpose=ci owner=NAME created=YYYY-MM-DD'";
+        ofCi(new TokenRotation(), token).advising(comment);
+        ofCi(new TokenOwnership(), token).advising(comment);
+    }
+
+    @Test
+    void regeneratingRecordsTheNewDate() {
+        ofCi(new TokenRotation(), "token:ci@pve!run:0:1:rotated=2025-01-01 owner=ops purpose=ci:\n")
+                .advising("--regenerate 1 --comment 'owner=ops purpose=ci rotated='\"$(date -uI)\"");
+        ofCi(new TokenRotation(), "token:ci@pve!run:0:1:rotated=2025-01-01:\n").notAdvising("--comment");
     }
 }
