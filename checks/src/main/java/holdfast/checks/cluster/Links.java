@@ -1,5 +1,6 @@
 package holdfast.checks.cluster;
 
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -71,9 +72,7 @@ public final class Links implements Check.OfCluster<MemberState> {
             }
         }
         int wanted = policy.cluster().minLinks();
-        return isolated(cluster, views)
-                .or(() -> down(cluster, views))
-                .or(() -> tooFew(cluster, views, wanted))
+        return Faults.all(List.of(isolated(cluster, views), down(cluster, views), tooFew(cluster, views, wanted)))
                 .or(() -> unread.isEmpty() ? Optional.empty() : Optional.of(unknown("%s", String.join("; ", unread))))
                 .or(() -> Views.noResponse(cluster))
                 .or(() -> Views.unreachable(cluster))
@@ -123,7 +122,10 @@ public final class Links implements Check.OfCluster<MemberState> {
     }
 
     private static Optional<Verdict> down(ClusterState cluster, List<View> views) {
-        List<ClusterState.DeadLink> dead = cluster.deadLinks();
+        List<String> isolated = cluster.isolated().stream().map(member -> member.state().name()).toList();
+        List<ClusterState.DeadLink> dead = cluster.deadLinks().stream()
+                .filter(link -> !isolated.contains(link.from()) && !isolated.contains(link.to()))
+                .toList();
         if (dead.isEmpty()) {
             return Optional.empty();
         }
@@ -167,7 +169,7 @@ public final class Links implements Check.OfCluster<MemberState> {
                                 .remedy(
                                         Remedy.refused(
                                                 "holdfast cannot choose the network for another link, and a wrong corosync.conf stops all members at once",
-                                                "in a copy of /etc/pve/corosync.conf, add a ring1_addr on another network to every node and increase config_version, then move the copy into place (see Corosync Redundancy in the Administration Guide)")));
+                                                "in a copy of /etc/pve/corosync.conf, add the next free ringN_addr, such as ring1_addr, on another network to every node and increase config_version, then move the copy into place (see Corosync Redundancy in the Administration Guide)")));
     }
 
     /** Returns unknown if a link reports no state for an online member. */

@@ -1,5 +1,7 @@
 package holdfast.checks.cluster;
 
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -27,7 +29,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -155,21 +156,20 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         }
         return from.size() == 1
                 ? "root on %s cannot log in to %d members: %s".formatted(Clean.line(first.from(), 64), to.size(), why)
-                : "%s, and %d more".formatted(first.describe(), refusals.size() - 1);
+                : Faults.of(refusals.stream().map(one -> new FaultMessage(one.id(), one.describe()))).because();
     }
 
     private static Remedy remedy(List<FailedLogin> refusals, List<UnknownKeyMember> suspects) {
         List<UnknownKeyMember> causes = suspects.stream()
                 .filter(suspect -> refusals.stream().anyMatch(refusal -> explains(suspect.logins(), refusal)))
                 .toList();
-        Optional<UnknownKeyMember> unlinked =
-                causes.stream().filter(suspect -> !suspect.logins().isLinked()).findFirst();
-        if (unlinked.isPresent()) {
+        String unlinked = causes.stream().filter(suspect -> !suspect.logins().isLinked()).map(UnknownKeyMember::node).collect(Collectors.joining(", "));
+        if (!unlinked.isEmpty()) {
             return refused(
                     "/root/.ssh/authorized_keys on %s is a local file instead of a link to the cluster's file, so its keys could be lost"
-                            .formatted(unlinked.get().node()),
+                            .formatted(unlinked),
                     "back up the file on %s: cp -L /root/.ssh/authorized_keys /root/authorized_keys.kept"
-                            .formatted(unlinked.get().node()),
+                            .formatted(unlinked),
                     "then merge its keys into the cluster's file and restore the link: pvecm updatecerts");
         }
         if (causes.size() == 1

@@ -97,8 +97,8 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
         Collection<Facts> read = Member.known(members).values();
         return read.stream()
                 .filter(facts -> facts.options().contains("insecure"))
-                .findFirst()
                 .map(MigrationEncryption::insecure)
+                .reduce((one, other) -> one instanceof Verdict.Fail || other instanceof Verdict.Pass ? one : other)
                 .orElseGet(() -> read.isEmpty()
                         ? Member.unread(members).orElseThrow()
                         : Verdict.pass("migrations are encrypted")

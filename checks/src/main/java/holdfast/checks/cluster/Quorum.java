@@ -1,5 +1,6 @@
 package holdfast.checks.cluster;
 
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -48,10 +49,8 @@ public final class Quorum implements Check.OfCluster<MemberState> {
         }
         ClusterState cluster = Views.of(members);
         List<String> evidence = evidence(cluster);
-        return lost(cluster, evidence)
-                .or(() -> stopped(cluster, evidence))
+        return Faults.all(List.of(lost(cluster, evidence), stopped(cluster, evidence), pmxcfs(cluster, evidence)))
                 .or(() -> Views.noResponse(cluster))
-                .or(() -> pmxcfs(cluster, evidence))
                 .or(() -> Views.unreachable(cluster))
                 .or(() -> pmxcfsUnread(cluster))
                 .orElseGet(() -> pass(
@@ -143,26 +142,21 @@ public final class Quorum implements Check.OfCluster<MemberState> {
 
     /** corosync becomes quorate a few seconds before pmxcfs does. Until then, /etc/pve is read-only. */
     private static Optional<Verdict> pmxcfs(ClusterState cluster, List<String> evidence) {
-        return cluster.responding().stream()
-                .filter(Quorum::isPmxcfsInquorate)
-                .findFirst()
-                .map(responder -> FaultId.addTo(
-                                fail(
-                                        "corosync is quorate, but pmxcfs on %s is not: /etc/pve is read-only there",
-                                        responder.node()),
-                                Views.ids(cluster))
-                        .comparedOn(
-                                "pmxcfs-not-quorate",
-                                cluster.responding().stream()
-                                        .filter(Quorum::isPmxcfsInquorate)
-                                        .map(ClusterState.RespondingMember::node)
-                                        .toList())
-                        .expected("quorate in /etc/pve/.members")
+        List<String> nodes = cluster.responding().stream()
+                .filter(responder -> responder.count().quorate() && isPmxcfsInquorate(responder))
+                .map(ClusterState.RespondingMember::node)
+                .toList();
+        if (nodes.isEmpty()) {
+            return Optional.empty();
+        }
+        String names = String.join(", ", nodes);
+        return Optional.of(FaultId.addTo(fail("corosync is quorate, but pmxcfs on %s is not: /etc/pve is read-only there", names), Views.ids(cluster))
+                .comparedOn("pmxcfs-not-quorate", nodes)
+                .expected("quorate in /etc/pve/.members")
                         .actual("\"quorate\": 0")
                         .evidence(evidence)
                         .remedy(Views.refused(
-                                "the votes are present, but pmxcfs on %s has not registered them"
-                                        .formatted(responder.node()),
+                                "the votes are present, but pmxcfs on %s has not registered them".formatted(names),
                                 "scan again in a few seconds",
                                 "if the problem persists, check on that node: systemctl status pve-cluster")));
     }

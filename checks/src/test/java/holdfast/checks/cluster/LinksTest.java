@@ -133,4 +133,9 @@ final class LinksTest {
                                 .source())
                 .isUnknown("corosync-cfgtool lists no links");
     }
+
+    @Test
+    void downLinkDoesNotHideMissingLink() {
+        bench(new Links(), in("two-links-one-down").source()).under("cluster: { min_links: 3 }").fails("link 1 between pve1 and pve3").fails("requires 3 links");
+    }
 }

@@ -150,4 +150,11 @@ final class MemberLoginTest {
     void passReportsUntestedPairs() {
         bench(new MemberLogin(), member("pve1", Map.of("pve2", "", "pve3", ""))).passes("2 of the 6 SSH logins");
     }
+
+    @Test
+    void everyFailedLoginAndUnlinkedMemberIsNamed() {
+        bench(new MemberLogin(), member("pve1", Map.of("pve2", DENIED), 0, 0, 1), member("pve2", Map.of("pve1", DENIED), 0, 0, 1))
+                .fails("; pve2 to pve1")
+                .advising("back up the file on pve1, pve2");
+    }
 }

@@ -241,4 +241,11 @@ final class QuorumTest {
                                         absent("corosync.conf") + section("nodename", "cnode1")))
                 .passes();
     }
+
+    @Test
+    void everyMemberWithoutQuorumIsNamed() {
+        FakeSource behind = member(0, COUNT, Transcripts.read("corosync-stopped/members.stdout"), conf(3, ""));
+        bench(new Quorum(), behind, behind, corosyncStopped()).fails("pmxcfs on pve1, pve2").fails("stopped on pve3");
+        bench(new Quorum(), corosyncStopped(), MemberFixture.in("not-quorate").source()).advising("on pve1: systemctl start corosync");
+    }
 }
