@@ -1,5 +1,7 @@
 package holdfast.checks.certificate;
 
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 
@@ -85,6 +87,16 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
             return notAfter.isBefore(now);
         }
 
+        FaultMessage fault(Instant now) {
+            if (!error.isEmpty()) {
+                return new FaultMessage(FaultId.of("unusable", file, notAfter), "%s cannot be used: %s".formatted(file, error));
+            }
+            return expired(now)
+                    ? new FaultMessage(FaultId.of("expired", file, notAfter), "%s expired %s ago, on %s".formatted(file, Plural.count(-daysLeft - 1, "day"), day(notAfter)))
+                    : new FaultMessage(FaultId.of("expires-soon", file, notAfter), "%s expires in %s, on %s%s".formatted(file, Plural.count(daysLeft, "day"), day(notAfter),
+                            renewalDays.map(": pveupdate should have renewed it %d days before expiry"::formatted).orElse("")));
+        }
+
         boolean fails(Instant now, int days) {
             return !error.isEmpty() || expired(now) || (daysLeft < days && now.isAfter(overdue));
         }
@@ -121,56 +133,22 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                         Optional.empty(),
                         now)));
         List<String> evidence = certificateFiles.stream().map(Expiry::describe).toList();
-        List<CertificateFile> broken =
-                certificateFiles.stream().filter(one -> !one.error().isEmpty()).toList();
-        if (!broken.isEmpty()) {
-            CertificateFile first = broken.get(0);
-            return FaultId.addTo(
-                            fail("%s cannot be used: %s", first.file(), first.error()),
-                            ids(certificateFiles, now, policy))
-                    .expected("a certificate in " + first.file())
-                    .actual(first.error())
-                    .evidence(evidence)
-                    .remedy(remedy(certificateFiles, facts, policy));
-        }
         int failDays = policy.certificates().failDays();
         int warnDays = policy.certificates().warnDays();
-        int days = Math.max(failDays, warnDays);
-        CertificateFile soonest = certificateFiles.stream()
-                .min(Comparator.comparing((CertificateFile one) -> !one.fails(now, days))
-                        .thenComparing(CertificateFile::notAfter))
-                .orElseThrow();
-        String expected = "more than %s left (a warning below %d)".formatted(Plural.count(failDays, "day"), warnDays);
-        if (soonest.expired(now)) {
-            return FaultId.addTo(
-                            fail(
-                                    "%s expired %s ago, on %s",
-                                    soonest.file(),
-                                    Plural.count(-soonest.daysLeft() - 1, "day"),
-                                    day(soonest.notAfter())),
-                            ids(certificateFiles, now, policy))
-                    .expected(expected)
-                    .actual("expired")
+        List<CertificateFile> byExpiry = certificateFiles.stream().sorted(Comparator.comparing(CertificateFile::notAfter)).toList();
+        List<CertificateFile> failing = byExpiry.stream().filter(one -> one.fails(now, Math.max(failDays, warnDays))).toList();
+        if (!failing.isEmpty()) {
+            CertificateFile worst = failing.getFirst();
+            Verdict.Fail fail = Faults.of(
+                            failing.stream().map(one -> one.fault(now)),
+                            id -> failing.stream().anyMatch(one -> one.fault(now).id().equals(id) && remedy(List.of(one), facts) instanceof Remedy.Steps))
+                    .expected("readable certificates with more than %s left (a warning below %d)".formatted(Plural.count(failDays, "day"), warnDays))
                     .evidence(evidence)
-                    .remedy(remedy(certificateFiles, facts, policy));
+                    .remedy(remedy(failing, facts));
+            fail = FaultId.addTo(fail, Stream.of(FaultId.of("limit-days", failDays, warnDays)));
+            return worst.expired(now) || worst.daysLeft() < failDays ? fail : fail.severity(Severity.LOW);
         }
-        if (soonest.fails(now, days)) {
-            Verdict.Fail fail = FaultId.addTo(
-                            fail(
-                                    "%s expires in %s, on %s%s",
-                                    soonest.file(),
-                                    Plural.count(soonest.daysLeft(), "day"),
-                                    day(soonest.notAfter()),
-                                    soonest.renewalDays()
-                                            .map(": pveupdate should have renewed it %d days before expiry"::formatted)
-                                            .orElse("")),
-                            ids(certificateFiles, now, policy))
-                    .expected(expected)
-                    .actual("%s left".formatted(Plural.count(soonest.daysLeft(), "day")))
-                    .evidence(evidence)
-                    .remedy(remedy(certificateFiles, facts, policy));
-            return soonest.daysLeft() < failDays ? fail : fail.severity(Severity.LOW);
-        }
+        CertificateFile soonest = byExpiry.getFirst();
         return pass(
                         "the next certificate to expire is %s, in %s",
                         soonest.file(), Plural.count(soonest.daysLeft(), "day"))
@@ -196,13 +174,8 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
     }
 
     /** Covers every failing certificate, because the check would otherwise still fail after the fix. */
-    private static Remedy remedy(List<CertificateFile> certificateFiles, Facts facts, Policy policy) {
-        int days =
-                Math.max(policy.certificates().failDays(), policy.certificates().warnDays());
-        List<String> files = certificateFiles.stream()
-                .filter(one -> one.fails(facts.now(), days))
-                .map(CertificateFile::file)
-                .toList();
+    private static Remedy remedy(List<CertificateFile> failing, Facts facts) {
+        List<String> files = failing.stream().map(CertificateFile::file).toList();
         if (!FILES.containsAll(files)) {
             return Remedy.refused(
                     "only the issuing CA can provide a chain that stays valid",
@@ -225,16 +198,4 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
         return instant.toString().substring(0, 10);
     }
 
-    private static Stream<FaultId> ids(List<CertificateFile> certificateFiles, Instant now, Policy policy) {
-        int failDays = policy.certificates().failDays();
-        int warnDays = policy.certificates().warnDays();
-        return Stream.concat(
-                Stream.of(FaultId.of("limit-days", failDays, warnDays)),
-                certificateFiles.stream()
-                        .filter(one -> one.fails(now, Math.max(failDays, warnDays)))
-                        .map(one -> FaultId.of(
-                                !one.error().isEmpty() ? "unusable" : one.expired(now) ? "expired" : "expires-soon",
-                                one.file(),
-                                one.notAfter())));
-    }
 }

@@ -1,5 +1,6 @@
 package holdfast.checks.certificate;
 
+import java.util.stream.Collectors;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -144,7 +145,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
                 : missing.isEmpty()
                         ? "the certificate on port %d cannot be verified: %s".formatted(port, chain)
                         : names + "; " + chain;
-        Verdict.Fail fail = fail("%s", because)
+        Verdict.Fail fail = fail("%s%s", because, facts.endpoint().defects().stream().map("; OpenSSL reports: "::concat).collect(Collectors.joining()))
                 .comparedOn("port", port)
                 .comparedOn("missing-name", missing)
                 .comparedOn("issuer-missing", chainIncomplete)

@@ -59,19 +59,16 @@ public final class Served implements Check.OfNode<Served.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         Verdict api = evaluateFixed(facts, policy);
-        if (api instanceof Verdict.Fail) {
-            return api;
-        }
         Faults faults = new Faults();
         for (ReverseProxy proxy : facts.proxies().orElse(List.of())) {
             proxy.outdated(facts.files(), facts.now())
                     .ifPresent(old -> faults.add(
                             FaultId.of("proxy-not-reloaded", proxy.program(), proxy.port(), old.fingerprint()),
-                            "%s on port %s serves an earlier certificate of this node, valid until %s"
+                            "%s on port %s serves an earlier certificate of this node, valid until %s%s"
                                     .formatted(
                                             proxy.program(),
                                             proxy.port(),
-                                            old.notAfter().toString().substring(0, 10)),
+                                            old.notAfter().toString().substring(0, 10), api instanceof Verdict.Fail ? " [manual fix]" : ""),
                             proxy.advice()));
         }
         Optional<String> unread = switch (facts.proxies()) {
@@ -80,6 +77,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
                     .map(proxy -> "%s on port %s timed out".formatted(proxy.program(), proxy.port()));
         };
         return faults.failure("the node's current certificate on every port")
+.map(proxies -> api instanceof Verdict.Fail own && proxies instanceof Verdict.Fail others ? Faults.merged(List.of(own, others)) : proxies)
                 .orElseGet(() -> api instanceof Verdict.Pass && unread.isPresent()
                         ? unknown("the certificates of reverse proxies could not be read: %s", unread.get())
                         : api);

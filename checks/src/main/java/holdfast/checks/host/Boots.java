@@ -1,5 +1,7 @@
 package holdfast.checks.host;
 
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -116,13 +118,10 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 .toList();
         if (!obstacles.isEmpty()) {
             BootFault worst = obstacles.get(0);
-            return FaultId.addTo(
-                            fail("%s%s", worst.message(), Plural.moreClauses(obstacles.size(), 1)),
-                            obstacles.stream().map(BootFault::id))
+return Faults.of(obstacles.stream().map(fault -> new FaultMessage(fault.id(), fault.message())),
+ id -> obstacles.stream().anyMatch(fault -> fault.id().equals(id) && fault.remedy() instanceof Remedy.Steps))
                     .severity(worst.severity())
                     .expected("no fault in the configuration for the next boot")
-                    .actual(Plural.count(obstacles.size(), "fault"))
-                    .evidence(obstacles.stream().map(BootFault::message).toList())
                     .remedy(remedy(obstacles));
         }
         if (!kernel.unread().isEmpty()) {

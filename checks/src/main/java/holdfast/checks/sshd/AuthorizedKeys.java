@@ -1,5 +1,7 @@
 package holdfast.checks.sshd;
 
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -191,13 +193,10 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .sorted(Comparator.comparing(FailingKey::severity).reversed())
                 .toList();
         if (!all.isEmpty()) {
-            Verdict.Fail failure = FaultId.addTo(
-                            fail("%s%s", all.getFirst().describe(), Plural.moreClauses(all.size(), 1)),
-                            all.stream().map(FailingKey::id))
+            Verdict.Fail failure = Faults.of(all.stream().map(key -> new FaultMessage(key.id(), key.describe())))
                     .severity(all.getFirst().severity())
                     .expected("only the keys of cluster members, and strong keys listed in sshd.authorized_keys")
-                    .actual(all.size() == 1 ? "1 other key" : "%d other keys".formatted(all.size()))
-                    .evidence(all.stream().map(FailingKey::describe).toList());
+                    .actual(all.size() == 1 ? "1 other key" : "%d other keys".formatted(all.size()));
             // Only the member itself knows its current key. A refusal here would block the removal that it proposes.
             List<FailingKey> decided = all.stream()
                     .filter(failing -> !failing.kind().equals(DUPLICATE))

@@ -1,5 +1,7 @@
 package holdfast.checks.storage;
 
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -89,14 +91,9 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
     }
 
     private static Verdict failed(List<Fault> faults) {
-        List<String> texts = faults.stream().map(Fault::text).distinct().toList();
-        return FaultId.addTo(
-                        fail("%s%s", texts.getFirst(), Plural.moreClauses(texts.size(), 1)),
-                        faults.stream().map(Fault::id))
+return Faults.of(faults.stream().map(fault -> new FaultMessage(fault.id(), fault.text())))
                 .severity(faults.getFirst().severity())
                 .expected("no failed or missing disk, and less than %d%% in use".formatted(Health.FULL))
-                .actual(Plural.count(texts.size(), "fault"))
-                .evidence(texts)
                 .remedy(Remedy.refused(
                         "disks must be replaced and data deleted manually",
                         faults.stream()

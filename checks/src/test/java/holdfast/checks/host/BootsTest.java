@@ -232,7 +232,7 @@ final class BootsTest {
     @Test
     void fixIsAllOrNothing() {
         on(node().grub("0", OLD).with("network", "other"))
-                .fails(", and 1 more")
+                .fails("[fixable by holdfast]; /etc/network/interfaces.new")
                 .refusesToFix("which network settings are correct")
                 .advising("update-grub");
         on(node().grub("0", OLD).service("pveproxy", "active", "disabled"))
