@@ -128,7 +128,7 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                 .limitingIssuer()
                 .filter(issuer -> !certificates.authority().matches(issuer::equals))
                 .ifPresent(issuer -> certificateFiles.add(CertificateFile.of(
-                        "%s: CA %s".formatted(certificates.servedFile(), issuer.subject()),
+                        "%s: CA %s (signed by %s)".formatted(certificates.servedFile(), issuer.subject(), issuer.issuer()),
                         Reading.known(issuer),
                         Optional.empty(),
                         now)));
@@ -181,8 +181,8 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                     "only the issuing CA can provide a chain that stays valid",
                     facts.certificates().acme()
                             ? "order a new certificate: pvenode acme cert renew --force 1"
-                            : Names.UPLOAD,
-                    "if your clients trust a root CA that makes this certificate unnecessary, add it to the policy: certificates: { ca_file: roots.pem }");
+                            : "replace that CA's certificate in the chain with a renewed one, then: pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1",
+                    "if it is a cross-signature that clients do not need, remove it, or name their root CA in certificates.ca_file");
         }
         return Reissue.of(files, facts.certificates(), facts.now());
     }

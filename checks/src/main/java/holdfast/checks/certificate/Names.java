@@ -73,7 +73,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
     public Verdict evaluate(Facts facts, Policy policy) {
         int port = policy.pveproxy().port();
         if (facts.endpoint().chain().isEmpty()) {
-            return unknown("port %d serves no certificate: see pveproxy.listening", port);
+            return unknown("port %d serves no certificate to the node itself: see pveproxy.listening", port);
         }
         Certificate served = facts.served();
         List<String> wanted = policy.certificates().names();

@@ -1,5 +1,6 @@
 package holdfast.checks.certificate;
 
+import java.util.Comparator;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
@@ -49,7 +50,7 @@ String[] words = name.split(" ", 4);
                 .toList();
     }
 
-    /** Returns a served certificate that one of the node's has replaced. */
+    /** Returns a served certificate that one of the node's has replaced, or that has expired. */
     Optional<Certificate> outdated(Certificates files, Instant now) {
         List<Certificate> chain = Certificates.parse(files.chain().certificates());
         boolean hasOtherChain = files.served().matches(served::contains) && !served.containsAll(chain);
@@ -57,7 +58,9 @@ String[] words = name.split(" ", 4);
                 .filter(old -> (hasOtherChain && chain.stream().skip(1).anyMatch(issuer -> issuer.subject().equals(old.subject()) && issuer.notAfter().isAfter(old.notAfter())))
 || files.node().matches(node -> isReplaced(old, node, false, now))
                         || files.served().matches(custom -> isReplaced(old, custom, files.acme(), now)))
-                .findFirst();
+                .findFirst()
+                // An expired default certificate does no harm beside a valid one for the node's name.
+                .or(() -> served.stream().filter(one -> !one.names().isEmpty()).max(Comparator.comparing(Certificate::notAfter)).filter(one -> one.notAfter().isBefore(now)));
     }
 
     /** A proxy may order its own certificate for the same names. ACME clients renew with a third of the lifetime left. */
@@ -72,7 +75,7 @@ String[] words = name.split(" ", 4);
     }
 
     String advice() {
-        String copy = "if %s uses a copy of the certificate and its key, update the copy".formatted(program);
+        String copy = "if %s has its own certificate and key files, update them".formatted(program);
         // A published port belongs to Docker's own service, which does not serve the certificate.
         return unit.equals("-") || program.equals("docker-proxy")
                 ? copy + "; then reload the program on port " + port

@@ -64,11 +64,11 @@ public final class Served implements Check.OfNode<Served.Facts> {
             proxy.outdated(facts.files(), facts.now())
                     .ifPresent(old -> faults.add(
                             FaultId.of("proxy-not-reloaded", proxy.program(), proxy.port(), old.fingerprint()),
-                            "%s on port %s serves an earlier certificate of this node, valid until %s%s"
+                            "%s on port %s serves %s %s%s"
                                     .formatted(
                                             proxy.program(),
                                             proxy.port(),
-                                            old.notAfter().toString().substring(0, 10), api instanceof Verdict.Fail ? " [manual fix]" : ""),
+                                            old.notAfter().isBefore(facts.now()) ? "a certificate that expired on" : "an earlier certificate of this node, valid until", old.notAfter().toString().substring(0, 10), api instanceof Verdict.Fail ? " [manual fix]" : ""),
                             proxy.advice()));
         }
         Optional<String> unread = switch (facts.proxies()) {
@@ -88,7 +88,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
     public Verdict evaluateFixed(Facts facts, Policy policy) {
         int port = policy.pveproxy().port();
         if (facts.endpoint().chain().isEmpty()) {
-            return unknown("port %d serves no certificate: see pveproxy.listening", port);
+            return unknown("port %d serves no certificate to the node itself: see pveproxy.listening", port);
         }
         Certificate served = facts.endpoint().chain().get(0);
         String file = facts.files().servedFile();
@@ -128,7 +128,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .expected(disk.fingerprint())
                         .actual(served.fingerprint())
                         .evidence(List.of("served: " + describe(served), file + ": " + describe(disk)))
-                        .remedy(file.equals("pve-ssl.pem") ? RELOAD : RELOAD.given(KEY_READABLE));
+                        .remedy(reload(facts, policy));
             case Reading.Known<Certificate>(var disk)
             when facts.endpoint().foreign().isEmpty()
                     && !facts.endpoint()
@@ -142,7 +142,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .evidence(facts.endpoint().chain().stream()
                                 .map(one -> "served: " + describe(one))
                                 .toList())
-                        .remedy(RELOAD);
+                        .remedy(reload(facts, policy));
             case Reading.Known<Certificate>(var disk)
             when policy.certificates().requireTrusted() && isSelfIssued(facts.files(), served) ->
                 fail("port %d serves a certificate that is self-signed or issued by the cluster CA", port)
@@ -163,6 +163,17 @@ public final class Served implements Check.OfNode<Served.Facts> {
                                         .formatted(facts.endpoint().host(), port))
                         .evidence("%s has the fingerprint %s".formatted(file, displayed(disk)), "pvenode cert info");
         };
+    }
+
+    /** No undo can bring back the certificate that pveproxy has in memory. */
+    private static Remedy reload(Facts facts, Policy policy) {
+        String file = facts.files().servedFile();
+        if (facts.files().isServedFileExpired(policy.certificates().caFile().authorities(), facts.now())) {
+            return Remedy.refused(
+                    "reloading pveproxy would load an expired certificate", "fix %s: see certificate.expiry".formatted(file));
+        }
+        Remedy.Steps steps = RELOAD.noting("undo cannot restore the certificate that pveproxy has loaded now");
+        return file.equals("pve-ssl.pem") ? steps : steps.given(KEY_READABLE);
     }
 
     /** The fingerprint as OpenSSL and Proxmox VE print it. */

@@ -44,7 +44,8 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
 
     private static final Remedy LISTEN_IP = Remedy.refused(
             "an administrator must choose the API's listen address: changing it requires a restart, and clients and members may depend on it",
-            "set or remove LISTEN_IP in /etc/default/pveproxy, or pveproxy.addresses in the policy",
+            "if the address is intended, as behind a reverse proxy, list it in the policy: pveproxy: { addresses: [ADDRESS] }",
+"otherwise, set or remove LISTEN_IP in /etc/default/pveproxy",
             "make sure that the user www-data can read that file",
             "then restart pveproxy (without quorum, the API is down for 93 seconds): systemctl restart pveproxy");
 
@@ -179,7 +180,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 bound.stream().map(Listening::bare).allMatch(ip -> ip.startsWith("127.") || ip.equals("::1"));
         if (loopback && expected.isEmpty()) {
             return Optional.of(fail(
-                            "pveproxy listens only on %s, so neither clients nor other members can reach the API",
+                            "pveproxy listens only on %s, so neither clients nor other members can reach the API directly",
                             String.join(", ", bound))
                     .comparedOn("loopback-only", bound)
                     .expected("a non-loopback address")
@@ -233,7 +234,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
             }
             if (!endpoint.error().isEmpty()) {
                 return unknown(
-                        "the API could not be tested: pveproxy closes connections from all of the node's addresses; add one to ALLOW_FROM in /etc/default/pveproxy (%s)",
+                        "the API could not be tested: pveproxy closes connections from all of the node's addresses; add one to ALLOW_FROM in /etc/default/pveproxy (%s), then: systemctl reload pveproxy spiceproxy",
                         settings);
             }
         }

@@ -73,7 +73,7 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
                     .remedy(remedy(facts, port));
         }
         if (endpoint.chain().isEmpty()) {
-            return unknown("port %d does not complete a TLS handshake: see pveproxy.listening", port);
+            return unknown("port %d does not complete a TLS handshake with the node itself: see pveproxy.listening", port);
         }
         String client = "OPENSSL_CONF=/dev/null openssl s_client -connect %s:%d ".formatted(endpoint.host(), port);
         return unread.isEmpty()
@@ -108,7 +108,8 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
                 .then(Certificates::served)
                 .matches(disk -> endpoint.chain().stream()
                         .limit(1)
-                        .anyMatch(served -> served.fingerprint().equals(disk.fingerprint())))) {
+                        .anyMatch(served -> served.fingerprint().equals(disk.fingerprint())))
+|| !facts.files().matches(files -> endpoint.sent().certificates().containsAll(files.chain().certificates()))) {
             return Remedy.refused(
                     "a reload would replace the certificate being served with a different one, so the certificate must be fixed first",
                     "see certificate.served");

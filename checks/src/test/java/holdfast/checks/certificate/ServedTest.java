@@ -89,7 +89,7 @@ final class ServedTest {
                                         new ApiEndpointOutput()
                                                 .tls("CONNECTED(00000003)")
                                                 .text()))
-                .isUnknown("port 8006 serves no certificate: see pveproxy.listening");
+                .isUnknown("port 8006 serves no certificate to the node itself: see pveproxy.listening");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package holdfast.model.proxmox;
 
+import java.util.stream.Stream;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Digests;
 import holdfast.remote.probe.Perl;
@@ -103,6 +104,12 @@ chain(sections.text("roots").orElse("")).stream().filter(root -> root.getSubject
     /** Returns the certificate that pveproxy should serve: the custom one if its key exists. */
     public Reading<Certificate> served() {
         return custom.isPresent() && customKey ? custom.get() : node;
+    }
+
+    /** Whether that certificate has expired, or a CA that clients with these further root CAs need. */
+    public boolean isServedFileExpired(List<X509Certificate> roots, Instant now) {
+        return Stream.concat(served().stream(), chain.trusting(roots).limitingIssuer().stream())
+                .anyMatch(one -> one.notAfter().isBefore(now));
     }
 
     public String servedFile() {

@@ -277,7 +277,7 @@ public final class TokenOperator implements AutoCloseable {
                         .orElseGet(() -> Reading.unknown(
                                 "the API did not respond%s",
                                 response.output().isBlank()
-                                        ? ""
+                                        ? " (ALLOW_FROM must admit an address of the node: see pveproxy.listening)"
                                         : ": "
                                                 + Clean.line(
                                                         withoutSecrets(response.output())
