@@ -23,6 +23,9 @@ public record TypedCommand(String program, String line, String targetOptions) {
     private static final Pattern FRAMEWORK =
             Pattern.compile(" (?:--framework[= ][a-z0-9,-]++|'--framework=[a-z0-9,-]++')");
 
+    private static final Pattern SELECTION = Pattern.compile(
+            " (?:'--(?:checks|tags|skip-tags)=[^']*+'|(?:--(?:checks|tags|skip-tags)[= ]|-t )(?:'[^']*+'|[^\\s'])++)");
+
     /** Creates a command line that selects no nodes. */
     public static TypedCommand of(String program, String rest) {
         return new TypedCommand(program, program + " " + rest, "");
@@ -49,6 +52,8 @@ public record TypedCommand(String program, String line, String targetOptions) {
                         + command.substring("holdfast".length())
                         + (command.matches("holdfast (approve|history)\\b.*") ? "" : targetOptions)
                         + (command.matches("holdfast (scan|fix)\\b.*") ? checkOptions() : "")
+// A fix must not change more than was scanned.
++ (command.equals("holdfast fix") ? matches(SELECTION) : "")
                         + (command.startsWith("holdfast waive ") ? matches(CHECKS_DIR) : "");
     }
 }

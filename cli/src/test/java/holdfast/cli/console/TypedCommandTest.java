@@ -1,5 +1,6 @@
 package holdfast.cli.console;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.text.Shell;
@@ -23,5 +24,12 @@ final class TypedCommandTest {
         TypedCommand typed = TypedCommand.of("holdfast", "scan" + options + " -l 'a b'");
         assertThat(typed.completed("holdfast fix")).isEqualTo("holdfast fix" + options);
         assertThat(typed.completed("holdfast token list")).isEqualTo("holdfast token list");
+    }
+
+    @Test
+    void suggestedFixKeepsTheSelectionUnlessItHasItsOwn() {
+        TypedCommand scan = TypedCommand.of("holdfast", "scan --checks 'certificate.*' -v -t tls");
+        assertThat(scan.completed("holdfast fix")).isEqualTo("holdfast fix --checks 'certificate.*' -t tls");
+        assertThat(scan.completed("holdfast fix --checks a.b")).isEqualTo("holdfast fix --checks a.b");
     }
 }
