@@ -37,7 +37,8 @@ public final class DroppedLines implements AccessCheck {
                                 Fault.of(dropped.key(), String.join(":", dropped.values())),
                                 dropped.why(),
                                 line(dropped.line(), dropped.why()),
-                                "recreate any intended entries with pveum; Proxmox VE drops the invalid ones the next time it writes the file"))
+                                "recreate any intended entries with pveum",
+ "then make Proxmox VE rewrite user.cfg, which drops the invalid parts: pveum user modify root@pam"))
                 .toList();
         if (lines.isEmpty()) {
             return pass("user.cfg has no invalid lines or fields");

@@ -21,6 +21,10 @@ import java.util.List;
         references = {"Proxmox VE Administration Guide, User Management, Administrator Group"})
 public final class NamedAdministrators implements AccessCheck {
 
+    static final String ADD_GROUP = "create a group for administrators, unless you have one: pveum group add admins && pveum acl modify / --groups admins --roles Administrator";
+    static final String ADD_USER = "add an account for each person: pveum user add NAME@pve --groups admins && pveum passwd NAME@pve";
+    static final String APPROVE = "list @admins under access.administrators in the policy";
+
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
         return Access.evaluate(members, List.of(Observed.ADMINISTRATORS), access -> {
@@ -38,9 +42,7 @@ public final class NamedAdministrators implements AccessCheck {
                             .expected("an enabled administrator with a personal account")
                             .actual("none")
                             .advice(
-                                    "create a group for administrators: pveum group add admins && pveum acl modify / --groups admins --roles Administrator",
-                                    "add an account for each person: pveum user add NAME@pve --groups admins && pveum passwd NAME@pve",
-                                    "list @admins under access.administrators in the policy")
+                                    ADD_GROUP, ADD_USER, APPROVE)
                     : Verdict.pass("named administrators: %s", Access.names(named));
         });
     }

@@ -71,7 +71,7 @@ public final class RootDailyUse implements AccessCheck {
                     .comparedOn("address", addresses)
                     .comparedOn("max-days", allowed)
                     .advice(
-                            "create a personal account for each administrator and add it to access.administrators: pveum user add NAME@pve && pveum acl modify / --users NAME@pve --roles Administrator",
+                            NamedAdministrators.ADD_GROUP, NamedAdministrators.ADD_USER, NamedAdministrators.APPROVE,
                             "reserve root@pam for emergencies and store its password securely");
         }
         return switch (access.log()) {

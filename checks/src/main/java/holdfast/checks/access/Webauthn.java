@@ -157,8 +157,8 @@ public final class Webauthn implements AccessCheck {
                                 .map(entry -> entry.getKey() + "=" + entry.getValue())
                                 .toList())
                 .advice(
-                        "configure WebAuthn, replacing HOST with the host name that users enter in the browser: pvesh set /cluster/options --webauthn 'rp=NAME,origin=https://HOST:8006,id=HOST'",
                         "before changing the ID, make sure that each user has another second factor or recovery keys: all WebAuthn keys must be registered again",
+                        "configure WebAuthn, replacing HOST with the host name that users enter in the browser: pvesh set /cluster/options --webauthn 'rp=NAME,origin=https://HOST:8006,id=HOST'",
                         "install a certificate for that host name: see certificate.served");
     }
 

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -211,11 +210,10 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                             allOnNode ? ", except on the same node" : " on another machine",
                             names(without)));
             without.forEach(one -> evidence.add(evidence(one, now)));
-            Set<String> nodes =
-                    without.stream().map(one -> one.guest().node()).collect(Collectors.toCollection(TreeSet::new));
-            advice.add(
-                    "add the missing guests to a backup job in the web interface, under Datacenter > Backup (guests on %s)"
-                            .formatted(Clean.line(String.join(", ", nodes), 200)));
+            without.stream()
+                    .collect(Collectors.groupingBy(Guests::step, TreeMap::new, Collectors.toList()))
+                    .forEach((step, some) -> advice.add("%s (%s)".formatted(step, names(some))));
+            advice.add("start the job with Run now, and read its task log");
         }
         if (!partial.isEmpty()) {
             messages.add("disks are excluded from the backups of " + names(partial));
@@ -249,6 +247,15 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                 .actual(without.isEmpty() ? "incomplete for " + names(partial) : "none for " + names(without))
                 .evidence(evidence)
                 .advice(advice.toArray(String[]::new));
+    }
+
+    private static String step(Coverage one) {
+        if (one.offNode().isPresent()) {
+            return "under Datacenter > Backup, make sure that a job still backs up these guests to another machine, and often enough";
+        }
+        return one.onNode().isPresent()
+                ? "these backups are on the guest's own node, so select a storage on another machine for their job under Datacenter > Backup"
+                : "under Datacenter > Backup, make sure that these guests are in a job whose storage is on another machine";
     }
 
     private static String evidence(Coverage one, Instant now) {

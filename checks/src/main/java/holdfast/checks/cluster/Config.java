@@ -67,8 +67,8 @@ public final class Config implements Check.OfCluster<MemberState> {
                                     "holdfast cannot determine which configuration is correct, and a wrong one stops corosync on all members at once",
                                     "scan again in a few seconds: pmxcfs copies the shared file to each quorate member",
                                     "if the difference persists, compare /etc/pve/corosync.conf, /etc/corosync/corosync.conf and the running version on each member: corosync-cmapctl totem.config_version",
-                                    "edit a copy of /etc/pve/corosync.conf, increase config_version, and move the copy into place (see the Administration Guide)",
-                                    "disarm HA, because a member without quorum is fenced, then restart corosync on one member at a time"));
+                                    "edit a copy of /etc/pve/corosync.conf, set config_version above the highest version on any member, and move the copy into place (see the Administration Guide)",
+                                    "if the running configuration still differs, disarm HA, because a member without quorum is fenced, restart corosync on one member at a time, and arm HA again"));
         }
         List<String> unread = new ArrayList<>();
         for (ClusterState.MemberView view : cluster.queried()) {

@@ -92,8 +92,9 @@ public final class Encryption implements Check.OfCluster<MemberState> {
                             "members with and without encryption cannot communicate, so the cluster loses quorum during the change",
                             "schedule a maintenance window and disarm HA, because a member without quorum is fenced",
                             "if /etc/corosync/authkey does not exist, create it and copy it to all members: corosync-keygen",
-                            "in a copy of /etc/pve/corosync.conf, set 'secauth: on' in the totem section and increase config_version, then move the copy into place (see the Administration Guide)",
-                            "restart corosync on all members"));
+                            "in a copy of /etc/pve/corosync.conf, set 'secauth: on' in the totem section, remove its transport, crypto_cipher and crypto_hash, and increase config_version, then move the copy into place (see the Administration Guide)",
+                            "on all members: systemctl restart corosync",
+ "when the cluster is quorate, arm HA again"));
         }
         return unread.isEmpty() && !found.isEmpty()
                 ? pass(

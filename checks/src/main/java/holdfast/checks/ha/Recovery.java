@@ -18,7 +18,7 @@ import java.util.TreeMap;
 record Recovery(GuestPlacement placement, HighAvailability ha, Map<String, Set<String>> interfaces) {
 
     static final String MOVE =
-            "move the disks to shared storage, replicate them (ZFS only), or remove the guest from HA: ha-manager remove vm:ID";
+            "move the disks to shared storage, replicate them (ZFS only), or remove the guest from HA: ha-manager remove ID";
 
     private static final String RULES = "review the HA rules and groups in /etc/pve/ha";
 

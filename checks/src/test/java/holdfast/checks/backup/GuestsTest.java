@@ -46,6 +46,7 @@ final class GuestsTest {
         BackupNode two = new BackupNode(2).folder("local").backup("local", 101, 1);
         on(one, two)
                 .fails("2 of 2 guests have no backup from the last 8 days, except on the same node")
+                .advising("select a storage on another machine for their job")
                 .showing("vm:100 on pve1: backed up on the same node only, 1 day old");
         // A disk of the other member counts as another machine.
         on(

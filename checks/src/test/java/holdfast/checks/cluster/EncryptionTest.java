@@ -63,6 +63,7 @@ final class EncryptionTest {
                         HEALTHY.source(),
                         HEALTHY.as(2).map(secauth(map.replace("\\n", "\n"))).source())
                 .failsAs(Severity.HIGH, "corosync on pve2 does not encrypt cluster traffic")
+                .advising("remove its transport, crypto_cipher and crypto_hash")
                 .refusesToFix("cannot communicate");
     }
 

@@ -98,7 +98,7 @@ final class BruteForceTest {
         node(
                         ATTACK + "api\t2001:db8::9\t1795390000\n",
                         with(STOPPED, Map.of("configured", "recidive\t\t\nsshd\t\t\n", "networks", "10.9.0.1/24")))
-                .fails("203.0.113.9 (SSH) exceeded 100 failed logins in an hour and is not blocked, and 1 more")
+                .fails("203.0.113.9 (SSH), 2001:db8::9 (web interface and API) exceeded 100 failed logins")
                 .fixedBy(steps -> assertThat(steps.written())
                         .extracting(Change.WriteFile::model)
                         .contains(new Fail2ban.Jail(

@@ -23,7 +23,7 @@ final class PlainSecretsTest {
     void namesTheTokenAndTheFile() {
         node("2", "ci@pve!run\t/root/.bash_history")
                 .fails("the secret of ci@pve!run is in /root/.bash_history")
-                .advising("holdfast token rotate 'ci@pve!run'");
+                .advising("holdfast token rotate 'ci@pve!run' --secret-file FILE");
         node("2", "").passes("2 live tokens").neverPassesUnread().detectsMutations();
         node("0", "").skips("no live API tokens");
         node("2", "something else").isUnknown("unrecognized");
