@@ -68,7 +68,7 @@ public final class RootTokens implements AccessCheck {
                                                         : "expires on " + day(token.expires()))),
                         "find out what uses the token: holdfast token trace " + PveumAdvice.quote(token.id()),
                         "create a dedicated user with the required role: pveum user add NAME@pve && pveum acl modify PATH --users NAME@pve --roles ROLE",
-                        "create a token with the same role for that user: holdfast token create 'NAME@pve!NAME' --role ROLE --path PATH --secret-file FILE",
+                        "create a token with the same role for that user: holdfast token create 'NAME@pve!NAME' --role ROLE --path PATH --owner OWNER --purpose PURPOSE --secret-file FILE",
                         "remove the old token once it is no longer used: " + PveumAdvice.removeToken(config, token))
                 .as(token.separated() ? Severity.MEDIUM : Severity.CRITICAL);
     }

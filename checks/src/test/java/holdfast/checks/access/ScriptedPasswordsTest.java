@@ -34,7 +34,8 @@ final class ScriptedPasswordsTest {
     void frequentPasswordLoginsIndicateScript() {
         after("carol@pve 20 288 0 08:00,08:05")
                 .failsAs(Severity.MEDIUM, "carol@pve from 192.0.2.9")
-                .showing(
+                .advising("--owner OWNER --purpose PURPOSE")
+.showing(
                         "user carol@pve logged in from 192.0.2.9 288 times on 2026-11-20, without using the web interface")
                 .advising("holdfast token create")
                 .advising("pveum passwd 'carol@pve'")
