@@ -1,5 +1,7 @@
 package holdfast.checks.cluster;
 
+import holdfast.model.proxmox.CorosyncConf;
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 
@@ -46,7 +48,7 @@ public final class Votes implements Check.OfCluster<MemberState> {
         ClusterState cluster = Views.of(members);
         return Views.noResponse(cluster)
                 .or(() -> lowered(cluster))
-                .or(() -> missing(cluster))
+                .or(() -> Faults.all(List.of(missing(cluster), overridden(cluster))))
                 .or(() -> Views.unreachable(cluster))
                 .or(() -> Views.configUnread(cluster))
                 .orElseGet(() -> {
@@ -90,6 +92,26 @@ public final class Votes implements Check.OfCluster<MemberState> {
                         "make sure that no other partition of the cluster is running",
                         "bring the missing members back online%s".formatted(absent.isEmpty() ? "" : ": " + absent),
                         "when all members are online: pvecm expected %d".formatted(configured))));
+    }
+
+    /** corosync raises the expected votes as members join, so a low setting shows only after a restart. */
+    private static Optional<Verdict> overridden(ClusterState cluster) {
+        List<String> nodes = cluster.responding().stream()
+                .filter(member -> member.conf()
+                        .filter(conf -> conf.votes() < conf.nodes().stream().mapToInt(CorosyncConf.ConfNode::votes).sum())
+                        .isPresent())
+                .map(ClusterState.RespondingMember::node)
+                .toList();
+        if (nodes.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(fail("expected_votes on %s is below the members' votes, so a minority can have quorum after a restart", String.join(", ", nodes))
+                .comparedOn("expected-votes-overridden", nodes)
+                .expected("no expected_votes in corosync.conf")
+                .actual("expected_votes is set")
+                .evidence(Views.evidence(cluster))
+                .remedy(Views.refused("corosync.conf must be edited manually",
+                        "while all members are online, remove expected_votes from a copy of /etc/pve/corosync.conf, increase config_version, and move the copy into place")));
     }
 
     private static Optional<Verdict> missing(ClusterState cluster) {

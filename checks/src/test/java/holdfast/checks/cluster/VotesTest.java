@@ -210,4 +210,9 @@ final class VotesTest {
         bench(new Votes(), removed.source()).passes("3 of 3 votes are present");
         assertThat(Views.votes(Quorum.PROBE.read(removed.source()).orThrow())).isEqualTo("3 of 3 votes, 2 needed");
     }
+
+    @Test
+    void lowExpectedVotesInTheConfigurationFail() {
+        bench(new Votes(), in("quorate").map(text -> "quorum.expected_votes (u32) = 1\n" + text).source()).fails("expected_votes on pve1 is below");
+    }
 }
