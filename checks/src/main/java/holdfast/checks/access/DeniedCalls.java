@@ -92,7 +92,7 @@ public final class DeniedCalls implements AccessCheck {
                                                                         3)),
                                                 "show the calls: holdfast access log --reads --since 48h --by "
                                                         + Shell.word(who),
-                                                "grant the missing privilege or correct the client; if you do not know the client, revoke its credentials"))));
+                                                "grant the missing privilege or correct the client; if you do not know the client, revoke its credentials; the finding remains until these calls are older than yesterday"))));
         if (!violations.isEmpty()) {
             return Access.failFor("more than %d API calls in a day were denied".formatted(limit), violations)
                     .expected("at most %d denied calls per day for each user and token".formatted(limit));

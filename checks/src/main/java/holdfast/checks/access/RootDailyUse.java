@@ -72,7 +72,7 @@ public final class RootDailyUse implements AccessCheck {
                     .comparedOn("max-days", allowed)
                     .advice(
                             NamedAdministrators.ADD_GROUP, NamedAdministrators.ADD_USER, NamedAdministrators.APPROVE,
-                            "reserve root@pam for emergencies and store its password securely");
+                            "reserve root@pam for emergencies and store its password securely; the finding remains until these days have left the access log");
         }
         return switch (access.log()) {
             case Reading.Unknown<AccessLog>(var why) -> access.unknown(why);

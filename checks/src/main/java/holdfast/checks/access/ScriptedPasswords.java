@@ -118,7 +118,7 @@ public final class ScriptedPasswords implements AccessCheck {
                                 "user %s logged in from %s %s, without using the web interface"
                                         .formatted(user.id(), login.address(), pattern)),
                         "create an API token with only the permissions that the script needs: holdfast token create 'NAME@pve!NAME' --role ROLE --path PATH --owner OWNER --purpose PURPOSE --secret-file FILE",
-                        "once the script uses the token, change the exposed password: pveum passwd "
+                        "once the script uses the token, change the exposed password (the finding remains until these logins have left the access log): pveum passwd "
                                 + PveumAdvice.quote(user.id()))
                 .as(access.isAdministrative(Principal.user(user.id())) ? Severity.HIGH : Severity.MEDIUM);
     }

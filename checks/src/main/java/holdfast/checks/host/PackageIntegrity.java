@@ -92,7 +92,7 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
                 .evidence(lines)
                 .advice(
                         "if the change is unexplained, treat the node as compromised and preserve the file",
-                        "find the file's package: dpkg -S "
+                        "find the package of each file, for example: dpkg -S "
                                 + Shell.word(facts.programs().getFirst().value()),
                         "restore its files: apt install --reinstall PACKAGE");
     }
