@@ -83,4 +83,10 @@ final class EncryptionTest {
     void serverThatDoesNotResolveMayBeOffSite() {
         on(new BackupNode(1).server("pbs", "pbs.example.com", "-")).isUnknown("does not resolve");
     }
+
+    @Test
+    void everyStorageGetsItsAdvice() {
+        on(new BackupNode(1).server("one", "8.8.4.4", "-").backup("one", 100, 1).server("two", "8.8.4.4", "-").backup("two", 100, 1))
+                .advising("pvesm set one").advising("pvesm set two");
+    }
 }

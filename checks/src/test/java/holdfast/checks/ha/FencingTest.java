@@ -206,4 +206,9 @@ final class FencingTest {
                 .fails("vm:100 (ISO image in local) on pve1")
                 .advising("qm set '100' --scsi0 none,media=cdrom");
     }
+
+    @Test
+    void unarmedWatchdogDoesNotHideLocalDisk() {
+        on("open\n", "local-lvm", "").fails("no watchdog is armed").fails("cannot restart these guests");
+    }
 }

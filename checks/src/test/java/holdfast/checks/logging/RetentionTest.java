@@ -195,4 +195,10 @@ final class RetentionTest {
         assertThatThrownBy(() -> edit.apply(Optional.of("/var/log/pveproxy/access.log {\n}\n/x {\nrotate 1\n}\n")))
                 .isInstanceOf(EditException.class);
     }
+
+    @Test
+    void manualFaultDoesNotHideTheFixOfAnother() {
+        node.file(OWN, "[Journal]\nMaxLevelStore=notice\nMaxRetentionSec=1day\n");
+        bench().fails("MaxLevelStore=notice").advising("holdfast fix --checks logging.retention");
+    }
 }
