@@ -120,7 +120,7 @@ final class Reissue {
             return Optional.of(Remedy.refused(
                     "pveproxy-ssl.pem was uploaded manually, and the node has no ACME configuration to renew it",
                     "upload a new certificate: pvenode cert set CERT.pem KEY.pem --force 1 --restart 1",
-                    "or revert to the certificate from the cluster CA: pvenode cert delete --restart 1"));
+                    "or, unless the policy sets certificates.require_trusted, revert to the certificate from the cluster CA: pvenode cert delete --restart 1"));
         }
         if (certificates.custom().orElse(certificates.node()) instanceof Reading.Unknown<Certificate>(var why)) {
             return Optional.of(Remedy.refused(

@@ -114,7 +114,7 @@ public final class Mtu implements Check.OfCluster<Mtu.Facts> {
                         mtus.entrySet().stream()
                                 .map(mtu -> "%d on %s".formatted(mtu.getKey(), Plural.list(mtu.getValue(), 4)))
                                 .collect(Collectors.joining(", and ", name + " has the MTU ", "")),
-                        "set the same mtu in /etc/network/interfaces on every member, also for the ports below a bridge or bond");
+                        "set the same mtu in /etc/network/interfaces on every member, also for the ports below a bridge or bond, then apply it on one member at a time: ifreload -a");
             }
         });
         return faults.failure("one MTU for each network")

@@ -1,5 +1,6 @@
 package holdfast.checks.sshd;
 
+import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.unknown;
 
@@ -45,12 +46,7 @@ final class HostKeySizes {
                 .map(file -> file.path() + ":" + file.keys().getFirst().bits())
                 .toList();
         String fault = "the host key %s is weak: RSA with %d bits".formatted(path, bits);
-        if (algorithms instanceof Verdict.Fail fail) {
-            return (bits < 2048 ? fail.severity(Severity.MEDIUM) : fail)
-                    .comparedOn("weak-host-key", weakKeys)
-                    .alsoEvidence(List.of(fault));
-        }
-        return fail("%s", fault)
+Verdict.Fail key = fail("%s%s", fault, algorithms instanceof Verdict.Fail ? " [manual fix]" : "").evidence(List.of(fault))
                 .comparedOn("weak-host-key", weakKeys)
                 .severity(bits < 2048 ? Severity.MEDIUM : Severity.LOW)
                 .expected("RSA with at least 3072 bits")
@@ -60,5 +56,10 @@ final class HostKeySizes {
                                 + Shell.quote(path),
                         facts.reloadCommand(),
                         "on a cluster member, publish the new key: pvecm updatecerts");
+        if (!(algorithms instanceof Verdict.Fail fail)) {
+            return key;
+        }
+        Verdict.Fail both = Faults.merged(List.of(fail, key));
+        return bits < 2048 ? both.severity(Severity.MEDIUM) : fail.severity().map(both::severity).orElse(both);
     }
 }

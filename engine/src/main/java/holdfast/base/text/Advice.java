@@ -49,6 +49,7 @@ public record Advice(String instruction, String command) {
             "ha-manager",
             "holdfast",
             "install",
+            "ifreload",
             "ip",
             "ip6tables",
             "ip6tables-legacy",
