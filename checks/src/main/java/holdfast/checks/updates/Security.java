@@ -35,6 +35,9 @@ public final class Security implements Check.OfNode<Security.Facts> {
     private static final String UPGRADE =
             "an upgrade restarts cluster services, so upgrade one node at a time, while its guests keep running: holdfast maintain --upgrade --in-place";
 
+    static final String RELEASE_HOLD =
+            "if a package is kept back and 'apt-mark showhold' lists it, release it and upgrade again: apt-mark unhold PACKAGE";
+
     record Facts(Apt apt, Instant now) {
         Duration age(Update update) {
             return Duration.between(update.firstSeen().orElse(now), now);
@@ -113,7 +116,8 @@ public final class Security implements Check.OfNode<Security.Facts> {
                 .advice(
                         "show the versions and their priorities: apt-cache policy " + Shell.quote(packages.getFirst()),
                         "remove or correct the pin; to find it: grep -rE '^(Package|Pin)' /etc/apt/preferences*",
-                        UPGRADE);
+                        UPGRADE,
+                        RELEASE_HOLD);
         return overdue.isEmpty()
                 ? failure
                 : failure.comparedOn(
@@ -145,7 +149,7 @@ public final class Security implements Check.OfNode<Security.Facts> {
                                                 text(update),
                                                 Plural.count(facts.age(update).toDays(), "day")))
                         .toList())
-                .advice(UPGRADE, "if packages are kept back, list those on hold: apt-mark showhold");
+                .advice(UPGRADE, RELEASE_HOLD);
     }
 
     private static String text(Update update) {

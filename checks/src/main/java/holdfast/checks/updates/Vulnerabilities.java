@@ -182,6 +182,8 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
                         .toList())
                 .advice(
                         "list them: holdfast vulnerabilities",
-                        "upgrade one node at a time, while its guests keep running: holdfast maintain --upgrade --in-place");
+                        "upgrade one node at a time, while its guests keep running: holdfast maintain --upgrade --in-place",
+                        Security.RELEASE_HOLD,
+                        "then restart the services that still run the old version, or reboot for a kernel or microcode; to list the services: holdfast scan --checks updates.running");
     }
 }

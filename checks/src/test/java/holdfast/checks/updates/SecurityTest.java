@@ -64,4 +64,10 @@ final class SecurityTest {
         check(pins + CURRENT).fails("apt's pins withhold the updates of 2 packages: libssl3t64, openssl");
         check(seen(pins + PENDING, 90, 1, 31)).fails("1 update is overdue").showing("pve-manager");
     }
+
+    @Test
+    void adviceReleasesHeldPackages() {
+        check(seen(PENDING, 90, 1, 31)).fails("pve-manager").advising("apt-mark unhold");
+        check("#: withheld\nopenssl\n#= 0\n" + PENDING).fails("pins").advising("apt-mark unhold");
+    }
 }

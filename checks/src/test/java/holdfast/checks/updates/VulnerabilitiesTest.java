@@ -106,4 +106,9 @@ final class VulnerabilitiesTest {
                 .showing("debsecan's format can omit")
                 .showing("CVE-1");
     }
+
+    @Test
+    void adviceCoversHeldPackagesAndRestarts() {
+        check(OLD, "", 90, 31, 90).fails("openssl").advising("apt-mark unhold").advising("--checks updates.running");
+    }
 }
