@@ -117,9 +117,18 @@ public final class ScriptedPasswords implements AccessCheck {
                                 user.line(),
                                 "user %s logged in from %s %s, without using the web interface"
                                         .formatted(user.id(), login.address(), pattern)),
-                        "create an API token with only the permissions that the script needs: holdfast token create 'NAME@pve!NAME' --role ROLE --path PATH --owner OWNER --purpose PURPOSE --secret-file FILE",
-                        "once the script uses the token, change the exposed password (the finding remains until these logins have left the access log): pveum passwd "
-                                + PveumAdvice.quote(user.id()))
+                        "create a user and an API token with only the permissions that the script needs: holdfast token create 'NAME@pve!NAME' --with-user --role ROLE --path PATH --owner OWNER --purpose PURPOSE --secret-file FILE",
+                        "once the script uses the token, change the exposed password (the finding remains until these logins have left the access log)"
+                                + passwordChange(user))
                 .as(access.isAdministrative(Principal.user(user.id())) ? Severity.HIGH : Severity.MEDIUM);
+    }
+
+    private static String passwordChange(User user) {
+        String command = ": pveum passwd " + PveumAdvice.quote(user.id());
+        return switch (user.realm()) {
+            case "pve" -> command;
+            case "pam" -> " on every node that has the account" + command;
+            default -> " for %s on the realm's authentication server".formatted(user.id());
+        };
     }
 }

@@ -37,7 +37,7 @@ final class ScriptedPasswordsTest {
                 .advising("--owner OWNER --purpose PURPOSE")
 .showing(
                         "user carol@pve logged in from 192.0.2.9 288 times on 2026-11-20, without using the web interface")
-                .advising("holdfast token create")
+                .advising("holdfast token create 'NAME@pve!NAME' --with-user")
                 .advising("pveum passwd 'carol@pve'")
                 .offersNoFix();
     }
@@ -63,5 +63,18 @@ final class ScriptedPasswordsTest {
                 .passes("no scripts that log in with a password");
         after("carol@pve 20 9 1 08:00").passes();
         after("gone@pve 20 9 0 08:00").passes();
+    }
+
+    @Test
+    void passwordIsChangedWhereTheRealmStoresIt() {
+        after("root@pam 20 9 0 08:00")
+                .fails("root@pam")
+                .advising("on every node that has the account: pveum passwd 'root@pam'");
+        String logins = log().replace("end\n", "login\tbob@corp\t192.0.2.9\t2026-11-20\t9\t08:00\nend\n");
+        AccessFixture node = AccessFixture.with("user:bob@corp:1:0::::::\n").log(logins);
+        bench(new ScriptedPasswords(), node.source())
+                .fails("bob@corp")
+                .advising("on the realm's authentication server")
+                .notAdvising("pveum passwd");
     }
 }
