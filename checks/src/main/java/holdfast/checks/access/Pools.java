@@ -7,6 +7,7 @@ import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.access.Principal;
+import holdfast.model.access.TemporaryRole;
 import holdfast.model.policy.Policy;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,14 +59,20 @@ public final class Pools implements AccessCheck {
                             .user(grant.subject().id())
                             .filter(access::isPerson)
                             .isPresent())
-                    .forEach(
-                            grant -> faults.add(
-                                    FaultId.of("direct-permission", grant.subject(), grant.path(), grant.role()),
-                                    "%s has %s on %s directly".formatted(grant.subject(), grant.role(), grant.path()),
-                                    "give the role to a group, add the user to that group, and remove the user's own ACL entry"));
+                    .forEach(grant -> faults.add(
+                            FaultId.of("direct-permission", grant.subject(), grant.path(), grant.role()),
+                            "%s has %s on %s directly".formatted(grant.subject(), grant.role(), grant.path()),
+                            advice(grant.role())));
             met.add("no person has a direct permission");
         }
         return faults.failure(String.join(", and ", met))
                 .orElseGet(() -> Verdict.pass("%s", String.join(", and ", met)));
+    }
+
+    /** A group would extend one person's temporary grant to all of its members. */
+    private static String advice(String role) {
+        return TemporaryRole.parse(role)
+                .map(grant -> "wait until the temporary grant ends, or end it: holdfast access revoke " + grant.id())
+                .orElse("give the role to a group, add the user to that group, and remove the user's own ACL entry");
     }
 }

@@ -36,4 +36,14 @@ final class PoolsTest {
                 .passes("every guest is in a pool, and no person has a direct permission")
                 .detectsMutations();
     }
+
+    @Test
+    void temporaryGrantIsNotMovedToGroup() {
+        String role = "holdfast-until-20301230T100000Z-PVEVMAdmin-INC-1-ab12";
+        with("role:%s:VM.PowerMgmt:\nacl:1:/vms:alice@pve:%s:\n".formatted(role, role))
+                .under("access: {require_groups: true}")
+                .fails("alice@pve")
+                .advising("holdfast access revoke ab12")
+                .notAdvising("to a group");
+    }
 }
