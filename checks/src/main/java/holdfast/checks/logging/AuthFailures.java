@@ -46,6 +46,8 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
     /** One day, so that daily scans cover the journal without gaps. */
     private static final int HOURS = 24;
 
+    private static final String REMAINS = "the finding remains until these logins are %d hours old".formatted(HOURS);
+
     /**
      * Failures that share an address or a user, or that used a token.
      *
@@ -95,7 +97,8 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
                     .evidence(breaches)
                     .advice(
                             "confirm the login with the account's owner; if it was unauthorized, lock the account and review its activity",
-                            "then allow only key-based logins: see sshd.password-authentication");
+                            "then allow only key-based logins: see sshd.password-authentication",
+                            REMAINS);
         }
         List<Group> all = groups(logs);
         List<Group> groups = all.stream()
@@ -124,8 +127,10 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
                             .toList())
                     .advice(
                             "find the source of the failed logins: holdfast access failures",
+                            "if the source is your own client, correct its password or token",
                             "close the port to untrusted networks: see firewall.exposure",
-                            "block brute-force attempts: see host.brute-force");
+                            "block brute-force attempts: see host.brute-force",
+                            REMAINS);
         }
         return unread.isEmpty()
                 ? passed(all, limit)

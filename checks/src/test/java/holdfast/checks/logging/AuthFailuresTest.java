@@ -86,4 +86,15 @@ final class AuthFailuresTest {
         bench(new AuthFailures(), member(row("ssh", "-", "203.0.113.9", 60), ""), unreachable)
                 .fails("203.0.113.9");
     }
+
+    @Test
+    void adviceCoversOwnClientsAndSaysThatTheFindingRemains() {
+        bench(new AuthFailures(), member(row("token", "-", "-", 90), ""))
+                .fails("90 logins")
+                .advising("correct its password or token")
+                .advising("24 hours old");
+        bench(new AuthFailures(), member("", "root\t203.0.113.9\t1795390000\t42"))
+                .failsAs(Severity.CRITICAL, "root")
+                .advising("24 hours old");
+    }
 }
