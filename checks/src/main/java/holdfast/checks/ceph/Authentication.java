@@ -177,9 +177,10 @@ public final class Authentication implements Check.OfCluster<Authentication.Fact
 
     private static String correction(String key) {
         return key.equals(RECLAIM)
-                ? "when all clients are upgraded: ceph config set mon %s false".formatted(RECLAIM)
+                ? "when all clients are upgraded, disable the reclaim (if /etc/pve/ceph.conf sets this option, first remove it there and restart the monitors one at a time): ceph config set mon %s false"
+                        .formatted(RECLAIM)
                 : key.startsWith("auth_")
-                        ? "set the auth_* options in /etc/pve/ceph.conf to cephx, and restart all daemons and clients in a maintenance window"
+                        ? "set the three auth_*_required options in /etc/pve/ceph.conf to cephx, remove auth_supported if it is set, and restart all daemons and clients in a maintenance window"
                         : "set the six ms_*_mode options in /etc/pve/ceph.conf to secure, and restart the daemons one at a time";
     }
 

@@ -128,6 +128,9 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
 
     /** Ceph lists pauserd and pausewr, but sets and unsets them together as pause. */
     private static String advice(CephStatus.HealthCheck check) {
+        if (check.code().equals("OSD_FLAGS")) {
+            return "when the maintenance is done, for each OSD, host or device class with flags in 'ceph health detail': ceph osd unset-group FLAGS NAME";
+        }
         Matcher flags = FLAGS.matcher(check.message());
         if (!check.code().equals("OSDMAP_FLAGS") || !flags.matches()) {
             return Authentication.advice(check.code());

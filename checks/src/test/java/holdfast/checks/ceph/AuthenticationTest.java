@@ -80,4 +80,15 @@ final class AuthenticationTest {
                         SETTINGS)
                 .fails("AUTH_EMERGENCY_CIPHERS_SET");
     }
+
+    @Test
+    void adviceRemovesOverridingOptions() {
+        with("mon.ceph1 auth_allow_insecure_global_id_reclaim true")
+                .fails("reclaim")
+                .advising("if /etc/pve/ceph.conf sets this option, first remove it");
+        with("osd.0 auth_supported none")
+                .failsAs(Severity.HIGH, "auth_supported")
+                .advising("the three auth_*_required options")
+                .advising("remove auth_supported");
+    }
 }

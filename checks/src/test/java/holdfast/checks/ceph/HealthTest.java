@@ -65,6 +65,14 @@ final class HealthTest {
                 .advising("done: ceph osd unset pause; ceph osd unset nodeep-scrub");
     }
 
+    @Test
+    void adviceUnsetsFlagsOfSingleOsds() {
+        String state = Transcripts.read("ceph-pve9/state-degraded.txt").replace("OSDMAP_FLAGS", "OSD_FLAGS");
+        bench(new Health(), new FakeSource().outputs("ceph.state", state))
+                .fails("OSD_FLAGS")
+                .advising("ceph osd unset-group FLAGS NAME");
+    }
+
     private static FakeSource flagged(String flags) {
         return new FakeSource()
                 .outputs(
