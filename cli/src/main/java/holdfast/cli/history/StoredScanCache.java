@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.model.proxmox.LinkStatistics;
 import holdfast.audit.scan.ScanCache;
 import holdfast.cli.console.Notices;
 import holdfast.output.store.Approval;
@@ -62,7 +63,7 @@ public final class StoredScanCache implements ScanCache {
             }
             Map<String, CachedProbeResult> results =
                     new HashMap<>(store.get().probeCache().read(machine));
-            results.values().removeIf(result -> deep && !result.isHistory());
+            results.entrySet().removeIf(result -> deep && !result.getValue().isHistory() && !result.getKey().equals(LinkStatistics.NAME));
             return results;
         } catch (StoreException e) {
             unreadable = true;

@@ -38,6 +38,9 @@ public record LinkStatistics(List<Link> links, List<String> unrecognized) implem
         }
     }
 
+    /** The probe's name. Its earlier counters cannot be read again, so {@code --deep} keeps them. */
+    public static final String NAME = "cluster.link-statistics";
+
     public static final String SOURCE = "corosync-cmapctl -m stats";
 
     private static final String PREVIOUS = "previous ";
@@ -52,7 +55,7 @@ public record LinkStatistics(List<Link> links, List<String> unrecognized) implem
 
     /** The counters of the previous scan are added on the controller. */
     public static final Probe<LinkStatistics> PROBE = Probe.recalling(
-            Probe.command("cluster.link-statistics", COMMAND, Duration.ofSeconds(5), output -> parse(output.stdout())),
+            Probe.command(NAME, COMMAND, Duration.ofSeconds(5), output -> parse(output.stdout())),
             new CacheMode.Continued(previous -> "", LinkStatistics::withPrevious));
 
     public LinkStatistics {
