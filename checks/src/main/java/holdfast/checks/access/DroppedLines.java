@@ -38,7 +38,7 @@ public final class DroppedLines implements AccessCheck {
                                 dropped.why(),
                                 line(dropped.line(), dropped.why()),
                                 "recreate any intended entries with pveum",
- "then make Proxmox VE rewrite user.cfg, which drops the invalid parts: pveum user modify root@pam"))
+                                "then make Proxmox VE rewrite user.cfg, which drops the invalid parts: pveum user modify root@pam"))
                 .toList();
         if (lines.isEmpty()) {
             return pass("user.cfg has no invalid lines or fields");

@@ -21,8 +21,10 @@ import java.util.List;
         references = {"Proxmox VE Administration Guide, User Management, Administrator Group"})
 public final class NamedAdministrators implements AccessCheck {
 
-    static final String ADD_GROUP = "create a group for administrators, unless you have one: pveum group add admins && pveum acl modify / --groups admins --roles Administrator";
-    static final String ADD_USER = "add an account for each person: pveum user add NAME@pve --groups admins && pveum passwd NAME@pve";
+    static final String ADD_GROUP =
+            "create a group for administrators, unless you have one: pveum group add admins && pveum acl modify / --groups admins --roles Administrator";
+    static final String ADD_USER =
+            "add an account for each person: pveum user add NAME@pve --groups admins && pveum passwd NAME@pve";
     static final String APPROVE = "list @admins under access.administrators in the policy";
 
     @Override
@@ -41,8 +43,7 @@ public final class NamedAdministrators implements AccessCheck {
                             .comparedOn("only-root")
                             .expected("an enabled administrator with a personal account")
                             .actual("none")
-                            .advice(
-                                    ADD_GROUP, ADD_USER, APPROVE)
+                            .advice(ADD_GROUP, ADD_USER, APPROVE)
                     : Verdict.pass("named administrators: %s", Access.names(named));
         });
     }

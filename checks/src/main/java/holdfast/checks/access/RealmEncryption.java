@@ -1,7 +1,5 @@
 package holdfast.checks.access;
 
-import holdfast.base.text.Cidr;
-import java.util.stream.Stream;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
@@ -11,11 +9,13 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.text.Cidr;
 import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.Realm;
 import holdfast.model.policy.Policy;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Without verified TLS, an attacker between a node and its directory server can read passwords or forge logins. */
 @CheckInfo(
@@ -46,14 +46,17 @@ public final class RealmEncryption implements AccessCheck {
             return notApplicable("no LDAP, AD or OpenID realm is configured");
         }
         List<Violation> insecure = realms.stream()
-                .filter(realm -> realm.isDirectory() ? realm.mode().equals("ldap") || !realm.flag("verify") : !realm.option(ISSUER).orElse("").matches("(?i)https://.*"))
+                .filter(realm -> realm.isDirectory()
+                        ? realm.mode().equals("ldap") || !realm.flag("verify")
+                        : !realm.option(ISSUER).orElse("").matches("(?i)https://.*"))
                 .map(realm -> realm.isDirectory() ? violationOf(realm) : unencryptedIssuer(realm))
                 .toList();
         if (insecure.isEmpty()) {
             return pass(
                     "%s",
                     realms.stream()
-                            .map(realm -> "%s: %s, verified".formatted(realm.name(), realm.isDirectory() ? realm.mode() : "https"))
+                            .map(realm -> "%s: %s, verified"
+                                    .formatted(realm.name(), realm.isDirectory() ? realm.mode() : "https"))
                             .collect(Collectors.joining("; ")));
         }
         return AdvisedRemedy.refused(
@@ -83,11 +86,15 @@ public final class RealmEncryption implements AccessCheck {
                         .formatted(realm.name(), realm.type(), server, realm.mode(), realm.flag("verify") ? "1" : "0"),
                 OTHER_REALM,
                 realm.option("capath")
-                        .map(path -> "make sure that %s has the server's CA on every node".formatted(PveumAdvice.quote(path)))
-                        .orElse("if you use a private CA, copy it to /usr/local/share/ca-certificates/NAME.crt on every node, and run: update-ca-certificates"),
+                        .map(path -> "make sure that %s has the server's CA on every node"
+                                .formatted(PveumAdvice.quote(path)))
+                        .orElse(
+                                "if you use a private CA, copy it to /usr/local/share/ca-certificates/NAME.crt on every node, and run: update-ca-certificates"),
                 "verify that each node trusts the server's certificate: " + testCommand,
                 "if that reports a mismatch, enter the names from the certificates, and scan again: pveum realm modify %s --server1 NAME%s"
-                        .formatted(PveumAdvice.quote(realm.name()), realm.option("server2").isPresent() ? " --server2 NAME2" : ""),
+                        .formatted(
+                                PveumAdvice.quote(realm.name()),
+                                realm.option("server2").isPresent() ? " --server2 NAME2" : ""),
                 "then run on one node: %s && pveum realm modify %s --mode %s --verify 1%s --check-connection 1"
                         .formatted(
                                 testCommand,
@@ -114,6 +121,7 @@ public final class RealmEncryption implements AccessCheck {
                 "domains.cfg: realm %s, openid, issuer-url without https".formatted(realm.name()),
                 OTHER_REALM,
                 "enable HTTPS at the provider, and verify on each node that it reports the new URL as its issuer: curl -fsS HTTPS_URL/.well-known/openid-configuration",
-                "then run on one node: pveum realm modify %s --issuer-url HTTPS_URL".formatted(PveumAdvice.quote(realm.name())));
+                "then run on one node: pveum realm modify %s --issuer-url HTTPS_URL"
+                        .formatted(PveumAdvice.quote(realm.name())));
     }
 }

@@ -71,7 +71,9 @@ public final class RootDailyUse implements AccessCheck {
                     .comparedOn("address", addresses)
                     .comparedOn("max-days", allowed)
                     .advice(
-                            NamedAdministrators.ADD_GROUP, NamedAdministrators.ADD_USER, NamedAdministrators.APPROVE,
+                            NamedAdministrators.ADD_GROUP,
+                            NamedAdministrators.ADD_USER,
+                            NamedAdministrators.APPROVE,
                             "reserve root@pam for emergencies and store its password securely; the finding remains until these days have left the access log");
         }
         return switch (access.log()) {

@@ -115,7 +115,7 @@ public final class SharedAccounts implements AccessCheck {
                         user.id(),
                         line(user.line(), "user %s: %s".formatted(user.id(), String.join("; ", why))),
                         "if the account is shared, create a personal account in the same groups for each person: pveum user add NAME@REALM --groups GROUP",
- "in the realm pve, also set a password: pveum passwd NAME@pve",
+                        "in the realm pve, also set a password: pveum passwd NAME@pve",
                         "once everyone has stopped using the shared account%s, disable it: %s"
                                 .formatted(
                                         access.tokenCondition(user), PveumAdvice.modifyUser(user.id(), "--enable 0")),

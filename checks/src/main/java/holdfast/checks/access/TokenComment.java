@@ -1,13 +1,12 @@
 package holdfast.checks.access;
 
-import holdfast.model.access.RotationSchedule;
-import java.time.LocalDate;
-
 import holdfast.model.access.AccessList;
 import holdfast.model.access.AccessList.TokenEntry;
 import holdfast.model.access.Pveum;
+import holdfast.model.access.RotationSchedule;
 import holdfast.model.access.TokenNote;
 import holdfast.model.access.UserConfig.Token;
+import java.time.LocalDate;
 import java.util.Optional;
 
 /**
@@ -45,6 +44,7 @@ record TokenComment(Token token, boolean hasOwner, boolean hasPurpose, boolean h
     }
 
     private String command(String options, String comment) {
-        return Pveum.LOCALE + PveumAdvice.modifyToken(token, options + "--comment " + PveumAdvice.quote(comment.strip()));
+        return Pveum.LOCALE
+                + PveumAdvice.modifyToken(token, options + "--comment " + PveumAdvice.quote(comment.strip()));
     }
 }

@@ -1,6 +1,5 @@
 package holdfast.checks.access;
 
-import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.base.text.Plural.count;
@@ -9,6 +8,7 @@ import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
 
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -99,14 +99,18 @@ public final class TokenRotation implements AccessCheck {
                 .expected("a creation or rotation date for each token, in the access list or the token's comment");
     }
 
-    private static Violation old(UserConfig config, Token token, TokenComment comment, LocalDate since, LocalDate today) {
-        List<String> advice = new ArrayList<>(List.of("create a replacement token with the same permissions: holdfast token rotate %s --secret-file FILE"
+    private static Violation old(
+            UserConfig config, Token token, TokenComment comment, LocalDate since, LocalDate today) {
+        List<String> advice = new ArrayList<>(List.of(
+                "create a replacement token with the same permissions: holdfast token rotate %s --secret-file FILE"
                         .formatted(PveumAdvice.quote(token.id())),
                 "once the old token is no longer used, repeat that command or run: "
                         + PveumAdvice.removeToken(config, token)));
         // Otherwise, this command and that of access.token-ownership would overwrite each other's comment.
         if (comment.hasOwner() && comment.hasPurpose()) {
-            advice.add("or, with libpve-access-control 9.1 or later, regenerate the secret, which invalidates the old one immediately: " + comment.regenerate());
+            advice.add(
+                    "or, with libpve-access-control 9.1 or later, regenerate the secret, which invalidates the old one immediately: "
+                            + comment.regenerate());
         }
         return violation(
                 Fault.of("old-secret", token.id()).with("since", since),

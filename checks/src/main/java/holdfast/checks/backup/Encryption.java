@@ -243,6 +243,9 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                 .severity(worst)
                 .expected("encrypted backups, with a copy of the key outside the cluster")
                 .actual(String.join("; ", faults.stream().map(Fault::message).toList()))
-                .advice(faults.stream().flatMap(fault -> fault.steps().stream()).distinct().toArray(String[]::new));
+                .advice(faults.stream()
+                        .flatMap(fault -> fault.steps().stream())
+                        .distinct()
+                        .toArray(String[]::new));
     }
 }

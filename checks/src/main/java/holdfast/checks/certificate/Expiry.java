@@ -1,13 +1,13 @@
 package holdfast.checks.certificate;
 
-import holdfast.audit.check.FaultMessage;
-import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -89,12 +89,26 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
 
         FaultMessage fault(Instant now) {
             if (!error.isEmpty()) {
-                return new FaultMessage(FaultId.of("unusable", file, notAfter), "%s cannot be used: %s".formatted(file, error));
+                return new FaultMessage(
+                        FaultId.of("unusable", file, notAfter), "%s cannot be used: %s".formatted(file, error));
             }
             return expired(now)
-                    ? new FaultMessage(FaultId.of("expired", file, notAfter), "%s expired %s ago, on %s".formatted(file, Plural.count(-daysLeft - 1, "day"), day(notAfter)))
-                    : new FaultMessage(FaultId.of("expires-soon", file, notAfter), "%s expires in %s, on %s%s".formatted(file, Plural.count(daysLeft, "day"), day(notAfter),
-                            renewalDays.map(": pveupdate should have renewed it %d days before expiry"::formatted).orElse("")));
+                    ? new FaultMessage(
+                            FaultId.of("expired", file, notAfter),
+                            "%s expired %s ago, on %s"
+                                    .formatted(file, Plural.count(-daysLeft - 1, "day"), day(notAfter)))
+                    : new FaultMessage(
+                            FaultId.of("expires-soon", file, notAfter),
+                            "%s expires in %s, on %s%s"
+                                    .formatted(
+                                            file,
+                                            Plural.count(daysLeft, "day"),
+                                            day(notAfter),
+                                            renewalDays
+                                                    .map(
+                                                            ": pveupdate should have renewed it %d days before expiry"
+                                                                    ::formatted)
+                                                    .orElse("")));
         }
 
         boolean fails(Instant now, int days) {
@@ -128,21 +142,29 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                 .limitingIssuer()
                 .filter(issuer -> !certificates.authority().matches(issuer::equals))
                 .ifPresent(issuer -> certificateFiles.add(CertificateFile.of(
-                        "%s: CA %s (signed by %s)".formatted(certificates.servedFile(), issuer.subject(), issuer.issuer()),
+                        "%s: CA %s (signed by %s)"
+                                .formatted(certificates.servedFile(), issuer.subject(), issuer.issuer()),
                         Reading.known(issuer),
                         Optional.empty(),
                         now)));
         List<String> evidence = certificateFiles.stream().map(Expiry::describe).toList();
         int failDays = policy.certificates().failDays();
         int warnDays = policy.certificates().warnDays();
-        List<CertificateFile> byExpiry = certificateFiles.stream().sorted(Comparator.comparing(CertificateFile::notAfter)).toList();
-        List<CertificateFile> failing = byExpiry.stream().filter(one -> one.fails(now, Math.max(failDays, warnDays))).toList();
+        List<CertificateFile> byExpiry = certificateFiles.stream()
+                .sorted(Comparator.comparing(CertificateFile::notAfter))
+                .toList();
+        List<CertificateFile> failing = byExpiry.stream()
+                .filter(one -> one.fails(now, Math.max(failDays, warnDays)))
+                .toList();
         if (!failing.isEmpty()) {
             CertificateFile worst = failing.getFirst();
             Verdict.Fail fail = Faults.of(
                             failing.stream().map(one -> one.fault(now)),
-                            id -> failing.stream().anyMatch(one -> one.fault(now).id().equals(id) && remedy(List.of(one), facts) instanceof Remedy.Steps))
-                    .expected("readable certificates with more than %s left (a warning below %d)".formatted(Plural.count(failDays, "day"), warnDays))
+                            id -> failing.stream()
+                                    .anyMatch(one -> one.fault(now).id().equals(id)
+                                            && remedy(List.of(one), facts) instanceof Remedy.Steps))
+                    .expected("readable certificates with more than %s left (a warning below %d)"
+                            .formatted(Plural.count(failDays, "day"), warnDays))
                     .evidence(evidence)
                     .remedy(remedy(failing, facts));
             fail = FaultId.addTo(fail, Stream.of(FaultId.of("limit-days", failDays, warnDays)));
@@ -197,5 +219,4 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
     private static String day(Instant instant) {
         return instant.toString().substring(0, 10);
     }
-
 }

@@ -1,6 +1,5 @@
 package holdfast.checks.certificate;
 
-import java.util.stream.Collectors;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -145,7 +145,12 @@ public final class Names implements Check.OfNode<Names.Facts> {
                 : missing.isEmpty()
                         ? "the certificate on port %d cannot be verified: %s".formatted(port, chain)
                         : names + "; " + chain;
-        Verdict.Fail fail = fail("%s%s", because, facts.endpoint().defects().stream().map("; OpenSSL reports: "::concat).collect(Collectors.joining()))
+        Verdict.Fail fail = fail(
+                        "%s%s",
+                        because,
+                        facts.endpoint().defects().stream()
+                                .map("; OpenSSL reports: "::concat)
+                                .collect(Collectors.joining()))
                 .comparedOn("port", port)
                 .comparedOn("missing-name", missing)
                 .comparedOn("issuer-missing", chainIncomplete)

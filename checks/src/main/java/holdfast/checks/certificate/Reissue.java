@@ -117,10 +117,11 @@ final class Reissue {
 
     private static Optional<Remedy> customRefused(Certificates certificates) {
         if (!certificates.acme()) {
-            return Optional.of(Remedy.refused(
-                    "pveproxy-ssl.pem was uploaded manually, and the node has no ACME configuration to renew it",
-                    "upload a new certificate: pvenode cert set CERT.pem KEY.pem --force 1 --restart 1",
-                    "or, unless the policy sets certificates.require_trusted, revert to the certificate from the cluster CA: pvenode cert delete --restart 1"));
+            return Optional.of(
+                    Remedy.refused(
+                            "pveproxy-ssl.pem was uploaded manually, and the node has no ACME configuration to renew it",
+                            "upload a new certificate: pvenode cert set CERT.pem KEY.pem --force 1 --restart 1",
+                            "or, unless the policy sets certificates.require_trusted, revert to the certificate from the cluster CA: pvenode cert delete --restart 1"));
         }
         if (certificates.custom().orElse(certificates.node()) instanceof Reading.Unknown<Certificate>(var why)) {
             return Optional.of(Remedy.refused(

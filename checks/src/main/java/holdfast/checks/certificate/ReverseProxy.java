@@ -1,6 +1,5 @@
 package holdfast.checks.certificate;
 
-import java.util.Comparator;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
@@ -11,6 +10,7 @@ import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,12 +39,13 @@ record ReverseProxy(String port, String program, String unit, List<Certificate> 
                 .sorted()
                 .map(name -> {
                     Sections.Section section = sections.section(name).orElseThrow();
-String[] words = name.split(" ", 4);
+                    String[] words = name.split(" ", 4);
                     return new ReverseProxy(
                             words[1].replaceFirst(".*:", ""),
                             words[2],
                             words[3],
-                            Certificates.parse(section.text()), !section.ok());
+                            Certificates.parse(section.text()),
+                            !section.ok());
                 })
                 .distinct()
                 .toList();
@@ -55,12 +56,19 @@ String[] words = name.split(" ", 4);
         List<Certificate> chain = Certificates.parse(files.chain().certificates());
         boolean hasOtherChain = files.served().matches(served::contains) && !served.containsAll(chain);
         return served.stream()
-                .filter(old -> (hasOtherChain && chain.stream().skip(1).anyMatch(issuer -> issuer.subject().equals(old.subject()) && issuer.notAfter().isAfter(old.notAfter())))
-|| files.node().matches(node -> isReplaced(old, node, false, now))
+                .filter(old -> (hasOtherChain
+                                && chain.stream()
+                                        .skip(1)
+                                        .anyMatch(issuer -> issuer.subject().equals(old.subject())
+                                                && issuer.notAfter().isAfter(old.notAfter())))
+                        || files.node().matches(node -> isReplaced(old, node, false, now))
                         || files.served().matches(custom -> isReplaced(old, custom, files.acme(), now)))
                 .findFirst()
                 // An expired default certificate does no harm beside a valid one for the node's name.
-                .or(() -> served.stream().filter(one -> !one.names().isEmpty()).max(Comparator.comparing(Certificate::notAfter)).filter(one -> one.notAfter().isBefore(now)));
+                .or(() -> served.stream()
+                        .filter(one -> !one.names().isEmpty())
+                        .max(Comparator.comparing(Certificate::notAfter))
+                        .filter(one -> one.notAfter().isBefore(now)));
     }
 
     /** A proxy may order its own certificate for the same names. ACME clients renew with a third of the lifetime left. */
@@ -69,8 +77,11 @@ String[] words = name.split(" ", 4);
                 || (!old.names().isEmpty() && Set.copyOf(old.names()).equals(Set.copyOf(current.names())));
         Duration lifetime = Duration.between(old.notBefore(), old.notAfter());
         return sameNames
-                && (old.notBefore().isBefore(current.notBefore()) || old.notAfter().isBefore(current.notAfter()))
-                && ((!isAcme && lifetime.toDays() > ACME_LIFETIME_DAYS && old.issuer().equals(current.issuer()))
+                && (old.notBefore().isBefore(current.notBefore())
+                        || old.notAfter().isBefore(current.notAfter()))
+                && ((!isAcme
+                                && lifetime.toDays() > ACME_LIFETIME_DAYS
+                                && old.issuer().equals(current.issuer()))
                         || now.plus(lifetime.dividedBy(4)).isAfter(old.notAfter()));
     }
 

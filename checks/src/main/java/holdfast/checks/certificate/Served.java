@@ -1,7 +1,5 @@
 package holdfast.checks.certificate;
 
-import holdfast.remote.remedy.Change;
-import java.util.Optional;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -18,11 +16,13 @@ import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Checks that port 8006 serves the certificate on disk, and that its CA is of the kind that the policy requires. */
 @CheckInfo(
@@ -68,16 +68,25 @@ public final class Served implements Check.OfNode<Served.Facts> {
                                     .formatted(
                                             proxy.program(),
                                             proxy.port(),
-                                            old.notAfter().isBefore(facts.now()) ? "a certificate that expired on" : "an earlier certificate of this node, valid until", old.notAfter().toString().substring(0, 10), api instanceof Verdict.Fail ? " [manual fix]" : ""),
+                                            old.notAfter().isBefore(facts.now())
+                                                    ? "a certificate that expired on"
+                                                    : "an earlier certificate of this node, valid until",
+                                            old.notAfter().toString().substring(0, 10),
+                                            api instanceof Verdict.Fail ? " [manual fix]" : ""),
                             proxy.advice()));
         }
         Optional<String> unread = switch (facts.proxies()) {
             case Reading.Unknown<List<ReverseProxy>>(var why) -> Optional.of(why);
-            case Reading.Known<List<ReverseProxy>>(var all) -> all.stream().filter(ReverseProxy::timedOut).findFirst()
-                    .map(proxy -> "%s on port %s timed out".formatted(proxy.program(), proxy.port()));
+            case Reading.Known<List<ReverseProxy>>(var all) ->
+                all.stream()
+                        .filter(ReverseProxy::timedOut)
+                        .findFirst()
+                        .map(proxy -> "%s on port %s timed out".formatted(proxy.program(), proxy.port()));
         };
         return faults.failure("the node's current certificate on every port")
-.map(proxies -> api instanceof Verdict.Fail own && proxies instanceof Verdict.Fail others ? Faults.merged(List.of(own, others)) : proxies)
+                .map(proxies -> api instanceof Verdict.Fail own && proxies instanceof Verdict.Fail others
+                        ? Faults.merged(List.of(own, others))
+                        : proxies)
                 .orElseGet(() -> api instanceof Verdict.Pass && unread.isPresent()
                         ? unknown("the certificates of reverse proxies could not be read: %s", unread.get())
                         : api);
@@ -170,7 +179,8 @@ public final class Served implements Check.OfNode<Served.Facts> {
         String file = facts.files().servedFile();
         if (facts.files().isServedFileExpired(policy.certificates().caFile().authorities(), facts.now())) {
             return Remedy.refused(
-                    "reloading pveproxy would load an expired certificate", "fix %s: see certificate.expiry".formatted(file));
+                    "reloading pveproxy would load an expired certificate",
+                    "fix %s: see certificate.expiry".formatted(file));
         }
         Remedy.Steps steps = RELOAD.noting("undo cannot restore the certificate that pveproxy has loaded now");
         return file.equals("pve-ssl.pem") ? steps : steps.given(KEY_READABLE);

@@ -94,7 +94,7 @@ public final class Encryption implements Check.OfCluster<MemberState> {
                             "if /etc/corosync/authkey does not exist, create it and copy it to all members: corosync-keygen",
                             "in a copy of /etc/pve/corosync.conf, set 'secauth: on' in the totem section, remove its transport, crypto_cipher and crypto_hash, and increase config_version, then move the copy into place (see the Administration Guide)",
                             "on all members: systemctl restart corosync",
- "when the cluster is quorate, arm HA again"));
+                            "when the cluster is quorate, arm HA again"));
         }
         return unread.isEmpty() && !found.isEmpty()
                 ? pass(

@@ -1,6 +1,5 @@
 package holdfast.checks.cluster;
 
-import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -8,6 +7,7 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -122,7 +122,8 @@ public final class Links implements Check.OfCluster<MemberState> {
     }
 
     private static Optional<Verdict> down(ClusterState cluster, List<View> views) {
-        List<String> isolated = cluster.isolated().stream().map(member -> member.state().name()).toList();
+        List<String> isolated =
+                cluster.isolated().stream().map(member -> member.state().name()).toList();
         List<ClusterState.DeadLink> dead = cluster.deadLinks().stream()
                 .filter(link -> !isolated.contains(link.from()) && !isolated.contains(link.to()))
                 .toList();

@@ -1,7 +1,5 @@
 package holdfast.checks.cluster;
 
-import holdfast.audit.check.FaultMessage;
-import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -11,6 +9,8 @@ import static holdfast.remote.remedy.Remedy.refused;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -156,14 +156,18 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         }
         return from.size() == 1
                 ? "root on %s cannot log in to %d members: %s".formatted(Clean.line(first.from(), 64), to.size(), why)
-                : Faults.of(refusals.stream().map(one -> new FaultMessage(one.id(), one.describe()))).because();
+                : Faults.of(refusals.stream().map(one -> new FaultMessage(one.id(), one.describe())))
+                        .because();
     }
 
     private static Remedy remedy(List<FailedLogin> refusals, List<UnknownKeyMember> suspects) {
         List<UnknownKeyMember> causes = suspects.stream()
                 .filter(suspect -> refusals.stream().anyMatch(refusal -> explains(suspect.logins(), refusal)))
                 .toList();
-        String unlinked = causes.stream().filter(suspect -> !suspect.logins().isLinked()).map(UnknownKeyMember::node).collect(Collectors.joining(", "));
+        String unlinked = causes.stream()
+                .filter(suspect -> !suspect.logins().isLinked())
+                .map(UnknownKeyMember::node)
+                .collect(Collectors.joining(", "));
         if (!unlinked.isEmpty()) {
             return refused(
                     "/root/.ssh/authorized_keys on %s is a local file instead of a link to the cluster's file, so its keys could be lost"

@@ -1,6 +1,5 @@
 package holdfast.checks.cluster;
 
-import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -9,6 +8,7 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -150,15 +150,17 @@ public final class Quorum implements Check.OfCluster<MemberState> {
             return Optional.empty();
         }
         String names = String.join(", ", nodes);
-        return Optional.of(FaultId.addTo(fail("corosync is quorate, but pmxcfs on %s is not: /etc/pve is read-only there", names), Views.ids(cluster))
+        return Optional.of(FaultId.addTo(
+                        fail("corosync is quorate, but pmxcfs on %s is not: /etc/pve is read-only there", names),
+                        Views.ids(cluster))
                 .comparedOn("pmxcfs-not-quorate", nodes)
                 .expected("quorate in /etc/pve/.members")
-                        .actual("\"quorate\": 0")
-                        .evidence(evidence)
-                        .remedy(Views.refused(
-                                "the votes are present, but pmxcfs on %s has not registered them".formatted(names),
-                                "scan again in a few seconds",
-                                "if the problem persists, check on that node: systemctl status pve-cluster")));
+                .actual("\"quorate\": 0")
+                .evidence(evidence)
+                .remedy(Views.refused(
+                        "the votes are present, but pmxcfs on %s has not registered them".formatted(names),
+                        "scan again in a few seconds",
+                        "if the problem persists, check on that node: systemctl status pve-cluster")));
     }
 
     /** Returns unknown if a pmxcfs did not respond, because it may not be quorate. */

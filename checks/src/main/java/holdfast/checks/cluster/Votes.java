@@ -1,18 +1,18 @@
 package holdfast.checks.cluster;
 
-import holdfast.model.proxmox.CorosyncConf;
-import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.CorosyncConf;
 import holdfast.model.proxmox.Quorum;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.MemberState;
@@ -98,20 +98,28 @@ public final class Votes implements Check.OfCluster<MemberState> {
     private static Optional<Verdict> overridden(ClusterState cluster) {
         List<String> nodes = cluster.responding().stream()
                 .filter(member -> member.conf()
-                        .filter(conf -> conf.votes() < conf.nodes().stream().mapToInt(CorosyncConf.ConfNode::votes).sum())
+                        .filter(conf -> conf.votes()
+                                < conf.nodes().stream()
+                                        .mapToInt(CorosyncConf.ConfNode::votes)
+                                        .sum())
                         .isPresent())
                 .map(ClusterState.RespondingMember::node)
                 .toList();
         if (nodes.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(fail("expected_votes on %s is below the members' votes, so a minority can have quorum after a restart", String.join(", ", nodes))
-                .comparedOn("expected-votes-overridden", nodes)
-                .expected("no expected_votes in corosync.conf")
-                .actual("expected_votes is set")
-                .evidence(Views.evidence(cluster))
-                .remedy(Views.refused("corosync.conf must be edited manually",
-                        "while all members are online, remove expected_votes from a copy of /etc/pve/corosync.conf, increase config_version, and move the copy into place")));
+        return Optional.of(
+                fail(
+                                "expected_votes on %s is below the members' votes, so a minority can have quorum after a restart",
+                                String.join(", ", nodes))
+                        .comparedOn("expected-votes-overridden", nodes)
+                        .expected("no expected_votes in corosync.conf")
+                        .actual("expected_votes is set")
+                        .evidence(Views.evidence(cluster))
+                        .remedy(
+                                Views.refused(
+                                        "corosync.conf must be edited manually",
+                                        "while all members are online, remove expected_votes from a copy of /etc/pve/corosync.conf, increase config_version, and move the copy into place")));
     }
 
     private static Optional<Verdict> missing(ClusterState cluster) {

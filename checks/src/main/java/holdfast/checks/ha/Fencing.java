@@ -1,6 +1,5 @@
 package holdfast.checks.ha;
 
-import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -10,6 +9,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -153,15 +153,11 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
             return Optional.empty();
         }
         return Optional.of(Faults.of(faults.stream().map(fault -> new FaultMessage(fault.id(), fault.text())))
-.expected(
-                                "an active HA manager, a running agent on each member, and no resource in error or frozen")
-                        .alsoEvidence(evidence(views))
-                        .remedy(Remedy.refused(
-                                "HA may have been stopped intentionally, and starting it can migrate or restart guests",
-                                faults.stream()
-                                        .map(HaStatus.Fault::advice)
-                                        .distinct()
-                                        .toArray(String[]::new))));
+                .expected("an active HA manager, a running agent on each member, and no resource in error or frozen")
+                .alsoEvidence(evidence(views))
+                .remedy(Remedy.refused(
+                        "HA may have been stopped intentionally, and starting it can migrate or restart guests",
+                        faults.stream().map(HaStatus.Fault::advice).distinct().toArray(String[]::new))));
     }
 
     private static Optional<Verdict> open(List<View> views) {

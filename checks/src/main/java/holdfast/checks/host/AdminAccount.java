@@ -1,10 +1,10 @@
 package holdfast.checks.host;
 
-import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.notApplicable;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.accounts.Accounts;

@@ -1,8 +1,5 @@
 package holdfast.checks.host;
 
-import holdfast.audit.check.FaultMessage;
-import holdfast.audit.check.Faults;
-import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -11,11 +8,12 @@ import static holdfast.remote.remedy.Remedy.refused;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
-import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.checks.host.Startup.Loader;
 import holdfast.checks.host.Startup.Mount;
@@ -118,8 +116,10 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 .toList();
         if (!obstacles.isEmpty()) {
             BootFault worst = obstacles.get(0);
-return Faults.of(obstacles.stream().map(fault -> new FaultMessage(fault.id(), fault.message())),
- id -> obstacles.stream().anyMatch(fault -> fault.id().equals(id) && fault.remedy() instanceof Remedy.Steps))
+            return Faults.of(
+                            obstacles.stream().map(fault -> new FaultMessage(fault.id(), fault.message())),
+                            id -> obstacles.stream()
+                                    .anyMatch(fault -> fault.id().equals(id) && fault.remedy() instanceof Remedy.Steps))
                     .severity(worst.severity())
                     .expected("no fault in the configuration for the next boot")
                     .remedy(remedy(obstacles));

@@ -1,6 +1,5 @@
 package holdfast.checks.host;
 
-import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -9,6 +8,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
@@ -109,7 +109,8 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
                 .toList();
         return FaultId.addTo(
                         fail(
-                                "%s exceeded 100 failed logins in an hour and %s not blocked", Plural.list(evidence, 10), Plural.of(evidence.size(), "is", "are")),
+                                "%s exceeded 100 failed logins in an hour and %s not blocked",
+                                Plural.list(evidence, 10), Plural.of(evidence.size(), "is", "are")),
                         unblocked.stream()
                                 .map(attacker -> FaultId.of("not-banned", attacker.address(), attacker.method())))
                 .expected("a ban after a few failures")

@@ -85,7 +85,11 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
         boolean isOnlyInterface = facts.count() == lines.size()
                 && facts.programs().stream().allMatch(program -> program.value().endsWith(".js"));
         return FaultId.addTo(
-                        fail("%s%s", String.join("; ", lines.stream().limit(10).toList()), Plural.moreClauses(facts.count(), Math.min(10, lines.size()))), facts.programs().stream())
+                        fail(
+                                "%s%s",
+                                String.join("; ", lines.stream().limit(10).toList()),
+                                Plural.moreClauses(facts.count(), Math.min(10, lines.size()))),
+                        facts.programs().stream())
                 .severity(isOnlyInterface ? Severity.LOW : Severity.HIGH)
                 .expected("no program differs from its package")
                 .actual(Plural.count(facts.count(), "program differs", "programs differ"))

@@ -1,7 +1,5 @@
 package holdfast.checks.host;
 
-import holdfast.audit.check.FaultMessage;
-import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.remote.remedy.Remedy.refused;
@@ -9,6 +7,8 @@ import static holdfast.remote.remedy.Remedy.refused;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
@@ -112,11 +112,14 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
             Remedy remedy = remedy(violations, facts, policy);
             ManagedAccounts managed = facts.managed().orElse(ManagedAccounts.NONE);
             List<FaultId> fixable = violations.stream()
-                    .filter(one -> remedy instanceof Remedy.Steps && !managed.contains(one.account().name()))
+                    .filter(one -> remedy instanceof Remedy.Steps
+                            && !managed.contains(one.account().name()))
                     .map(Violation::id)
                     .toList();
-            return Faults.of(violations.stream().map(one -> new FaultMessage(one.id(), one.message())), fixable::contains)
-.severity(violations.getFirst().severity())
+            return Faults.of(
+                            violations.stream().map(one -> new FaultMessage(one.id(), one.message())),
+                            fixable::contains)
+                    .severity(violations.getFirst().severity())
                     .expected(
                             "only root, holdfast's login user, and the accounts in host.root_users and sshd.break_glass")
                     .actual(names(violations))

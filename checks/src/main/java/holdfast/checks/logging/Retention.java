@@ -1,12 +1,12 @@
 package holdfast.checks.logging;
 
-import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.pass;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -144,19 +144,19 @@ public final class Retention implements Check.OfNode<Retention.Facts> {
                             "logrotate -d /etc/logrotate.conf");
         }
         Verdict.Fail failed = Faults.of(faults.stream())
-.expected("logs on disk for at least " + Plural.count(days, "day"))
+                .expected("logs on disk for at least " + Plural.count(days, "day"))
                 .alsoEvidence(List.of(tasks));
         if (gaps.isEmpty()) {
             return failed.remedy(remedy(facts, days));
         }
         // log2ram copies the logs to disk, so only a crash loses some.
         boolean isCopied = faults.stream().allMatch(fault -> fault.text().endsWith(" log2ram mount"));
-        List<String> advice = new ArrayList<>(gaps.stream().map(Gap::advice).distinct().toList());
+        List<String> advice =
+                new ArrayList<>(gaps.stream().map(Gap::advice).distinct().toList());
         if (faults.size() > gaps.size()) {
             advice.add("then fix the retention: holdfast fix --checks logging.retention");
         }
-        return (isCopied ? failed.severity(Severity.LOW) : failed)
-                .advice(advice.toArray(String[]::new));
+        return (isCopied ? failed.severity(Severity.LOW) : failed).advice(advice.toArray(String[]::new));
     }
 
     private static Remedy remedy(Facts facts, int days) {

@@ -73,7 +73,8 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
                     .remedy(remedy(facts, port));
         }
         if (endpoint.chain().isEmpty()) {
-            return unknown("port %d does not complete a TLS handshake with the node itself: see pveproxy.listening", port);
+            return unknown(
+                    "port %d does not complete a TLS handshake with the node itself: see pveproxy.listening", port);
         }
         String client = "OPENSSL_CONF=/dev/null openssl s_client -connect %s:%d ".formatted(endpoint.host(), port);
         return unread.isEmpty()
@@ -105,11 +106,14 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
         }
         // A reload also reads the certificate again, and an unusable one takes the API down.
         if (!facts.files()
-                .then(Certificates::served)
-                .matches(disk -> endpoint.chain().stream()
-                        .limit(1)
-                        .anyMatch(served -> served.fingerprint().equals(disk.fingerprint())))
-|| !facts.files().matches(files -> endpoint.sent().certificates().containsAll(files.chain().certificates()))) {
+                        .then(Certificates::served)
+                        .matches(disk -> endpoint.chain().stream()
+                                .limit(1)
+                                .anyMatch(served -> served.fingerprint().equals(disk.fingerprint())))
+                || !facts.files()
+                        .matches(files -> endpoint.sent()
+                                .certificates()
+                                .containsAll(files.chain().certificates()))) {
             return Remedy.refused(
                     "a reload would replace the certificate being served with a different one, so the certificate must be fixed first",
                     "see certificate.served");

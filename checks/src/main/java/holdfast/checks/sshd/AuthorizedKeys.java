@@ -1,8 +1,5 @@
 package holdfast.checks.sshd;
 
-import holdfast.audit.check.FaultMessage;
-import holdfast.audit.check.Faults;
-import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.remote.remedy.Remedy.refused;
@@ -10,6 +7,8 @@ import static holdfast.remote.remedy.Remedy.refused;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;

@@ -1,9 +1,9 @@
 package holdfast.checks.sshd;
 
-import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.unknown;
 
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Shell;
@@ -46,7 +46,8 @@ final class HostKeySizes {
                 .map(file -> file.path() + ":" + file.keys().getFirst().bits())
                 .toList();
         String fault = "the host key %s is weak: RSA with %d bits".formatted(path, bits);
-Verdict.Fail key = fail("%s%s", fault, algorithms instanceof Verdict.Fail ? " [manual fix]" : "").evidence(List.of(fault))
+        Verdict.Fail key = fail("%s%s", fault, algorithms instanceof Verdict.Fail ? " [manual fix]" : "")
+                .evidence(List.of(fault))
                 .comparedOn("weak-host-key", weakKeys)
                 .severity(bits < 2048 ? Severity.MEDIUM : Severity.LOW)
                 .expected("RSA with at least 3072 bits")
@@ -60,6 +61,8 @@ Verdict.Fail key = fail("%s%s", fault, algorithms instanceof Verdict.Fail ? " [m
             return key;
         }
         Verdict.Fail both = Faults.merged(List.of(fail, key));
-        return bits < 2048 ? both.severity(Severity.MEDIUM) : fail.severity().map(both::severity).orElse(both);
+        return bits < 2048
+                ? both.severity(Severity.MEDIUM)
+                : fail.severity().map(both::severity).orElse(both);
     }
 }

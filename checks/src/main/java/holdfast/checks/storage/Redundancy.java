@@ -1,14 +1,12 @@
 package holdfast.checks.storage;
 
-import holdfast.audit.check.FaultMessage;
-import holdfast.audit.check.Faults;
-import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
-import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -91,7 +89,7 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
     }
 
     private static Verdict failed(List<Fault> faults) {
-return Faults.of(faults.stream().map(fault -> new FaultMessage(fault.id(), fault.text())))
+        return Faults.of(faults.stream().map(fault -> new FaultMessage(fault.id(), fault.text())))
                 .severity(faults.getFirst().severity())
                 .expected("no failed or missing disk, and less than %d%% in use".formatted(Health.FULL))
                 .remedy(Remedy.refused(

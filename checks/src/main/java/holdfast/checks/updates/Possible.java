@@ -1,13 +1,13 @@
 package holdfast.checks.updates;
 
-import holdfast.audit.check.FaultMessage;
-import holdfast.audit.check.Faults;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -135,8 +135,8 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
     private static List<String> advice(List<Fault> faults, List<FaultId> fixable, Remedy remedy) {
         return Stream.concat(
                         faults.stream()
-                                .filter(
-                                        fault -> !fixable.contains(fault.id()) || fault.id().key().equals("lists-stale"))
+                                .filter(fault -> !fixable.contains(fault.id())
+                                        || fault.id().key().equals("lists-stale"))
                                 .map(Fault::advice),
                         remedy.advice().stream())
                 .distinct()
@@ -148,7 +148,7 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
                 .sorted(Comparator.comparing(Fault::severity).reversed())
                 .toList();
         return Faults.of(sorted.stream().map(fault -> new FaultMessage(fault.id(), fault.message())), fixable::contains)
-.severity(sorted.getFirst().severity())
+                .severity(sorted.getFirst().severity())
                 .expected(
                         "a supported release, with Proxmox and security repositories that were updated in the last 3 days")
                 .advice(sorted.stream().map(Fault::advice).distinct().toArray(String[]::new));

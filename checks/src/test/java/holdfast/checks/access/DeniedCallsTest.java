@@ -41,7 +41,8 @@ final class DeniedCallsTest {
         after("203.0.113.1 21 60", "203.0.113.2 21 41")
                 .fails("carol@pve")
                 .showing("101 denied calls on 2026-11-21, from 203.0.113.1, 203.0.113.2")
-                .advising("--by carol@pve").advising("the finding remains");
+                .advising("--by carol@pve")
+                .advising("the finding remains");
         after("203.0.113.1 21 60", "203.0.113.1 22 41").passes("more than 100");
         after("203.0.113.1 22 6").under("access: { max_denied_calls: 5 }").fails("more than 5");
     }

@@ -24,7 +24,8 @@ final class DroppedLinesTest {
     void fingerprintDependsOnIgnoredEntryButNotLineNumber() {
         String entry = "acl:1:/:alice@pve:Typo:\n";
         AccessFixture.withUsers(new DroppedLines(), entry)
-                .fails("Typo").advising("pveum user modify root@pam")
+                .fails("Typo")
+                .advising("pveum user modify root@pam")
                 .isTheSameAfter(
                         AccessFixture.with(AccessFixture.USERS + "\n" + entry).source())
                 .differsAfter(AccessFixture.with(AccessFixture.USERS + entry.replace("Typo", "Other"))

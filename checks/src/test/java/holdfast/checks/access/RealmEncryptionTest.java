@@ -59,10 +59,18 @@ final class RealmEncryptionTest {
 
     @Test
     void openIdIssuerNeedsHttps() {
-        bench(new RealmEncryption(), alice("").realms("openid: sso\n\tissuer-url http://id.test\n").source())
+        bench(
+                        new RealmEncryption(),
+                        alice("")
+                                .realms("openid: sso\n\tissuer-url http://id.test\n")
+                                .source())
                 .fails("sso (unencrypted OpenID issuer)")
                 .advising("--issuer-url");
-        bench(new RealmEncryption(), alice("").realms("openid: sso\n\tissuer-url https://id.test\n").source())
+        bench(
+                        new RealmEncryption(),
+                        alice("")
+                                .realms("openid: sso\n\tissuer-url https://id.test\n")
+                                .source())
                 .passes("sso: https");
     }
 }

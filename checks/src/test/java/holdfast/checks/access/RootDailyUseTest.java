@@ -19,7 +19,8 @@ final class RootDailyUseTest {
     @Test
     void dailyRootUseIsReportedWithAddresses() {
         bench(new RootDailyUse(), compliant().log(log("root@pam")).source())
-                .failsAs(Severity.LOW, "the access log shows root@pam in use on 11 of 11 days, from 192.0.2.77").advising("--groups admins && pveum passwd")
+                .failsAs(Severity.LOW, "the access log shows root@pam in use on 11 of 11 days, from 192.0.2.77")
+                .advising("--groups admins && pveum passwd")
                 .showing("2026-11-20: root@pam from 192.0.2.77");
         bench(
                         new RootDailyUse(),

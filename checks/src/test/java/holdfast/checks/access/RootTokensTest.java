@@ -16,7 +16,7 @@ final class RootTokensTest {
                         Severity.CRITICAL,
                         "API tokens of root@pam: root@pam!auto (without privilege separation), root@pam!mon")
                 .advising("--owner OWNER --purpose PURPOSE")
-.showing("user.cfg line 7: token root@pam!auto, privsep 0 (full access), never expires")
+                .showing("user.cfg line 7: token root@pam!auto, privsep 0 (full access), never expires")
                 .advising("pveum user token remove 'root@pam' 'auto'");
     }
 

@@ -35,7 +35,7 @@ final class ScriptedPasswordsTest {
         after("carol@pve 20 288 0 08:00,08:05")
                 .failsAs(Severity.MEDIUM, "carol@pve from 192.0.2.9")
                 .advising("--owner OWNER --purpose PURPOSE")
-.showing(
+                .showing(
                         "user carol@pve logged in from 192.0.2.9 288 times on 2026-11-20, without using the web interface")
                 .advising("holdfast token create 'NAME@pve!NAME' --with-user")
                 .advising("pveum passwd 'carol@pve'")

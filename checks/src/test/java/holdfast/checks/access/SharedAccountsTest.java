@@ -52,7 +52,8 @@ final class SharedAccountsTest {
                         compliant()
                                 .log(log("bob@pve").replace("end\n", uses + "end\n"))
                                 .source())
-                .fails("accounts that may be shared by several people: carol@pve").advising("pveum passwd")
+                .fails("accounts that may be shared by several people: carol@pve")
+                .advising("pveum passwd")
                 .showing("5 addresses on 2026-11-20: 198.51.100.1, 198.51.100.2");
         bench(
                         new SharedAccounts(),

@@ -86,7 +86,12 @@ final class EncryptionTest {
 
     @Test
     void everyStorageGetsItsAdvice() {
-        on(new BackupNode(1).server("one", "8.8.4.4", "-").backup("one", 100, 1).server("two", "8.8.4.4", "-").backup("two", 100, 1))
-                .advising("pvesm set one").advising("pvesm set two");
+        on(new BackupNode(1)
+                        .server("one", "8.8.4.4", "-")
+                        .backup("one", 100, 1)
+                        .server("two", "8.8.4.4", "-")
+                        .backup("two", 100, 1))
+                .advising("pvesm set one")
+                .advising("pvesm set two");
     }
 }

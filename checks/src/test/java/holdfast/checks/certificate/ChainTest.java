@@ -34,7 +34,9 @@ final class ChainTest {
 
     @Test
     void everyCaOnThePathCounts() {
-        expiry(EXPIRED, TRUSTED).fails("CA CN=Issuing (signed by CN=Root) expired 2 days ago").advising("pvenode cert set");
+        expiry(EXPIRED, TRUSTED)
+                .fails("CA CN=Issuing (signed by CN=Root) expired 2 days ago")
+                .advising("pvenode cert set");
         expiry(ROOT.signs(ISSUING, in(3)), "").fails("CA CN=Issuing (signed by CN=Root) expires in 3 days");
         expiry(EXPIRED, VALID + TRUSTED).fails("CA CN=Issuing (signed by CN=Root) expired");
         expiry(VALID, ROOT.signs(ROOT, in(3))).fails("CA CN=Root (signed by CN=Root) expires in 3 days");
@@ -51,14 +53,18 @@ final class ChainTest {
     @Test
     void validPathToAnUntrustedRootOrWithAnotherKeyDoesNotHelp() {
         expiry(EXPIRED + OLD_ROOT.signs(ISSUING, in(500)), TRUSTED).fails("CN=Issuing (signed by CN=Root) expired");
-        expiry(EXPIRED + ROOT.signs(Pem.holder("CN=Issuing"), in(500)), TRUSTED).fails("CN=Issuing (signed by CN=Root) expired");
+        expiry(EXPIRED + ROOT.signs(Pem.holder("CN=Issuing"), in(500)), TRUSTED)
+                .fails("CN=Issuing (signed by CN=Root) expired");
     }
 
     @Test
     void rootInThePolicyEndsThePath(@TempDir Path directory) throws IOException {
         String policy =
                 "certificates: { ca_file: '%s' }".formatted(Files.writeString(directory.resolve("ca.pem"), TRUSTED));
-        expiry(VALID + CROSS, "").fails("CN=Root (signed by CN=Old Root) expired").under(policy).passes();
+        expiry(VALID + CROSS, "")
+                .fails("CN=Root (signed by CN=Old Root) expired")
+                .under(policy)
+                .passes();
         bench(
                         new Names(),
                         new CertificateNode()
@@ -79,7 +85,13 @@ final class ChainTest {
                                 .source())
                 .fails("older certificate chain")
                 .advising("systemctl reload pveproxy");
-        bench(new Served(), new CertificateNode().custom(LEAF + EXPIRED).serves(LEAF + VALID).source()).refusesToFix("expired");
+        bench(
+                        new Served(),
+                        new CertificateNode()
+                                .custom(LEAF + EXPIRED)
+                                .serves(LEAF + VALID)
+                                .source())
+                .refusesToFix("expired");
     }
 
     @Test
@@ -105,8 +117,10 @@ final class ChainTest {
                 .advising("systemctl reload-or-restart nginx.service");
         behindProxy(new CertificateNode(), "", 124).isUnknown("reverse proxies");
         behindProxy(new CertificateNode(), LEAF, 0).passes();
-        behindProxy(new CertificateNode(), ISSUING.signs(NODE, in(-10), "pve.example.com"), 0).fails("expired on");
-        behindProxy(new CertificateNode().custom(LEAF + VALID), LEAF + EXPIRED, 0).fails("nginx");
+        behindProxy(new CertificateNode(), ISSUING.signs(NODE, in(-10), "pve.example.com"), 0)
+                .fails("expired on");
+        behindProxy(new CertificateNode().custom(LEAF + VALID), LEAF + EXPIRED, 0)
+                .fails("nginx");
         behindProxy(new CertificateNode().custom(LEAF + VALID), LEAF + VALID, 0).passes();
     }
 

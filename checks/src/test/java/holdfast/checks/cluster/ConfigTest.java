@@ -69,7 +69,7 @@ final class ConfigTest {
                         Severity.HIGH,
                         "members are running different corosync configuration versions: pve3 with 3; pve1, pve2 with 4")
                 .showing("pve3: running 3, /etc/corosync 3, /etc/pve 3")
-.advising("above the highest version on any member")
+                .advising("above the highest version on any member")
                 .refusesToFix("holdfast cannot determine which configuration is correct");
     }
 

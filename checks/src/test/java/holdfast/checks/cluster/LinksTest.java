@@ -136,6 +136,9 @@ final class LinksTest {
 
     @Test
     void downLinkDoesNotHideMissingLink() {
-        bench(new Links(), in("two-links-one-down").source()).under("cluster: { min_links: 3 }").fails("link 1 between pve1 and pve3").fails("requires 3 links");
+        bench(new Links(), in("two-links-one-down").source())
+                .under("cluster: { min_links: 3 }")
+                .fails("link 1 between pve1 and pve3")
+                .fails("requires 3 links");
     }
 }

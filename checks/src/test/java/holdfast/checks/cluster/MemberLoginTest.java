@@ -153,7 +153,10 @@ final class MemberLoginTest {
 
     @Test
     void everyFailedLoginAndUnlinkedMemberIsNamed() {
-        bench(new MemberLogin(), member("pve1", Map.of("pve2", DENIED), 0, 0, 1), member("pve2", Map.of("pve1", DENIED), 0, 0, 1))
+        bench(
+                        new MemberLogin(),
+                        member("pve1", Map.of("pve2", DENIED), 0, 0, 1),
+                        member("pve2", Map.of("pve1", DENIED), 0, 0, 1))
                 .fails("; pve2 to pve1")
                 .advising("back up the file on pve1, pve2");
     }

@@ -57,9 +57,14 @@ final class MigrationEncryptionTest {
 
     @Test
     void settingOfEveryMemberIsEvaluated() {
-        bench(new MigrationEncryption(),
-                RecordedMember.of("quorate", "pve1").outputs("cluster.migration", section("settings", "migration: insecure,network=203.0.113.0/24")),
-                RecordedMember.of("quorate", "pve2").outputs("cluster.migration", section("settings", "migration: insecure")))
+        bench(
+                        new MigrationEncryption(),
+                        RecordedMember.of("quorate", "pve1")
+                                .outputs(
+                                        "cluster.migration",
+                                        section("settings", "migration: insecure,network=203.0.113.0/24")),
+                        RecordedMember.of("quorate", "pve2")
+                                .outputs("cluster.migration", section("settings", "migration: insecure")))
                 .fails("main network");
     }
 }

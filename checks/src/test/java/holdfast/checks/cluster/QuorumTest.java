@@ -245,7 +245,17 @@ final class QuorumTest {
     @Test
     void everyMemberWithoutQuorumIsNamed() {
         FakeSource behind = member(0, COUNT, Transcripts.read("corosync-stopped/members.stdout"), conf(3, ""));
-        bench(new Quorum(), behind, behind, corosyncStopped()).fails("pmxcfs on pve1, pve2").fails("stopped on pve3");
-        bench(new Quorum(), corosyncStopped(), member(2, Transcripts.read("noquorum/corosync-quorumtool-s.stdout"), Transcripts.read("noquorum/dot-members.stdout"), conf(3, ""))).advising("on pve1: systemctl start corosync");
+        bench(new Quorum(), behind, behind, corosyncStopped())
+                .fails("pmxcfs on pve1, pve2")
+                .fails("stopped on pve3");
+        bench(
+                        new Quorum(),
+                        corosyncStopped(),
+                        member(
+                                2,
+                                Transcripts.read("noquorum/corosync-quorumtool-s.stdout"),
+                                Transcripts.read("noquorum/dot-members.stdout"),
+                                conf(3, "")))
+                .advising("on pve1: systemctl start corosync");
     }
 }

@@ -213,6 +213,11 @@ final class VotesTest {
 
     @Test
     void lowExpectedVotesInTheConfigurationFail() {
-        bench(new Votes(), in("quorate").map(text -> "quorum.expected_votes (u32) = 1\n" + text).source()).fails("expected_votes on pve1 is below");
+        bench(
+                        new Votes(),
+                        in("quorate")
+                                .map(text -> "quorum.expected_votes (u32) = 1\n" + text)
+                                .source())
+                .fails("expected_votes on pve1 is below");
     }
 }

@@ -59,7 +59,8 @@ final class PackageIntegrityTest {
                 .file("/usr/share/doc/tool/a.sh", "own");
         check(node).passes("the programs of 1 package match").detectsMutations();
         check(node.file("/usr/share/ui.js", "patched")).failsAs(Severity.LOW, "/usr/share/ui.js is changed");
-        check(node.file("/usr/bin/tool", "patched")).failsAs(Severity.HIGH, "/usr/bin/tool is changed; /usr/share/ui.js is changed");
+        check(node.file("/usr/bin/tool", "patched"))
+                .failsAs(Severity.HIGH, "/usr/bin/tool is changed; /usr/share/ui.js is changed");
     }
 
     @Test

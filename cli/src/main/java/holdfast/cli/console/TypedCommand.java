@@ -52,8 +52,8 @@ public record TypedCommand(String program, String line, String targetOptions) {
                         + command.substring("holdfast".length())
                         + (command.matches("holdfast (approve|history)\\b.*") ? "" : targetOptions)
                         + (command.matches("holdfast (scan|fix)\\b.*") ? checkOptions() : "")
-// A fix must not change more than was scanned.
-+ (command.equals("holdfast fix") ? matches(SELECTION) : "")
+                        // A fix must not change more than was scanned.
+                        + (command.equals("holdfast fix") ? matches(SELECTION) : "")
                         + (command.startsWith("holdfast waive ") ? matches(CHECKS_DIR) : "");
     }
 }

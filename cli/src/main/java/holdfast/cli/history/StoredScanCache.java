@@ -1,8 +1,8 @@
 package holdfast.cli.history;
 
-import holdfast.model.proxmox.LinkStatistics;
 import holdfast.audit.scan.ScanCache;
 import holdfast.cli.console.Notices;
+import holdfast.model.proxmox.LinkStatistics;
 import holdfast.output.store.Approval;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
@@ -63,7 +63,10 @@ public final class StoredScanCache implements ScanCache {
             }
             Map<String, CachedProbeResult> results =
                     new HashMap<>(store.get().probeCache().read(machine));
-            results.entrySet().removeIf(result -> deep && !result.getValue().isHistory() && !result.getKey().equals(LinkStatistics.NAME));
+            results.entrySet()
+                    .removeIf(result -> deep
+                            && !result.getValue().isHistory()
+                            && !result.getKey().equals(LinkStatistics.NAME));
             return results;
         } catch (StoreException e) {
             unreadable = true;

@@ -105,9 +105,15 @@ final class ScanAgainTest extends OwnState {
     @Test
     void deepScanCountsLinkFailuresSinceTheLastScan() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
-            assertThat(SimulatedScan.run(cluster, "--checks", "cluster.latency").code()).isZero();
-            cluster.node(1).file("/state/statistics", cluster.node(1).read("/state/statistics").replaceAll("(down_count .* = )\\d+", "$19"));
-            assertThat(SimulatedScan.run(cluster, "--checks", "cluster.latency", "--deep").code()).isEqualTo(1);
+            assertThat(SimulatedScan.run(cluster, "--checks", "cluster.latency").code())
+                    .isZero();
+            cluster.node(1)
+                    .file(
+                            "/state/statistics",
+                            cluster.node(1).read("/state/statistics").replaceAll("(down_count .* = )\\d+", "$19"));
+            assertThat(SimulatedScan.run(cluster, "--checks", "cluster.latency", "--deep")
+                            .code())
+                    .isEqualTo(1);
         }
     }
 }

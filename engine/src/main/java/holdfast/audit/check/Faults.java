@@ -1,17 +1,17 @@
 package holdfast.audit.check;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.function.Predicate;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.HashSet;
 import holdfast.base.text.Plural;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Collects the faults that a check finds, and turns them into one failure. */
 public final class Faults {
@@ -55,12 +55,14 @@ public final class Faults {
     public static Verdict.Fail of(Stream<FaultMessage> faults, Predicate<FaultId> isFixable) {
         List<FaultMessage> all = faults.toList();
         List<FaultId> ids = all.stream().map(FaultMessage::id).toList();
-        List<FaultMessage> marked = ids.stream().allMatch(isFixable) || ids.stream().noneMatch(isFixable)
+        List<FaultMessage> marked = ids.stream().allMatch(isFixable)
+                        || ids.stream().noneMatch(isFixable)
                 ? all
                 : all.stream()
                         .map(fault -> new FaultMessage(
                                 fault.id(),
-                                fault.text() + (isFixable.test(fault.id()) ? " [fixable by holdfast]" : " [manual fix]")))
+                                fault.text()
+                                        + (isFixable.test(fault.id()) ? " [fixable by holdfast]" : " [manual fix]")))
                         .toList();
         return FaultId.addTo(Verdict.fail("%s", listed(marked, MESSAGE_LENGTH)), ids.stream())
                 .actual(listed(all, ACTUAL_LENGTH))
@@ -97,12 +99,18 @@ public final class Faults {
 
     /** Merges failures that have the check's severity. The first remedy applies, with the advice of all. */
     public static Verdict.Fail merged(List<Verdict.Fail> failures) {
-        List<String> steps = failures.stream().flatMap(one -> one.advice().stream()).distinct().toList();
+        List<String> steps = failures.stream()
+                .flatMap(one -> one.advice().stream())
+                .distinct()
+                .toList();
         return new Verdict.Fail(
                 joined(failures.stream().map(Verdict::because)),
                 joined(failures.stream().map(Verdict.Fail::expected)),
                 joined(failures.stream().map(Verdict.Fail::actual)),
-                failures.stream().flatMap(one -> one.evidence().stream()).distinct().toList(),
+                failures.stream()
+                        .flatMap(one -> one.evidence().stream())
+                        .distinct()
+                        .toList(),
                 Optional.empty(),
                 steps,
                 failures.getFirst().remedy().map(remedy -> remedy.advising(steps)),

@@ -1,6 +1,5 @@
 package holdfast.model.proxmox;
 
-import java.util.stream.Stream;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Digests;
 import holdfast.remote.probe.Perl;
@@ -24,6 +23,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The certificate files of a node. Only certificates leave the node: a key stored in the same file is filtered out
@@ -98,7 +98,9 @@ public record Certificates(
                         chain(sections.text(!absent && hasKey ? "pveproxy-ssl.pem" : "pve-ssl.pem")
                                 .orElse("")),
                         // An intermediate CA in the node's store does not help its clients.
-chain(sections.text("roots").orElse("")).stream().filter(root -> root.getSubjectX500Principal().equals(root.getIssuerX500Principal())).toList()));
+                        chain(sections.text("roots").orElse("")).stream()
+                                .filter(root -> root.getSubjectX500Principal().equals(root.getIssuerX500Principal()))
+                                .toList()));
     }
 
     /** Returns the certificate that pveproxy should serve: the custom one if its key exists. */

@@ -9,7 +9,8 @@ final class FaultsTest {
 
     @Test
     void faultsAreMarkedOnlyIfTheFixCoversSome() {
-        List<FaultMessage> two = List.of(new FaultMessage(FaultId.of("a"), "one"), new FaultMessage(FaultId.of("b"), "two"));
+        List<FaultMessage> two =
+                List.of(new FaultMessage(FaultId.of("a"), "one"), new FaultMessage(FaultId.of("b"), "two"));
         Verdict.Fail mixed = Faults.of(two.stream(), FaultId.of("b")::equals);
         assertThat(mixed.because()).isEqualTo("one [manual fix]; two [fixable by holdfast]");
         assertThat(mixed.actual()).isEqualTo("one; two");
