@@ -212,7 +212,10 @@ final class AccessFaultsTest {
                 "access.token-ownership",
                 all(access, AccessFault.TOKEN_WITHOUT_OWNER, AccessFault.TOKEN_WITHOUT_PURPOSE));
         expected.put("access.token-privilege-separation", all(access, AccessFault.TOKEN_WITHOUT_SEPARATION));
-        expected.put("access.token-rotation", all(access, AccessFault.TOKEN_NOT_ROTATED));
+        // A token without a comment has a secret of unknown age.
+        SortedSet<String> unrotated = all(access, AccessFault.TOKEN_NOT_ROTATED);
+        unrotated.add("svc-10@pve!silent");
+        expected.put("access.token-rotation", unrotated);
         expected.put(
                 "access.token-secrets",
                 all(access, AccessFault.TOKEN_WITHOUT_SECRET, AccessFault.SECRET_WITHOUT_TOKEN));
