@@ -1,5 +1,6 @@
 package holdfast.checks;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckDefinition;
 import holdfast.audit.check.Evaluator;
@@ -16,7 +17,7 @@ import java.util.function.Function;
 /** A check that applies only to nodes for which one of its frameworks is selected and matches the Debian release. */
 final class FrameworkCheck<F> implements Check.OfNode<Function<Policy, Verdict>> {
 
-    private static final Verdict NOT_SELECTED = new Verdict.NotApplicable(Verdict.NO_FRAMEWORK);
+    private static final Verdict NOT_SELECTED = Verdict.skip(SkipReason.NO_FRAMEWORK, "the framework is not selected for this node");
 
     private final Check.OfNode<F> check;
     private final List<Framework> frameworks;
@@ -47,7 +48,7 @@ final class FrameworkCheck<F> implements Check.OfNode<Function<Policy, Verdict>>
             return new Probe.Several<>(List.of(own), source -> any -> Evaluator.node(check, own, source, policy));
         }
         Verdict otherRelease =
-                Verdict.notApplicable("%s%s only", Verdict.OTHER_RELEASE, String.join(" and ", releases));
+                Verdict.skip(SkipReason.OTHER_RELEASE, "applies to Debian %s only", String.join(" and ", releases));
         return new Probe.Several<>(
                 List.of(own, NodeFacts.SOFTWARE), source -> any -> switch (NodeFacts.SOFTWARE.read(source)) {
                     case Reading.Unknown<NodeFacts>(var why) -> new Verdict.Unknown(why);

@@ -1,5 +1,6 @@
 package holdfast.checks;
 
+import holdfast.audit.check.SkipReason;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Check;
@@ -52,7 +53,7 @@ final class LibraryTest {
                 .orElseThrow();
         assertThat(check.probe(FactBench.POLICY).commands()).isEmpty();
         assertThat(Evaluator.node(check, new FakeSource(), FactBench.POLICY))
-                .isEqualTo(new Verdict.NotApplicable(Verdict.NO_FRAMEWORK));
+                .isEqualTo(Verdict.skip(SkipReason.NO_FRAMEWORK, "the framework is not selected for this node"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package holdfast.checks;
 
+import holdfast.audit.check.SkipReason;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -79,7 +80,7 @@ final class RecordedFactsTest {
         return switch (verdict) {
             case Verdict.Pass pass -> "pass";
             case Verdict.Unknown unknown -> "unknown";
-            case Verdict.NotApplicable skip -> skip.because().startsWith(Verdict.DEVIATION) ? "deviation" : "skip";
+            case Verdict.NotApplicable skip -> skip.reason() == SkipReason.DEVIATION ? "deviation" : "skip";
             case Verdict.Fail fail -> fail.remedy().orElse(null) instanceof Remedy.Steps ? "fixable" : "fail";
         };
     }

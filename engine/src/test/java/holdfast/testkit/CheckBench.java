@@ -380,7 +380,7 @@ public final class CheckBench {
             case Verdict.Fail failed -> {}
             case Verdict.Unknown unknown -> {}
             case Verdict.Pass pass -> fail("%s: still passes: %s", what, pass.because());
-            case Verdict.NotApplicable(var because) -> fail("%s: is skipped: %s", what, because);
+            case Verdict.NotApplicable skip -> fail("%s: is skipped: %s", what, skip.because());
         }
     }
 

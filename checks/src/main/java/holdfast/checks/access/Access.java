@@ -200,10 +200,10 @@ final class Access {
             case Verdict.Fail fail -> withExactNames(fail).alsoEvidence(remarks);
             case Verdict.Pass pass ->
                 staleReason().<Verdict>map(Verdict.Unknown::new).orElseGet(() -> pass.and(also));
-            case Verdict.NotApplicable(var because) ->
+            case Verdict.NotApplicable(var reason, var because, var exemption) ->
                 staleReason()
                         .<Verdict>map(Verdict.Unknown::new)
-                        .orElseGet(() -> new Verdict.NotApplicable(because + also));
+                        .orElseGet(() -> new Verdict.NotApplicable(reason, because + also, exemption));
         };
     }
 

@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -61,7 +62,7 @@ public final class ApprovedList implements AccessCheck {
             case Reading.Unknown<Optional<AccessList>>(var why) -> unknown("%s", why);
             case Reading.Known<Optional<AccessList>>(var list) ->
                 list.isEmpty()
-                        ? notApplicable("the policy has no access list for this cluster (access.lists)")
+                        ? notConfigured("the policy has no access list for this cluster (access.lists)")
                         : evaluate(access, policy, list.get());
         };
     }

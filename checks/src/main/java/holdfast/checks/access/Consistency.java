@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.audit.check.SkipReason;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.checks.access.Access.names;
@@ -85,7 +86,7 @@ public final class Consistency implements AccessCheck {
         return cluster.consistentMembers().size() == 1
                 ? pass(
                         "%s is the only member that was queried",
-                        cluster.consistentMembers().get(0))
+                        cluster.consistentMembers().get(0)).withReason(SkipReason.NOTHING_TO_EXAMINE)
                 : pass(
                         "%d members have the same user.cfg, domains.cfg and datacenter.cfg",
                         cluster.consistentMembers().size());

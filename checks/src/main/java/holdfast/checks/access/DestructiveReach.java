@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -71,7 +72,7 @@ public final class DestructiveReach implements AccessCheck {
         return switch (access.files().guests()) {
             case Reading.Unknown<List<Guest>>(var why) -> unknown("the list of guests could not be read: %s", why);
             case Reading.Known<List<Guest>>(var guests) ->
-                guests.isEmpty() ? notApplicable("the cluster has no guests") : evaluate(access, policy, guests);
+                guests.isEmpty() ? nothingToExamine("the cluster has no guests") : evaluate(access, policy, guests);
         };
     }
 

@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.audit.check.SkipReason;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.failFor;
@@ -91,7 +92,7 @@ public final class IneffectiveNoAccess implements AccessCheck {
         }
         if (overridden.isEmpty()) {
             return entries == 0
-                    ? pass("there are no NoAccess entries")
+                    ? pass("there are no NoAccess entries").withReason(SkipReason.NOTHING_TO_EXAMINE)
                     : pass("%s", count(entries, "NoAccess entry is effective", "NoAccess entries are effective"));
         }
         return failFor("NoAccess is overridden by an ACL entry on a subpath or for a specific user", overridden)

@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
@@ -43,7 +44,7 @@ public final class RealmEncryption implements AccessCheck {
                 .filter(realm -> realm.isDirectory() || realm.option(ISSUER).isPresent())
                 .toList();
         if (realms.isEmpty()) {
-            return notApplicable("no LDAP, AD or OpenID realm is configured");
+            return nothingToExamine("no LDAP, AD or OpenID realm is configured");
         }
         List<Violation> insecure = realms.stream()
                 .filter(realm -> realm.isDirectory()

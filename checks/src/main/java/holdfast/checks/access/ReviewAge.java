@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
@@ -59,9 +60,7 @@ public final class ReviewAge implements Check.OfCluster<ReviewAge.Facts> {
                                         : Stream.of(review.at().plus(Duration.ofDays(days))))
                         .min(Comparator.naturalOrder()));
         if (due.isEmpty() && days == 0) {
-            return Verdict.notApplicable(
-                    "%s has an end (approve --for), and the policy does not set access.review_days",
-                    Verdict.NO_APPROVAL);
+            return Verdict.skip(SkipReason.NO_APPROVAL, "no approved run has an end (approve --for), and the policy does not set access.review_days");
         }
         String last = facts.review()
                 .map(review -> "%s approved a run on %s"

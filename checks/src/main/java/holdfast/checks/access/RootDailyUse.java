@@ -80,7 +80,7 @@ public final class RootDailyUse implements AccessCheck {
             case Reading.Unknown<AccessLog>(var why) -> access.unknown(why);
             case Reading.Known<AccessLog>(var log)
             when log.days().isEmpty() ->
-                Verdict.notApplicable("the access log has no requests; logging.retention checks that it is kept");
+                Verdict.nothingToExamine("the access log has no requests; logging.retention checks that it is kept");
             case Reading.Known<AccessLog>(var log) ->
                 pass(
                                 "the access log shows root@pam in use on %s",

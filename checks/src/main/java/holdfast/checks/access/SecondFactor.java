@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -55,7 +56,7 @@ public final class SecondFactor implements AccessCheck {
     private static Verdict evaluate(Access access, Policy policy) {
         SecondFactorRule rule = policy.access().secondFactor();
         if (rule == SecondFactorRule.NOBODY) {
-            return notApplicable("the policy does not require two-factor authentication")
+            return notConfigured("the policy does not require two-factor authentication")
                     .exempting("access.second_factor", List.of("nobody"));
         }
         return switch (access.files().factors()) {

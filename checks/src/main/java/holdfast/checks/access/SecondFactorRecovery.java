@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -62,7 +63,7 @@ public final class SecondFactorRecovery implements AccessCheck {
                 .filter(user -> factors.of(user.id()).active())
                 .toList();
         if (secured.isEmpty()) {
-            return notApplicable("no administrator has a second factor: see access.second-factor");
+            return nothingToExamine("no administrator has a second factor: see access.second-factor");
         }
         // Administrators that the policy exempts from TFA can help too.
         long helpers = administrators.stream()

@@ -1,5 +1,7 @@
 package holdfast.checks.access;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
+import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -55,10 +57,10 @@ public final class TenantIsolation implements AccessCheck {
     private static Verdict evaluate(Access access, Policy policy) {
         List<Tenant> tenants = policy.access().tenants();
         if (tenants.isEmpty()) {
-            return notApplicable("the policy defines no tenants (access.tenants)");
+            return notConfigured("the policy defines no tenants (access.tenants)");
         }
         if (tenants.stream().noneMatch(tenant -> isInCluster(access, tenant))) {
-            return notApplicable("none of the policy's tenants has members or pools in this cluster");
+            return nothingToExamine("none of the policy's tenants has members or pools in this cluster");
         }
         List<String> missing = tenants.stream()
                 .filter(tenant -> isInCluster(access, tenant))

@@ -71,7 +71,7 @@ public final class TokenExpiry implements AccessCheck {
                 .toList();
         if (tokens.isEmpty()) {
             return access.liveTokens().isEmpty()
-                    ? pass("there are no unexpired API tokens")
+                    ? pass("there are no unexpired API tokens").examining(access.liveTokens())
                     : pass(
                             "%s within %s",
                             count(access.liveTokens().size(), "token expires", "tokens expire"),

@@ -59,7 +59,7 @@ public final class TokenOwnership implements AccessCheck {
         }
         if (tokens.isEmpty()) {
             return access.liveTokens().isEmpty()
-                    ? pass("there are no unexpired API tokens")
+                    ? pass("there are no unexpired API tokens").examining(access.liveTokens())
                     : pass(
                             "%s",
                             count(

@@ -63,7 +63,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         if (tokens.isEmpty()) {
             return pass(
                     "all unexpired API tokens have privilege separation (%s)",
-                    count(access.liveTokens().size(), "token", "tokens"));
+                    count(access.liveTokens().size(), "token", "tokens")).examining(access.liveTokens());
         }
         return planFix(access, policy, tokens)
                 .on(failFor(

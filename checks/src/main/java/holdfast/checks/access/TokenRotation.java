@@ -86,7 +86,7 @@ public final class TokenRotation implements AccessCheck {
             return ofUnknownAge(unknown).severity(Severity.LOW);
         }
         return access.liveTokens().isEmpty()
-                ? pass("there are no unexpired API tokens")
+                ? pass("there are no unexpired API tokens").examining(access.liveTokens())
                 : pass(
                         "%s at most %s old%s",
                         count(access.liveTokens().size(), "token has a secret", "tokens have secrets"),

@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.audit.check.SkipReason;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
@@ -69,12 +70,11 @@ final class Unused {
                     }
                 });
         if (unused.isEmpty()) {
-            return pass("%s was used or created within the last %s", all, Plural.count(wanted, "day"));
+            return pass("%s was used or created within the last %s", all, Plural.count(wanted, "day")).examining(accounts);
         }
         if (since.isAfter(limit)) {
-            return notApplicable(
-                    "%s, day %s of %d: no use of %s recorded so far; each stored scan extends the history",
-                    Verdict.COLLECTING,
+            return Verdict.skip(SkipReason.COLLECTING, "%s, day %s of %d: no use of %s recorded so far; each stored scan extends the history",
+                    SkipReason.COLLECTING.label(),
                     today.toEpochDay() - since.toEpochDay(),
                     wanted,
                     names(unused.keySet().stream().map(Account::id).toList()));

@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -65,7 +66,7 @@ public final class Webauthn implements AccessCheck {
                 .orElse(List.of());
         if (setting.isEmpty()) {
             return users.isEmpty()
-                    ? notApplicable("no user has a WebAuthn key, and datacenter.cfg has no webauthn setting")
+                    ? nothingToExamine("no user has a WebAuthn key, and datacenter.cfg has no webauthn setting")
                     : mismatch(
                                     "datacenter.cfg has no webauthn setting, so the WebAuthn keys of %s cannot be used"
                                             .formatted(names(users)),

@@ -1,5 +1,6 @@
 package holdfast.checks.backup;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -123,8 +124,8 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                 .toList();
         if (guests.isEmpty()) {
             return read.getFirst().guests().isEmpty()
-                    ? notApplicable("there are no guests")
-                    : notApplicable("no guest requires a backup").exempting("backup.guests_without", exempted);
+                    ? nothingToExamine("there are no guests")
+                    : nothingToExamine("no guest requires a backup").exempting("backup.guests_without", exempted);
         }
         for (Facts facts : read) {
             new TreeMap<>(facts.stored().unreachable())
@@ -154,7 +155,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         }
         int covered = guests.size() - lacking.size();
         if (covered == 0) {
-            return notApplicable("no guest is older than %s", Plural.count(days, "day"))
+            return nothingToExamine("no guest is older than %s", Plural.count(days, "day"))
                     .exempting("backup.guests_without", exempted);
         }
         return passed(all, lacking, days).exempting("backup.guests_without", exempted);

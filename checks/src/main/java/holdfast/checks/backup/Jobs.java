@@ -61,7 +61,7 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
         }
         Facts first = read.firstEntry().getValue();
         if (first.guests().isEmpty()) {
-            return Verdict.notApplicable("there are no guests");
+            return Verdict.nothingToExamine("there are no guests");
         }
         Faults faults = new Faults();
         List<Section> jobs = first.config().jobs();

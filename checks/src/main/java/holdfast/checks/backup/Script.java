@@ -1,5 +1,6 @@
 package holdfast.checks.backup;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -86,7 +87,7 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
     @Override
     public Verdict evaluate(Optional<Installed> installed, Policy policy) {
         if (installed.isEmpty()) {
-            return notApplicable("holdfast has not installed a backup script");
+            return nothingToExamine("holdfast has not installed a backup script");
         }
         if (!installed.get().withdrawn()) {
             return pass("%s is not the withdrawn version", DailyBackup.SCRIPT)

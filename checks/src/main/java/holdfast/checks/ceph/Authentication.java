@@ -125,7 +125,7 @@ public final class Authentication implements Check.OfCluster<Authentication.Fact
         if (reports.isEmpty()) {
             return known.isEmpty()
                     ? Member.unread(members).orElseThrow()
-                    : Verdict.notApplicable("the cluster has no Ceph monitor");
+                    : Verdict.nothingToExamine("the cluster has no Ceph monitor");
         }
         boolean encrypted = policy.storage().cephEncryption();
         List<Setting> settings =

@@ -96,7 +96,7 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
         if (withCeph.isEmpty()) {
             return read.isEmpty()
                     ? Member.unread(members).orElseThrow()
-                    : Verdict.notApplicable("the cluster has no Ceph monitor");
+                    : Verdict.nothingToExamine("the cluster has no Ceph monitor");
         }
         List<Member<Report>> reports = new ArrayList<>();
         withCeph.forEach((node, facts) -> reports.add(new Member<>(node, facts.report())));

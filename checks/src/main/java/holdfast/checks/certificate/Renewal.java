@@ -1,5 +1,6 @@
 package holdfast.checks.certificate;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -55,7 +56,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         if (facts.orders().isEmpty()) {
-            return notApplicable("this node does not use ACME certificates");
+            return nothingToExamine("this node does not use ACME certificates");
         }
         AcmeOrders orders = facts.orders().get();
         ServiceUnit timer = orders.timer();

@@ -1,5 +1,6 @@
 package holdfast.checks.cluster;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -60,8 +61,7 @@ public final class InventoryMatch implements Check.OfInventory<Membership> {
         return missing.isEmpty()
                 ? pass("the inventory has a host for every member")
                         .evidence("members that were read", gap.hosts(), "/etc/corosync/corosync.conf")
-                : notApplicable(
-                        "no selected host is member %s, but this run left out %s",
+                : nothingToExamine("no selected host is member %s, but this run left out %s",
                         Plural.list(missing, NAMES), Plural.list(gap.unselected(), NAMES));
     }
 

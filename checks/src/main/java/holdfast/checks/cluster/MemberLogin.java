@@ -1,5 +1,6 @@
 package holdfast.checks.cluster;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -131,7 +132,7 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
                             "ssh -o BatchMode=yes MEMBER true");
         }
         return tried.isEmpty()
-                ? notApplicable("no other member is online")
+                ? nothingToExamine("no other member is online")
                 : pass("all %d SSH logins between members succeeded", tried.size())
                         .evidence(
                                 "successful logins as root",

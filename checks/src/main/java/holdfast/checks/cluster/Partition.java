@@ -1,5 +1,7 @@
 package holdfast.checks.cluster;
 
+import holdfast.audit.check.SkipReason;
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -48,7 +50,7 @@ public final class Partition implements Check.OfCluster<MemberState> {
                 .orElseGet(() -> {
                     ClusterState.RespondingMember first = cluster.responding().get(0);
                     return cluster.names().size() == 1
-                            ? pass("%s is the only member", first.node())
+                            ? pass("%s is the only member", first.node()).withReason(SkipReason.NOTHING_TO_EXAMINE)
                                     .evidence("members", cluster.names().values(), "pvecm nodes")
                             : pass(
                                             "%s see the same %d members (ring %s)%s",
@@ -101,7 +103,7 @@ public final class Partition implements Check.OfCluster<MemberState> {
     private static Optional<Verdict> singleMember(ClusterState cluster) {
         return cluster.responding().size() == 1 && cluster.names().size() > 1
                 ? Optional.of(
-                        notApplicable("only one member of this cluster was scanned, so there is nothing to compare"))
+                        nothingToExamine("only one member of this cluster was scanned, so there is nothing to compare"))
                 : Optional.empty();
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.checks.cluster;
 
+import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -44,7 +45,7 @@ public final class Quorum implements Check.OfCluster<MemberState> {
     @Override
     public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
         if (!policy.cluster().requireQuorum()) {
-            return notApplicable("the policy does not require quorum")
+            return notConfigured("the policy does not require quorum")
                     .exempting("cluster.require_quorum", List.of(false));
         }
         ClusterState cluster = Views.of(members);

@@ -1,5 +1,6 @@
 package holdfast.checks.cluster;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -106,7 +107,7 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
             return unknown("%s", String.join("; ", unread));
         }
         return members.size() < 2
-                ? notApplicable("only one member was scanned, so there is nothing to compare")
+                ? nothingToExamine("only one member was scanned, so there is nothing to compare")
                 : pass("all %d members have QEMU %s", members.size(), String.join(", ", bySeries.keySet()))
                         .evidence("QEMU " + String.join(", ", bySeries.keySet()), "dpkg -l pve-qemu-kvm");
     }

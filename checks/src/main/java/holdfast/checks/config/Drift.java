@@ -1,5 +1,6 @@
 package holdfast.checks.config;
 
+import holdfast.audit.check.SkipReason;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
@@ -80,9 +81,7 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                 .approved()
                 .filter(approved -> !approved.items().isEmpty())
                 .isEmpty()) {
-            return Verdict.notApplicable(
-                    "%s of all checks or of the same selection includes this check; see holdfast approve --help",
-                    Verdict.NO_APPROVAL);
+            return Verdict.skip(SkipReason.NO_APPROVAL, "no approved run of all checks or of the same selection includes this check; see holdfast approve --help");
         }
         ConfigSnapshot.Approved approved = read.getFirst().approved().orElseThrow();
         // A member that the approved run could not read has nothing to be compared with.

@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -39,7 +40,7 @@ public final class AdminNetworks implements Check.OfNode<Exposure.Facts> {
     @Override
     public Verdict evaluate(Exposure.Facts facts, Policy policy) {
         if (!policy.firewall().enabled() || policy.firewall().adminNetworks().isEmpty()) {
-            return notApplicable("the policy lists no firewall.admin_networks, or does not require the firewall");
+            return notConfigured("the policy lists no firewall.admin_networks, or does not require the firewall");
         }
         Enabled.Facts firewall = facts.firewall();
         Reading<Verdict> verdict = facts.filter()

@@ -1,5 +1,6 @@
 package holdfast.checks.guest;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
@@ -44,7 +45,7 @@ public final class Firewall implements Check.OfNode<GuestFilters> {
     public Verdict evaluate(GuestFilters node, Policy policy) {
         GuestFilters.Level wanted = wanted(policy);
         if (wanted == GuestFilters.Level.NONE) {
-            return Verdict.notApplicable("not required: set guests.firewall or guests.ip_filter in the policy");
+            return Verdict.notConfigured("not required: set guests.firewall or guests.ip_filter in the policy");
         }
         Faults faults = new Faults();
         Set<String> exempted = new LinkedHashSet<>();
@@ -70,7 +71,7 @@ public final class Firewall implements Check.OfNode<GuestFilters> {
         }
         String filter = wanted == GuestFilters.Level.FIREWALL ? "a firewall" : "a firewall and an IP filter";
         Verdict otherwise = (filtered.isEmpty()
-                        ? Verdict.pass("no guest on this node has a network device that needs a firewall")
+                        ? Verdict.pass("no guest on this node has a network device that needs a firewall").withReason(SkipReason.NOTHING_TO_EXAMINE)
                         : Verdict.pass("%s with %s", Plural.count(filtered.size(), "network device"), filter))
                 .evidence("devices with " + filter, filtered, "qm config ID; pct config ID; /etc/pve/firewall/ID.fw");
         return faults.failure(filter + " on every network device")

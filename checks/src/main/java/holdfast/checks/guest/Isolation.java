@@ -40,7 +40,7 @@ public final class Isolation implements Check.OfNode<List<GuestSettings>> {
                 all.stream().filter(guest -> !guest.template()).toList();
         if (guests.isEmpty()) {
             // Not a skip, because a migration would then be drift.
-            return Verdict.pass("the node has no guests").evidence("guests: none", SOURCE);
+            return Verdict.pass("the node has no guests").examining(guests).evidence("guests: none", SOURCE);
         }
         Faults faults = new Faults();
         List<String> exempted = new ArrayList<>();

@@ -65,7 +65,7 @@ public final class TenantSeparation implements Check.OfCluster<TenantSeparation.
     public Verdict evaluate(List<Member<Facts>> members, Policy policy) {
         List<Tenant> tenants = policy.access().tenants();
         if (tenants.isEmpty() && !policy.guests().requireTenants()) {
-            return Verdict.notApplicable("not required: define access.tenants in the policy");
+            return Verdict.notConfigured("not required: define access.tenants in the policy");
         }
         SequencedMap<String, Facts> read = Member.known(members);
         if (read.isEmpty()) {
@@ -73,7 +73,7 @@ public final class TenantSeparation implements Check.OfCluster<TenantSeparation.
         }
         Facts first = read.firstEntry().getValue();
         if (first.all().isEmpty()) {
-            return Verdict.notApplicable("there are no guests");
+            return Verdict.nothingToExamine("there are no guests");
         }
         Faults faults = new Faults();
         if (tenants.isEmpty()) {
@@ -113,7 +113,7 @@ public final class TenantSeparation implements Check.OfCluster<TenantSeparation.
                                 "these guests are on members that were not read: %s", Plural.list(unseen, 6));
                     }
                     return owned.isEmpty()
-                            ? Verdict.notApplicable("none of the policy's tenants has guests in this cluster")
+                            ? Verdict.nothingToExamine("none of the policy's tenants has guests in this cluster")
                             : Verdict.pass(
                                             "%s of tenants: separated and within the limits",
                                             Plural.count(owned.size(), "guest"))

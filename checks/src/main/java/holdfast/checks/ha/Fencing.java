@@ -1,5 +1,6 @@
 package holdfast.checks.ha;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -99,7 +100,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
             return unknown("no member could be queried: %s", String.join("; ", unread));
         }
         if (views.stream().allMatch(view -> view.placement().managed().isEmpty())) {
-            return notApplicable("HA manages no guests");
+            return nothingToExamine("HA manages no guests");
         }
         // A member without quorum reports an outdated status.
         HaStatus status = views.stream()

@@ -71,7 +71,7 @@ public final class State implements Check.OfCluster<HaStatus> {
                         return Verdict.unrecognized(status.unrecognized());
                     }
                     if (ha.services().isEmpty()) {
-                        return Verdict.notApplicable("HA manages no guests");
+                        return Verdict.nothingToExamine("HA manages no guests");
                     }
                     return status.isStale(ha.timestamp())
                             ? Verdict.unknown("the HA status is outdated, because no HA manager (CRM) is active")

@@ -1,5 +1,6 @@
 package holdfast.checks.host;
 
+import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.notApplicable;
 
 import holdfast.audit.check.Check;
@@ -86,7 +87,7 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
 
     private static Verdict evaluate(Optional<Facts> read, Policy policy, boolean isAfterFix) {
         if (read.isEmpty()) {
-            return notApplicable("the policy sets no host.admin_user or host.admins");
+            return notConfigured("the policy sets no host.admin_user or host.admins");
         }
         List<Verdict> all = policy.host().accounts().stream()
                 .filter(admin -> !policy.host().held().contains(admin.name()))

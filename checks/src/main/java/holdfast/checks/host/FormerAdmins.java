@@ -1,5 +1,6 @@
 package holdfast.checks.host;
 
+import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -67,7 +68,7 @@ public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Fa
     @Override
     public Verdict evaluate(Optional<Facts> read, Policy policy) {
         if (read.isEmpty()) {
-            return notApplicable("the policy lists no host.admins");
+            return notConfigured("the policy lists no host.admins");
         }
         Facts facts = read.get();
         List<String> active = facts.accounts().all().stream()

@@ -80,7 +80,7 @@ public final class PlainSecrets implements Check.OfNode<PlainSecrets.Facts> {
                                 .formatted(Shell.quote(leak.token()))));
         return faults.failure("no secret of a live token in these files")
                 .orElseGet(() -> facts.tokens() == 0
-                        ? Verdict.notApplicable("there are no live API tokens")
+                        ? Verdict.nothingToExamine("there are no live API tokens")
                         : Verdict.pass("no secret of %s was found", Plural.count(facts.tokens(), "live token"))
                                 .evidence(
                                         "none of the searched files contains a current secret",

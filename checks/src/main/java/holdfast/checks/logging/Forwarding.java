@@ -1,5 +1,6 @@
 package holdfast.checks.logging;
 
+import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -177,7 +178,7 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
         if (facts.state().isEmpty()) {
-            return notApplicable("the policy names no log collector; set logging.collector to forward logs");
+            return notConfigured("the policy names no log collector; set logging.collector to forward logs");
         }
         State state = facts.state().get();
         Rows rows = state.rows();

@@ -62,7 +62,7 @@ public final class Bonds implements Check.OfNode<Bonds.Facts> {
                 .filter(bond -> bond.expected() > 0)
                 .toList();
         if (bonds.isEmpty()) {
-            return Verdict.notApplicable("the node has no bond");
+            return Verdict.nothingToExamine("the node has no bond");
         }
         Faults faults = new Faults();
         bonds.stream().filter(bond -> bond.working() < bond.expected()).forEach(bond -> degraded(bond, faults));

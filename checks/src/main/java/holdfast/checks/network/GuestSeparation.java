@@ -1,5 +1,6 @@
 package holdfast.checks.network;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -61,7 +62,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         return switch (facts.rules().bridges()) {
             case Reading.Unknown<Bridges>(var why) -> unknown("the guests' network devices could not be read: %s", why);
             case Reading.Known<Bridges>(var bridges)
-            when bridges.nics().isEmpty() -> notApplicable("no running guest on this node has a network device");
+            when bridges.nics().isEmpty() -> nothingToExamine("no running guest on this node has a network device");
             case Reading.Known<Bridges>(var bridges) ->
                 switch (facts.rules().packetFilter()) {
                     case Reading.Unknown<PacketFilter>(var why) ->

@@ -1,5 +1,6 @@
 package holdfast.checks.sshd;
 
+import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -137,7 +138,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
     public Verdict evaluateWritten(Facts facts, Policy policy) {
         List<String> users = users(facts, policy);
         if (users.isEmpty()) {
-            return notApplicable("the policy lists no users in sshd.break_glass");
+            return notConfigured("the policy lists no users in sshd.break_glass");
         }
         List<Assessment> all =
                 users.stream().map(user -> assess(user, facts, policy)).toList();

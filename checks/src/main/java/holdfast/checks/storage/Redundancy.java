@@ -1,5 +1,6 @@
 package holdfast.checks.storage;
 
+import holdfast.audit.check.SkipReason;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
@@ -75,17 +76,19 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
             case Reading.Unknown<DiskHealth>(var why) -> unknown("the health of the disks could not be read: %s", why);
             case Reading.Known<DiskHealth>(var disks) ->
                 state.isContainer() || pools.keySet().equals(state.pools().keySet())
-                        ? pass(
-                                        "%s; local file systems are less than %d%% full (Ceph is not checked)",
-                                        summary(state, disks), Health.FULL)
-                                .evidence(
-                                        summary(state, disks),
-                                        state.isContainer()
-                                                ? "systemd-detect-virt --container"
-                                                : "cat /proc/mdstat; zpool status; smartctl -H DISK")
-                                .evidence("no local file system is %d%% full".formatted(Health.FULL), "df")
-                        : unknown("zpool status and the kernel report different ZFS pools");
+                        ? passed(state, disks, pools)
+: unknown("zpool status and the kernel report different ZFS pools");
         };
+    }
+
+    private static Verdict passed(StorageState state, DiskHealth disks, Map<String, ZfsPool> pools) {
+        Verdict.Pass passed = pass("%s; local file systems are less than %d%% full (Ceph is not checked)", summary(state, disks), Health.FULL)
+                .evidence(summary(state, disks), state.isContainer() ? "systemd-detect-virt --container" : "cat /proc/mdstat; zpool status; smartctl -H DISK")
+                .evidence("no local file system is %d%% full".formatted(Health.FULL), "df");
+        boolean hasRedundancy = state.arrays() > 0
+                || pools.values().stream().flatMap(pool -> pool.devices().stream())
+                        .anyMatch(device -> !device.isDisk() && device.name().matches("(mirror|raidz|draid).*-\\d+"));
+        return hasRedundancy && !state.isContainer() ? passed : passed.withReason(SkipReason.PARTLY_CHECKED);
     }
 
     private static Verdict failed(List<Fault> faults) {

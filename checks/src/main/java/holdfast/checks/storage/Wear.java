@@ -203,7 +203,7 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
                 .forEach((disk, used) -> used.ifPresent(
                         wear -> disks.add("%s %d%%%s".formatted(disk, wear.percent(), wear.disagreement()))));
         if (disks.isEmpty() && pools.isEmpty()) {
-            return Verdict.notApplicable("the node has no ZFS pool, and no SSD that reports its wear");
+            return Verdict.nothingToExamine("the node has no ZFS pool, and no SSD that reports its wear");
         }
         return Verdict.pass(
                         "%s; %s",

@@ -1,5 +1,6 @@
 package holdfast.checks.time;
 
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -61,7 +62,7 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
             }
         }
         if (members.size() == 1) {
-            return notApplicable("only one member of this cluster was scanned, so there is nothing to compare");
+            return nothingToExamine("only one member of this cluster was scanned, so there is nothing to compare");
         }
         if (measured.size() < 2) {
             return unknown("the clocks of fewer than two members could be read");

@@ -1,5 +1,6 @@
 package holdfast.checks.updates;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Severity;
@@ -100,7 +101,7 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
     @Override
     public Verdict evaluate(Optional<Facts> read, Policy policy) {
         if (read.isEmpty()) {
-            return Verdict.notApplicable("no vulnerability data is configured; see holdfast vulnerabilities --help");
+            return Verdict.notConfigured("no vulnerability data is configured; see holdfast vulnerabilities --help");
         }
         Dated node = read.get().node();
         Instant now = read.get().now();
@@ -124,21 +125,19 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
         }
         List<String> exposed = matched.advisories(Answer.State.EXPOSED);
         if (open.isEmpty() && !exposed.isEmpty()) {
-            return Verdict.notApplicable("exposed, and there is no fix yet: %s", Plural.list(exposed, SHOWN));
+            return Verdict.skip(SkipReason.NO_FIX, "exposed, and there is no fix yet: %s", Plural.list(exposed, SHOWN));
         }
         String advisories = note("exposed", exposed)
                 + note("misspelled or not installed", matched.advisories(Answer.State.NOT_INSTALLED));
         if (data.feeds().isEmpty()) {
-            return Verdict.notApplicable(
-                    "Debian's data is not configured, and none of your advisories is overdue%s", advisories);
+            return Verdict.notConfigured("Debian's data is not configured, and none of your advisories is overdue%s", advisories);
         }
         String names = Plural.list(open.keySet(), SHOWN);
         // A vulnerability that the first scan found can have any age.
         if (open.keySet().stream()
                 .anyMatch(subject ->
                         !node.firstSeen().getOrDefault(subject, Instant.MIN).isAfter(node.historyStart()))) {
-            return Verdict.notApplicable(
-                    "%s: fixes are pending, and the history does not show since when: %s", Verdict.COLLECTING, names);
+            return Verdict.skip(SkipReason.COLLECTING, "%s: fixes are pending, and the history does not show since when: %s", SkipReason.COLLECTING.label(), names);
         }
         return (open.isEmpty()
                         ? Verdict.pass(

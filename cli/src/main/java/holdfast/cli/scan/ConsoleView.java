@@ -265,7 +265,7 @@ public final class ConsoleView {
     }
 
     private String legend() {
-        return "%s pass   %s fail   %s unknown   %s not applicable   %s waived"
+        return "%s pass   %s fail   %s unknown   %s skipped   %s waived"
                 .formatted(
                         symbols.of(Finding.Status.PASS),
                         symbols.of(Finding.Status.FAIL),
@@ -306,7 +306,7 @@ public final class ConsoleView {
                 : "";
         out.println("  %s %s  %s%s"
                 .formatted(symbols.of(finding.status()), terminal.bold(reason.names(8)), finding.check(), rank));
-        wrapped(finding.message());
+        wrapped(finding.explained());
         if (finding.status() == Finding.Status.FAIL || finding.status() == Finding.Status.WAIVED) {
             if (!finding.expected().isEmpty()) {
                 labelled("expected", finding.expected());

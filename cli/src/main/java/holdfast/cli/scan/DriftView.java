@@ -117,7 +117,7 @@ public final class DriftView {
                 .formatted(
                         sign(difference.kind()),
                         names + more,
-                        difference.kind().displayName(),
+                        difference.label(),
                         difference
                                 .check()
                                 .map(check -> "  " + Clean.line(check, 80))
@@ -140,8 +140,8 @@ public final class DriftView {
     private String sign(Difference.Kind kind) {
         return switch (kind) {
             case FAILING, LOST, GONE -> terminal.paint("-", "31;1");
-            case CHANGED, UNTOLD -> terminal.paint("~", Terminal.WARNING_COLOR);
-            case NEW, FIXED, ACCEPTED, BACK, TOLD -> terminal.paint("+", "32");
+            case CHANGED, UNTOLD, UNCHECKED -> terminal.paint("~", Terminal.WARNING_COLOR);
+            case NEW, FIXED, ALLOWED, ACCEPTED, BACK, TOLD -> terminal.paint("+", "32");
         };
     }
 }

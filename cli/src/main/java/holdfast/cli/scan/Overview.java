@@ -1,5 +1,6 @@
 package holdfast.cli.scan;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.check.ChecksVersion;
@@ -415,7 +416,7 @@ final class Overview {
             return Stream.empty();
         }
         List<String> failing = later.stream()
-                .filter(finding -> finding.message().startsWith(ChecksVersion.NEW_FAILURE))
+                .filter(finding -> finding.has(SkipReason.NEW_FAILURE))
                 .map(Finding::check)
                 .distinct()
                 .toList();
@@ -427,8 +428,8 @@ final class Overview {
     }
 
     private static Optional<String> note(Finding finding) {
-        if (finding.status() == Finding.Status.SKIP && finding.message().startsWith(Verdict.COLLECTING)) {
-            return Optional.of(finding.check() + ": " + finding.message().replaceFirst(":.*", ""));
+        if (finding.has(SkipReason.COLLECTING)) {
+            return Optional.of(finding.check() + ": " + finding.message().replaceFirst(":.*", "") + "; its result needs the scans of more days");
         }
         if (finding.undetermined()) {
             return finding.waiver()

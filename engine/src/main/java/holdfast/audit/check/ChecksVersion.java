@@ -5,15 +5,6 @@ import holdfast.model.policy.Policy;
 /** The versions of the set of built-in checks. A release that adds checks adds a version, which a policy can pin. */
 public final class ChecksVersion {
 
-    /** Starts the message of a check that is later than the policy's {@code checks_version}. */
-    public static final String NEW = "new and not counted";
-
-    /** The same for a check that has failed. */
-    public static final String NEW_FAILURE = NEW + ", would fail";
-
-    /** The same for a check whose result is unknown. */
-    public static final String NEW_UNKNOWN = NEW + ", would be unknown";
-
     private ChecksVersion() {}
 
     /** Turns the result of a check that is later than the pinned version into a skip that mentions the result. */
@@ -23,12 +14,12 @@ public final class ChecksVersion {
                 || check.since() <= Integer.parseInt(policy.checksVersion())) {
             return verdict;
         }
-        String result = switch (verdict) {
-            case Verdict.Fail fail -> NEW_FAILURE;
-            case Verdict.Pass pass -> NEW + ", would pass";
-            case Verdict.Unknown unknown -> NEW_UNKNOWN;
-            case Verdict.NotApplicable skip -> NEW + ", would be skipped";
+        String message = "new and not counted, would %s: %s";
+        return switch (verdict) {
+            case Verdict.Fail fail -> Verdict.skip(SkipReason.NEW_FAILURE, message, "fail", fail.because());
+            case Verdict.Pass pass -> Verdict.skip(SkipReason.NEW, message, "pass", pass.because());
+            case Verdict.Unknown unknown -> Verdict.skip(SkipReason.NEW_UNKNOWN, message, "be unknown", unknown.because());
+            case Verdict.NotApplicable skip -> Verdict.skip(SkipReason.NEW, message, "be skipped", skip.because());
         };
-        return new Verdict.NotApplicable(result + ": " + verdict.because());
     }
 }

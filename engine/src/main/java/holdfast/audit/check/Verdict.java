@@ -13,23 +13,8 @@ import java.util.stream.Stream;
 /** The result of a check for one node or cluster, with the message for the operator. */
 public sealed interface Verdict {
 
-    /** Starts the message of a check that is skipped because it has too little history. */
-    String COLLECTING = "collecting data";
-
-    /** Starts the message of a check that is skipped until a run is approved. */
-    String NO_APPROVAL = "no approved run";
-
-    /** Introduces the exemption in the message of a pass or skip. Stored findings are recognized by it. */
+    /** Introduces an exemption in reports. */
     String EXEMPTED = "exempted by policy";
-
-    /** Starts the message of a check that is skipped because the node needs the opposite. The reason follows. */
-    String DEVIATION = "deviation: ";
-
-    /** The message of a framework's check on a node whose policy does not select that framework. */
-    String NO_FRAMEWORK = "the framework is not selected for this node";
-
-    /** Starts the message of a check that is skipped because of the node's Debian release. */
-    String OTHER_RELEASE = "applies to Debian ";
 
     String because();
 
@@ -43,14 +28,11 @@ public sealed interface Verdict {
         if (values.isEmpty()) {
             return this;
         }
-        String note = "; %s (%s: %s)"
-                .formatted(
-                        EXEMPTED,
-                        key,
-                        Plural.list(values.stream().map(Object::toString).toList(), 10));
+        String exemption = key + ": " + Plural.list(values.stream().map(Object::toString).toList(), 10);
+        String message = "%s; %s (%s)".formatted(because(), EXEMPTED, exemption);
         return switch (this) {
-            case Pass pass -> pass.and(note);
-            case NotApplicable(var because) -> new NotApplicable(because + note);
+            case Pass pass -> new Pass(message, pass.evidence(), pass.reason(), Optional.of(exemption));
+            case NotApplicable skip -> new NotApplicable(skip.reason(), message, Optional.of(exemption));
             default -> this;
         };
     }
@@ -59,8 +41,10 @@ public sealed interface Verdict {
      * The node complies with the policy.
      *
      * @param evidence what was observed, each with its source
+     * @param reason why the pass is no evidence for a control
+     * @param exemption see {@link #exempting}
      */
-    record Pass(String because, List<String> evidence) implements Verdict {
+    record Pass(String because, List<String> evidence, Optional<SkipReason> reason, Optional<String> exemption) implements Verdict {
 
         /** The longest observed value that is shown. */
         private static final int VALUE = 200;
@@ -69,13 +53,26 @@ public sealed interface Verdict {
             evidence = List.copyOf(evidence);
         }
 
+        public Pass(String because, List<String> evidence) {
+            this(because, evidence, Optional.empty(), Optional.empty());
+        }
+
         public Pass(String because) {
             this(because, List.of());
         }
 
         /** Returns a copy with text appended to the message. */
         public Pass and(String more) {
-            return new Pass(because + more, evidence);
+            return new Pass(because + more, evidence, reason, exemption);
+        }
+
+        /** Returns a pass that has nothing to examine if there are no such objects. */
+        public Pass examining(Collection<?> objects) {
+            return objects.isEmpty() ? withReason(SkipReason.NOTHING_TO_EXAMINE) : this;
+        }
+
+        public Pass withReason(SkipReason why) {
+            return new Pass(because, evidence, Optional.of(why), exemption);
         }
 
         /**
@@ -88,7 +85,7 @@ public sealed interface Verdict {
             String line = "%s (%s)".formatted(Clean.line(observed, VALUE), source);
             return new Pass(
                     because,
-                    Stream.concat(evidence.stream(), Stream.of(line)).distinct().toList());
+                    Stream.concat(evidence.stream(), Stream.of(line)).distinct().toList(), reason, exemption);
         }
 
         /** Like {@link #evidence(String, String)}, for a list such as {@code tokens: a, b and 3 more}. */
@@ -183,8 +180,13 @@ public sealed interface Verdict {
         }
     }
 
-    /** The check does not apply, such as a quorum check on a standalone node. */
-    record NotApplicable(String because) implements Verdict {}
+    /** The check is skipped. */
+    record NotApplicable(SkipReason reason, String because, Optional<String> exemption) implements Verdict {
+
+        public NotApplicable(String because) {
+            this(SkipReason.NOT_APPLICABLE, because, Optional.empty());
+        }
+    }
 
     /**
      * The result could not be determined. It counts as neither a pass nor a failure.
@@ -230,5 +232,20 @@ public sealed interface Verdict {
     @FormatMethod
     static Unknown unknown(String because, Object... args) {
         return new Unknown(because.formatted(args));
+    }
+
+    @FormatMethod
+    static NotApplicable skip(SkipReason reason, String because, Object... args) {
+        return new NotApplicable(reason, because.formatted(args), Optional.empty());
+    }
+
+    @FormatMethod
+    static NotApplicable notConfigured(String because, Object... args) {
+        return skip(SkipReason.NOT_CONFIGURED, because, args);
+    }
+
+    @FormatMethod
+    static NotApplicable nothingToExamine(String because, Object... args) {
+        return skip(SkipReason.NOTHING_TO_EXAMINE, because, args);
     }
 }

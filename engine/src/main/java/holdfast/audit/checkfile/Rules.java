@@ -1,5 +1,6 @@
 package holdfast.audit.checkfile;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
@@ -111,8 +112,7 @@ record Rules(
     /** Returns the result if the check does not apply, or if it is unknown whether it does. */
     Optional<Verdict> inapplicable(Observer observer) {
         if (!unset.isEmpty()) {
-            return Optional.of(Verdict.notApplicable(
-                    "not configured: set %s in the policy",
+            return Optional.of(Verdict.notConfigured("not configured: set %s in the policy",
                     unset.stream().sorted().map("vars."::concat).collect(Collectors.joining(", "))));
         }
         return when.map(rules -> rules.evaluate(observer)).flatMap(result -> switch (result.status()) {
@@ -120,7 +120,7 @@ record Rules(
             case UNKNOWN -> Optional.of(unknown(result));
             case FAIL, SKIP ->
                 Optional.of(Verdict.notApplicable(
-                        "does not apply: %s", result.messages().getFirst()));
+                        "not applicable: %s", result.messages().getFirst()));
         });
     }
 
@@ -139,7 +139,7 @@ record Rules(
         Result needed = exception.get().when().evaluate(observer);
         return switch (needed.status()) {
             case PASS ->
-                new Verdict.NotApplicable(Verdict.DEVIATION + exception.get().reason());
+                Verdict.skip(SkipReason.DEVIATION, "deviation: %s", exception.get().reason());
             case UNKNOWN -> unknown(needed);
             case FAIL, SKIP -> verdict(result);
         };
@@ -153,7 +153,7 @@ record Rules(
                                 result.messages().isEmpty()
                                         ? pass
                                         : Verdict.pass("%s, which the check allows", sentence(result.messages())));
-            case SKIP -> new Verdict.NotApplicable(sentence(result.messages()));
+            case SKIP -> Verdict.nothingToExamine("%s", sentence(result.messages()));
             case UNKNOWN -> unknown(result);
             case FAIL -> failure(result);
         };

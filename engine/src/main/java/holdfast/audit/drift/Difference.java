@@ -1,5 +1,6 @@
 package holdfast.audit.drift;
 
+import holdfast.audit.result.FaultChange;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding;
 import java.util.Locale;
@@ -32,6 +33,18 @@ public record Difference(
         return cluster ? "cluster " + subject : subject;
     }
 
+    /** Whether a changed failure has only lost faults. It still counts as drift. */
+    public boolean improved() {
+        return kind == Kind.CHANGED && before.isPresent() && after.isPresent()
+                && after.get().severity().compareTo(before.get().severity()) <= 0
+                && new FaultChange(before.get().basis(), after.get().basis()).isImprovement();
+    }
+
+    /** Returns the words that reports show for this difference. */
+    public String label() {
+        return improved() ? "improved" : kind.displayName();
+    }
+
     /** The type of change, worst first. Differences are reported in this order. */
     public enum Kind {
         /** The check fails now, and did not fail or was waived before. */
@@ -48,6 +61,10 @@ public record Difference(
         GONE("removed", true),
         /** The check no longer fails. */
         FIXED("newly fixed", false),
+        /** The check passes, and the reason may be the policy instead of the node. */
+        ALLOWED("passing with the changed policy", false),
+        /** The check failed, and is now skipped or has nothing to examine. */
+        UNCHECKED("no longer checked", false),
         /** The failure has been waived since the earlier run. */
         ACCEPTED("accepted", false),
         /** The node is reachable again. */
@@ -73,9 +90,9 @@ public record Difference(
             return worse;
         }
 
-        /** Returns the name used in reports. */
+        /** Returns the name used in machine-readable reports, which is the same for all ends of a failure. */
         public String label() {
-            return name().toLowerCase(Locale.ROOT);
+            return (this == ALLOWED || this == UNCHECKED ? FIXED : this).name().toLowerCase(Locale.ROOT);
         }
     }
 }

@@ -82,7 +82,7 @@ public final class DifferenceCauses {
     private static Optional<Finding> failure(Difference difference) {
         return switch (difference.kind()) {
             case FAILING -> difference.after();
-            case FIXED -> difference.before();
+            case FIXED, ALLOWED, UNCHECKED -> difference.before();
             default -> Optional.empty();
         };
     }

@@ -1,5 +1,8 @@
 package holdfast.audit.drift;
 
+import holdfast.model.policy.Waiver;
+import holdfast.audit.result.FaultChange;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.result.ClusterResult;
@@ -61,6 +64,15 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
         return Math.toIntExact(differences.stream()
                 .filter(difference -> difference.kind() == kind)
                 .count());
+    }
+
+    /** Returns the number of differences for each label of machine-readable reports. */
+    public Map<String, Integer> counts() {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        for (Difference.Kind kind : Difference.Kind.values()) {
+            counts.merge(kind.label(), count(kind), Integer::sum);
+        }
+        return counts;
     }
 
     /** Compares a run with a later one. See {@link Baseline} for {@code what}. */
@@ -312,7 +324,7 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
                     switch (former.undetermined() ? Finding.Status.UNKNOWN : former.status()) {
                         case FAIL, WAIVED ->
                             Optional.of(
-                                    finding.exemption().isPresent() ? Difference.Kind.ACCEPTED : Difference.Kind.FIXED);
+                                    ended(finding));
                         case UNKNOWN -> wasReadable ? Optional.of(Difference.Kind.TOLD) : Optional.empty();
                         case PASS, SKIP ->
                             former.status() == finding.status() || isWaiting(former)
@@ -322,10 +334,25 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
             };
         }
 
+        private Difference.Kind ended(Finding finding) {
+            if (finding.exemption().isPresent()) {
+                return Difference.Kind.ACCEPTED;
+            }
+            if (finding.unchecked()) {
+                return Difference.Kind.UNCHECKED;
+            }
+            return hasOtherPolicy() ? Difference.Kind.ALLOWED : Difference.Kind.FIXED;
+        }
+
+        /** The digest covers only the selected hosts' policies. */
+        private boolean hasOtherPolicy() {
+            return sameHosts && !before.context().policyDigest().equals(after.context().policyDigest());
+        }
+
         /** A check that lacked data or an approval starts to pass without any change on the node. */
         private static boolean isWaiting(Finding skipped) {
-            return skipped.message().startsWith(Verdict.COLLECTING)
-                    || skipped.message().startsWith(Verdict.NO_APPROVAL);
+            return skipped.has(SkipReason.COLLECTING)
+                    || skipped.has(SkipReason.NO_APPROVAL);
         }
 
         private Optional<Difference.Kind> changed(Finding former, Finding finding) {
@@ -338,39 +365,36 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
         }
 
         private static String message(Difference.Kind kind, Finding former, Finding finding) {
+            FaultChange faults = new FaultChange(former.basis(), finding.basis());
             return switch (kind) {
-                case CHANGED ->
-                    former.status() != finding.status()
-                            ? "changed from %s to %s: %s"
-                                    .formatted(
-                                            former.status().label(),
-                                            finding.status().label(),
-                                            finding.message())
-                            : former.severity() != finding.severity()
-                                    ? "changed from %s to %s: %s"
-                                            .formatted(
-                                                    former.severity().label(),
-                                                    finding.severity().label(),
-                                                    finding.message())
-                                    : former.message().equals(finding.message())
-                                            ? finding.message() + " (the evidence has changed)"
-                                            : "%s (before: %s)".formatted(finding.message(), former.message());
+                case CHANGED -> change(former, finding, faults.describe());
                 case FAILING ->
                     finding.waiver()
                             .map(waiver -> "%s (the waiver by %s expired after %s)"
                                     .formatted(finding.message(), waiver.owner(), waiver.expires()))
                             .orElse(
-                                    former.status() == Finding.Status.WAIVED
-                                            ? finding.message() + " (the waiver was removed)"
+                                    former.status() == Finding.Status.WAIVED && !(faults.isKnown() && !faults.added().isEmpty())
+? finding.message() + " (the waiver was removed)"
                                             : finding.message());
-                case ACCEPTED ->
-                    finding.waiver()
-                            .map(waiver -> "%s (waived by %s until %s: %s)"
-                                    .formatted(finding.message(), waiver.owner(), waiver.expires(), waiver.reason()))
-                            .orElse(finding.message());
-                case FIXED -> "%s (before: %s)".formatted(finding.message(), former.message());
-                case LOST, UNTOLD, NEW, GONE, BACK, TOLD -> finding.message();
+                case ACCEPTED -> finding.status() == Finding.Status.WAIVED
+                        ? "%s (waived %s)".formatted(finding.message(), Waiver.describe(finding.basis().waivers())) : finding.message();
+                case FIXED, ALLOWED, UNCHECKED -> "%s (before: %s)".formatted(finding.explained(), former.message());
+                case LOST, UNTOLD, NEW, GONE, BACK, TOLD -> finding.explained();
             };
+        }
+
+        private static String change(Finding former, Finding finding, String values) {
+            if (former.status() != finding.status()) {
+                return "changed from %s to %s: %s".formatted(former.status().label(), finding.status().label(), finding.explained());
+            }
+            String message = finding.message() + (values.isEmpty() ? "" : " (" + values + ")");
+            if (former.severity() != finding.severity()) {
+                return "changed from %s to %s: %s".formatted(former.severity().label(), finding.severity().label(), message);
+            }
+            if (!values.isEmpty()) {
+                return message;
+            }
+            return former.message().equals(message) ? message + " (the evidence has changed)" : "%s (before: %s)".formatted(message, former.message());
         }
 
         private void appeared(String name, boolean cluster, List<Finding> findings) {
@@ -412,9 +436,7 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
 
         private List<String> remarks() {
             List<String> remarks = new ArrayList<>();
-            // The digest covers only the selected hosts' policies.
-            if (sameHosts
-                    && !before.context().policyDigest().equals(after.context().policyDigest())) {
+if (hasOtherPolicy()) {
                 remarks.add("the policy, a built-in profile or a check file has changed since the earlier run");
             }
             if (!before.context().limit().equals(after.context().limit())) {

@@ -1,5 +1,6 @@
 package holdfast.audit.result;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.framework.Control;
 import holdfast.audit.framework.Framework;
@@ -96,24 +97,22 @@ public record Compliance(Framework framework, List<NodeControls> nodes) {
     private static boolean applies(Framework framework, NodeResult node) {
         return node.state() == NodeResult.State.OK
                 && framework.appliesTo(node.facts().flatMap(NodeFacts::debianRelease))
-                && skipped(framework.family(), node, Verdict.NO_FRAMEWORK, Verdict.OTHER_RELEASE)
+                && skipped(framework.family(), node, SkipReason.NO_FRAMEWORK, SkipReason.OTHER_RELEASE)
                         .noneMatch(framework.checks()::contains);
     }
 
     /** Whether a node's policy selects no version of a family. Another framework may still run some of its checks. */
     static boolean isUnselected(String family, NodeResult node) {
-        return skipped(family, node, Verdict.NO_FRAMEWORK).findAny().isPresent()
-                && skipped(family, node, Verdict.OTHER_RELEASE).findAny().isEmpty();
+        return skipped(family, node, SkipReason.NO_FRAMEWORK).findAny().isPresent()
+                && skipped(family, node, SkipReason.OTHER_RELEASE).findAny().isEmpty();
     }
 
-    /** Returns the checks of a family that a node skipped with one of these messages. */
-    private static Stream<String> skipped(String family, NodeResult node, String... prefixes) {
+    /** Returns the checks of a family that a node skipped for one of these reasons. */
+    private static Stream<String> skipped(String family, NodeResult node, SkipReason... reasons) {
         return node.findings().stream()
                 .filter(finding -> finding.status() == Finding.Status.SKIP
                         && finding.check().startsWith(family + "."))
-                // A check's own applies_to gives a message with the same start, which continues with the node's system.
-                .filter(finding -> Stream.of(prefixes).anyMatch(finding.message()::startsWith)
-                        && !finding.message().contains(" only, "))
+.filter(finding -> Stream.of(reasons).anyMatch(finding::has))
                 .map(Finding::check);
     }
 

@@ -1,5 +1,6 @@
 package holdfast.audit.result;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.framework.Control;
 import holdfast.model.policy.Waiver;
@@ -22,7 +23,9 @@ public enum ControlStatus {
     PARTIAL("partly checked"),
     MANUAL("manual"),
     PASS("passed"),
-    NOT_APPLICABLE("not applicable");
+    NOT_CONFIGURED(SkipReason.NOT_CONFIGURED.label()),
+    NOTHING_TO_EXAMINE(SkipReason.NOTHING_TO_EXAMINE.label()),
+    NOT_APPLICABLE(SkipReason.NOT_APPLICABLE.label());
 
     private final String displayName;
 
@@ -30,9 +33,14 @@ public enum ControlStatus {
         this.displayName = displayName;
     }
 
-    /** The name in machine-readable reports. */
+    /** Whether every check was skipped or had nothing to examine. */
+    public boolean isSkipped() {
+        return compareTo(PASS) > 0;
+    }
+
+    /** The name in machine-readable reports, which is the same for all kinds of skipped controls. */
     public String label() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return (isSkipped() ? NOT_APPLICABLE : this).name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     public String displayName() {
@@ -52,7 +60,7 @@ public enum ControlStatus {
             ControlStatus status = finding != null ? of(finding) : selected.contains(check) ? UNKNOWN : NOT_CHECKED;
             worst = status.compareTo(worst) < 0 ? status : worst;
         }
-        if (worst != PASS && worst != NOT_APPLICABLE) {
+        if (worst != PASS && !worst.isSkipped()) {
             return worst;
         }
         return switch (control.coverage()) {
@@ -73,15 +81,18 @@ public enum ControlStatus {
             case FAIL -> FAIL;
             case UNKNOWN -> UNKNOWN;
             case WAIVED -> WAIVED;
-            case PASS -> PASS;
-            case SKIP -> {
-                if (finding.message().startsWith(Verdict.DEVIATION)) {
-                    yield DEVIATION;
-                }
-                yield finding.message().startsWith(Verdict.COLLECTING) || finding.uncounted()
-                        ? NOT_CHECKED
-                        : NOT_APPLICABLE;
-            }
+            case PASS, SKIP -> finding.reason().map(ControlStatus::of).orElse(PASS);
+        };
+    }
+
+    private static ControlStatus of(SkipReason reason) {
+        return switch (reason) {
+            case DEVIATION -> DEVIATION;
+            case COLLECTING, NO_FIX, NEW, NEW_FAILURE, NEW_UNKNOWN -> NOT_CHECKED;
+            case PARTLY_CHECKED -> PARTIAL;
+            case NOT_CONFIGURED, NO_APPROVAL, NO_FRAMEWORK -> NOT_CONFIGURED;
+            case NOTHING_TO_EXAMINE -> NOTHING_TO_EXAMINE;
+            case NOT_APPLICABLE, OTHER_RELEASE -> NOT_APPLICABLE;
         };
     }
 
@@ -98,17 +109,11 @@ public enum ControlStatus {
     }
 
     private static String reason(Finding finding) {
-        if (finding.status() == Finding.Status.WAIVED && finding.waiver().isPresent()) {
-            Waiver waiver = finding.waiver().get();
-            return "%s is waived by %s until %s: %s"
-                    .formatted(finding.check(), waiver.owner(), waiver.expires(), waiver.reason());
+        if (finding.status() == Finding.Status.WAIVED) {
+            return finding.check() + " is waived " + Waiver.describe(finding.basis().waivers());
         }
-        String message = finding.message();
         return finding.exemption()
                 .map(exemption -> "%s is %s (%s)".formatted(finding.check(), Verdict.EXEMPTED, exemption))
-                .orElse(
-                        message.startsWith(Verdict.DEVIATION)
-                                ? message.substring(Verdict.DEVIATION.length())
-                                : message);
+                .orElse(finding.has(SkipReason.DEVIATION) ? finding.explained().split(": ", 2)[1] : finding.explained());
     }
 }

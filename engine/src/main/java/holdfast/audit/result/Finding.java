@@ -1,5 +1,6 @@
 package holdfast.audit.result;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.ChecksVersion;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  * @param fixable whether {@code holdfast fix} can fix it
  * @param fingerprint identifies the result across runs; see {@link Fingerprint}
  * @param triage what resolves a failure and what causes it; empty for other results and for runs of older versions
+ * @param recorded the {@link #basis}; empty for runs of older versions
  */
 public record Finding(
         String check,
@@ -45,18 +47,19 @@ public record Finding(
         Optional<Waiver> waiver,
         boolean fixable,
         String fingerprint,
-        Optional<Triage> triage) {
+        Optional<Triage> triage,
+ Optional<Basis> recorded) {
 
-    private static final Pattern MEASUREMENT = Pattern.compile(" \\(as of [^)]*\\)|[-+]?\\b\\d[\\d.]*");
+    private static final Pattern MEASUREMENT = Pattern.compile(" \\([^()]*as of [^)]*\\)|[-+]?\\b\\d[\\d.]*");
 
-    private static final Pattern EXEMPTION = Pattern.compile(Verdict.EXEMPTED + " \\(([^)]*)");
+
 
     public Finding {
         evidence = List.copyOf(evidence);
         advice = List.copyOf(advice);
     }
 
-    /** Creates a finding without a triage. */
+    /** Creates a finding as older versions stored it, without a triage and a basis. */
     public Finding(
             String check,
             String title,
@@ -86,8 +89,7 @@ public record Finding(
                 remedy,
                 waiver,
                 fixable,
-                fingerprint,
-                Optional.empty());
+                fingerprint, Optional.empty(), Optional.empty());
     }
 
     /**
@@ -130,7 +132,7 @@ public record Finding(
                 waiver,
                 false,
                 fingerprint,
-                Optional.of(new Triage(Resolution.DECISION, causes())));
+                Optional.of(new Triage(Resolution.DECISION, causes())), recorded);
     }
 
     /** Returns a copy with another remedy. */
@@ -149,8 +151,7 @@ public record Finding(
                 Optional.of(other),
                 waiver,
                 other instanceof Remedy.Steps,
-                fingerprint,
-                triage);
+                fingerprint, triage, recorded);
     }
 
     /** Whether the status is fail or waived. */
@@ -158,24 +159,45 @@ public record Finding(
         return status == Status.FAIL || status == Status.WAIVED;
     }
 
-    /** Returns the policy key and values that this pass or skip depends on, if it is exempted. */
-    public Optional<String> exemption() {
-        return (status == Status.PASS || status == Status.SKIP) && message.contains(Verdict.EXEMPTED)
-                ? EXEMPTION.matcher(message).results().findFirst().map(match -> match.group(1))
-                : Optional.empty();
+    /** Why the finding has its status. */
+    public Basis basis() {
+        return recorded.isPresent() ? recorded.get() : LegacyBasis.of(this);
     }
 
-    /** Starts the message of a waived finding whose result was unknown. */
-    public static final String UNKNOWN_PREFIX = "unknown: ";
+    /** Why the check was skipped, or why its pass is no evidence. */
+    public Optional<SkipReason> reason() {
+        return basis().reason();
+    }
+
+    public boolean has(SkipReason wanted) {
+        return reason().orElse(null) == wanted;
+    }
+
+    /** Returns the message, which starts with the words of the {@link #reason} if there is one. */
+    public String explained() {
+        return reason().map(SkipReason::label)
+                .map(label -> label + ": " + message.replaceFirst("^" + label + "[:,] ", ""))
+                .orElse(message);
+    }
+
+    /** Returns the policy key and values that this pass or skip depends on, if it is exempted. */
+    public Optional<String> exemption() {
+        return basis().exemption();
+    }
 
     /** Whether the check's own result is unknown, waived or not. */
     public boolean undetermined() {
-        return status == Status.UNKNOWN || (status == Status.WAIVED && message.startsWith(UNKNOWN_PREFIX));
+        return status == Status.UNKNOWN || (status == Status.WAIVED && basis().subjects().contains(Waiver.UNKNOWN));
     }
 
     /** Whether the check is later than the policy's {@code checks_version}. */
     public boolean uncounted() {
-        return status == Status.SKIP && message.startsWith(ChecksVersion.NEW);
+        return status == Status.SKIP && (has(SkipReason.NEW) || has(SkipReason.NEW_FAILURE) || has(SkipReason.NEW_UNKNOWN));
+    }
+
+    /** Whether the check was skipped or had nothing to examine, so that it cannot show that a failure has ended. */
+    public boolean unchecked() {
+        return status == Status.SKIP || has(SkipReason.NOTHING_TO_EXAMINE);
     }
 
     /** Whether this is a failure whose waiver has expired. */

@@ -109,13 +109,14 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
             KnownNames known,
             LocalDate today) {
         List<Finding> findings = covered(waiver, holders, nodes, clusters);
-        int failing = Math.toIntExact(findings.stream().filter(Finding::failing).count());
+        List<Finding> covered = findings.stream()
+                .filter(finding -> finding.failing() && (waiver.isEntire() || finding.basis().subjects().stream().anyMatch(waiver::covers)))
+                .toList();
+        int failing = covered.size();
         boolean unknown =
-                findings.isEmpty() || findings.stream().anyMatch(finding -> finding.status() == Finding.Status.UNKNOWN);
-        boolean replaced = failing > 0
-                && findings.stream()
-                        .filter(Finding::failing)
-                        .allMatch(finding -> finding.status() == Finding.Status.WAIVED);
+                findings.isEmpty() || findings.stream().anyMatch(Finding::undetermined);
+        boolean replaced = failing > 0 && covered.stream().allMatch(finding -> waiver.isEntire()
+                ? finding.status() == Finding.Status.WAIVED : finding.basis().open().stream().noneMatch(waiver::covers));
         if (waiver.expiredOn(today) && replaced) {
             return new WaiverReview(
                     waiver,
@@ -168,7 +169,7 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
         }
         return unknown
                 ? new WaiverReview(waiver, State.UNTOLD, 0, "the waived check was not run, or its result is unknown")
-                : new WaiverReview(waiver, State.UNNEEDED, 0, "not needed: the waived check does not fail");
+                : new WaiverReview(waiver, State.UNNEEDED, 0, waiver.isEntire() ? "not needed: the waived check does not fail" : "not needed: none of its subjects fails");
     }
 
     /** Returns the findings that the waiver is about. */
@@ -236,7 +237,7 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                                                         waiver.owner())
                                         : unknown
                                                 ? "the result of the waived check is unknown"
-                                                : "the waived check no longer fails: remove the waiver"));
+                                                : (waiver.isEntire() ? "the waived check no longer fails" : "none of its subjects fails") + ": remove the waiver"));
     }
 
     private static boolean isAboutAny(Waiver waiver, List<Finding> findings) {

@@ -1,5 +1,10 @@
 package holdfast.audit.scan;
 
+import java.util.TreeSet;
+import java.util.Set;
+import holdfast.base.text.Plural;
+import holdfast.audit.result.Subjects;
+import holdfast.audit.result.Basis;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckDefinition;
 import holdfast.audit.check.ChecksVersion;
@@ -75,41 +80,46 @@ final class Findings {
         String suffix = (isCurrent ? "" : asOf(check, evaluated))
                 .concat(coverage(check, verdict, evaluated))
                 .concat(timeAdvice(verdict, evaluated));
-        Optional<Waiver> waiver = verdict instanceof Verdict.Fail || verdict instanceof Verdict.Unknown
-                ? waiver(check.id(), applies, policy)
-                : Optional.empty();
-        return convert(new FindingKey(check, verdict, suffix), waiver, evaluated);
-    }
-
-    private Finding convert(FindingKey key, Optional<Waiver> waiver, List<ScannedNode> evaluated) {
-        return switch (key.verdict()) {
+        FindingKey key = new FindingKey(check, verdict, suffix);
+        return switch (verdict) {
             case Verdict.Pass pass -> plain(key, Finding.Status.PASS);
             case Verdict.NotApplicable skipped -> plain(key, Finding.Status.SKIP);
             case Verdict.Unknown unknown ->
                 // A waiver accepts a result; it does not hide an unreachable node.
-                waiver.filter(accepted -> !accepted.expiredOn(today())
+                waivers(check, applies, policy).stream()
+                        .filter(waiver -> waiver.covers(Waiver.UNKNOWN) && !waiver.expiredOn(today())
                                 && evaluated.stream().allMatch(ScannedNode::wasRead))
-                        .map(accepted -> waivedUnknown(key, accepted))
+                        .findFirst()
+                        .map(waiver -> withoutAdvice(key, Finding.Status.WAIVED, "unknown: " + message(key), Optional.of(waiver)))
                         .orElseGet(() -> plain(key, Finding.Status.UNKNOWN));
             case Verdict.Fail fail -> {
-                Finding made = failure(key, fail, waiver);
+                Finding made = failure(key, fail, waivers(check, applies, policy));
                 yield isForFix ? made : interner.intern(made);
             }
         };
     }
 
-    private Finding failure(FindingKey key, Verdict.Fail fail, Optional<Waiver> waiver) {
-        Finding.Status status =
-                waiver.filter(accepted -> !accepted.expiredOn(today())).isPresent()
-                        ? Finding.Status.WAIVED
-                        : Finding.Status.FAIL;
+    private Finding failure(FindingKey key, Verdict.Fail found, List<Waiver> waivers) {
+        Basis basis = Subjects.of(key.check().id(), found.identity())
+                .under(waivers.stream().filter(waiver -> !waiver.expiredOn(today())).toList());
+        List<String> open = basis.open();
+        Finding.Status status = open.isEmpty() ? Finding.Status.WAIVED : Finding.Status.FAIL;
+        boolean isPartlyWaived = !open.isEmpty() && !basis.waivers().isEmpty();
+        Verdict.Fail fail = isPartlyWaived && found.remedy().orElse(null) instanceof Remedy.Steps steps
+                ? found.remedy(Remedy.refused(
+                        "the fix would also change the faults that are waived",
+                        "remove the waiver from the policy to fix all faults, or leave the waived ones out of the manual steps").then(steps))
+                : found;
+        Optional<Waiver> waiver = open.isEmpty()
+                ? basis.waivers().stream().min(Comparator.comparing(Waiver::expires))
+                : waivers.stream().filter(expired -> open.stream().anyMatch(expired::covers)).max(Comparator.comparing(Waiver::expires));
         Severity severity = fail.severity().orElse(key.check().definition().severity());
         return new Finding(
                 key.check().id(),
                 key.check().definition().title(),
                 severity,
                 status,
-                message(key),
+isPartlyWaived ? "not waived: %s; all faults: %s".formatted(Plural.list(open, 3), message(key)) : message(key),
                 interner.intern(Clean.line(fail.expected(), 400)),
                 Clean.line(fail.actual(), 400),
                 evidence(fail.evidence()),
@@ -129,8 +139,7 @@ final class Findings {
                                 Causes.of(key.check().id(), fail.identity()).stream()
                                         .map(cause -> Clean.line(cause, 400))
                                         .toList(),
-                                isForFix ? fail.identity() : List.of()))
-                        : Optional.empty());
+                                isForFix ? fail.identity() : List.of())) : Optional.empty(), Optional.of(interner.intern(basis)));
     }
 
     private List<String> evidence(List<String> lines) {
@@ -138,10 +147,6 @@ final class Findings {
                 .limit(EVIDENCE)
                 .map(line -> interner.intern(Clean.line(line, 400)))
                 .toList();
-    }
-
-    private Finding waivedUnknown(FindingKey key, Waiver waiver) {
-        return withoutAdvice(key, Finding.Status.WAIVED, Finding.UNKNOWN_PREFIX + message(key), Optional.of(waiver));
     }
 
     private Finding withoutAdvice(FindingKey key, Finding.Status status, String message, Optional<Waiver> waiver) {
@@ -165,7 +170,12 @@ final class Findings {
                 Optional.empty(),
                 waiver,
                 false,
-                Fingerprint.of(status, info.severity(), List.of()));
+                Fingerprint.of(status, info.severity(), List.of()), Optional.empty(),
+                Optional.of(switch (key.verdict()) {
+                    case Verdict.Pass pass -> Basis.of(pass.reason(), pass.exemption().map(Clean::line));
+                    case Verdict.NotApplicable skip -> Basis.of(Optional.of(skip.reason()), skip.exemption().map(Clean::line));
+                    default -> waiver.map(one -> Basis.of(List.of(Waiver.UNKNOWN), List.of(), List.of(one))).orElse(Basis.NONE);
+                }));
     }
 
     private Finding plain(FindingKey key, Finding.Status status) {
@@ -214,31 +224,26 @@ final class Findings {
     /** Returns the suffix with the time of the oldest cached output that the verdict is based on, if any. */
     private static String asOf(Check<?> check, List<ScannedNode> evaluated) {
         Instant oldest = Instant.MAX;
+boolean hasCurrent = false;
         for (ScannedNode node : evaluated) {
             if (node.asOf.isEmpty()) {
                 continue;
             }
             for (String name : node.probePlan.names(check)) {
                 Instant given = node.asOf.getOrDefault(name, Instant.MAX);
-                oldest = given.isBefore(oldest) ? given : oldest;
+                hasCurrent |= given.equals(Instant.MAX);
+ oldest = given.isBefore(oldest) ? given : oldest;
             }
         }
-        return oldest.equals(Instant.MAX) ? "" : " (as of " + AS_OF.format(oldest.atOffset(ZoneOffset.UTC)) + " UTC)";
+        return oldest.equals(Instant.MAX) ? "" : (hasCurrent ? " (current, with some data as of " : " (as of ") + AS_OF.format(oldest.atOffset(ZoneOffset.UTC)) + " UTC)";
     }
 
-    /** Returns the waiver that is valid today (UTC), otherwise the one that expired last. */
-    private Optional<Waiver> waiver(String check, Predicate<Waiver> applies, Policy policy) {
-        if (policy.waivers().isEmpty()) {
-            return Optional.empty();
-        }
-        LocalDate today = today();
-        List<Waiver> about = policy.waivers().stream()
-                .filter(waiver -> waiver.isAbout(check) && applies.test(waiver))
+    /** A waiver that names a fault takes precedence over one of the entire check. */
+    private static List<Waiver> waivers(Check<?> check, Predicate<Waiver> applies, Policy policy) {
+        return policy.waivers().stream()
+                .filter(waiver -> waiver.isAbout(check.id()) && applies.test(waiver))
+                .sorted(Comparator.comparing(Waiver::isEntire))
                 .toList();
-        return about.stream()
-                .filter(waiver -> !waiver.expiredOn(today))
-                .findFirst()
-                .or(() -> about.stream().max(Comparator.comparing(Waiver::expires)));
     }
 
     LocalDate today() {

@@ -105,7 +105,7 @@ public final class PolicyKeys {
         record Waivers() implements Type {
             @Override
             public String expected() {
-                return "a list of maps, each with " + String.join(", ", WAIVER_KEYS);
+                return "a list of maps, each with " + String.join(", ", WAIVER_KEYS) + ", and optionally subjects";
             }
         }
     }
@@ -791,7 +791,7 @@ public final class PolicyKeys {
                     "waivers",
                     new Type.Waivers(),
                     p -> p.waivers().stream().map(PolicyKeys::plain).toList(),
-                    "Failures that are accepted until an expiry date. The actual result remains visible in reports."));
+                    "Failures that are accepted until an expiry date. With subjects, only those faults are accepted. The actual result remains visible in reports."));
 
     private PolicyKeys() {}
 
@@ -869,10 +869,13 @@ public final class PolicyKeys {
         return map;
     }
 
-    private static Map<String, Object> plain(Waiver waiver) {
+    static Map<String, Object> plain(Waiver waiver) {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("check", waiver.check());
         map.put("nodes", waiver.nodes());
+        if (!waiver.subjects().isEmpty()) {
+            map.put("subjects", waiver.subjects());
+        }
         map.put("reason", waiver.reason());
         map.put("owner", waiver.owner());
         map.put("expires", waiver.expires().toString());

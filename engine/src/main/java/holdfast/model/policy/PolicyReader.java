@@ -297,9 +297,11 @@ final class PolicyReader {
 
     private Optional<Waiver> waiver(Mapping map) {
         int before = problems.size();
+        List<String> known = new ArrayList<>(PolicyKeys.WAIVER_KEYS);
+        known.add("subjects");
         map.entries().forEach((name, entry) -> {
-            if (!PolicyKeys.WAIVER_KEYS.contains(name)) {
-                unknown(entry, "waivers.", name, PolicyKeys.WAIVER_KEYS);
+            if (!known.contains(name)) {
+                unknown(entry, "waivers.", name, known);
             }
         });
         List<String> missing = PolicyKeys.WAIVER_KEYS.stream()
@@ -317,15 +319,28 @@ final class PolicyReader {
         String owner = text(map, "owner", null, "the person or team responsible, on one line");
         String expires = text(map, "expires", DATE, "a date such as 2026-12-31");
         List<String> nodes = nodes(map);
+ List<String> subjects = map.get("subjects").map(this::subjects).orElse(List.of());
         if (problems.size() > before) {
             return Optional.empty();
         }
         try {
-            return Optional.of(new Waiver(check, nodes, reason, owner, LocalDate.parse(expires)));
+            return Optional.of(new Waiver(check, nodes, reason, owner, LocalDate.parse(expires), subjects));
         } catch (DateTimeException e) {
             problems.add(where(map, "expires"), prefix + "waivers.expires: invalid date " + expires);
             return Optional.empty();
         }
+    }
+
+    /** An empty list is an error, because removing the last subject must not waive the entire check. */
+    private List<String> subjects(Value value) {
+        List<Value> items = value instanceof Sequence sequence ? sequence.items() : List.of(value);
+        List<String> subjects = items.stream()
+                .map(item -> item instanceof Scalar scalar && scalar.kind() != Kind.VAULT && !item.isNull() ? scalar.text() : "")
+                .toList();
+        if (subjects.isEmpty() || subjects.stream().anyMatch(text -> text.isBlank() || !text.equals(Clean.line(text)))) {
+            problems.add(value.where(), prefix + "waivers.subjects must list at least one fault, each as one quoted line; remove the waiver, or use [\"*\"] for the entire check");
+        }
+        return subjects;
     }
 
     private List<String> nodes(Mapping map) {

@@ -1,5 +1,8 @@
 package holdfast.model.policy;
 
+import holdfast.base.text.Plural;
+import java.util.stream.Collectors;
+import java.util.Iterator;
 import holdfast.base.text.Glob;
 import java.time.LocalDate;
 import java.util.List;
@@ -12,10 +15,58 @@ import java.util.List;
  * @param reason the reason for the waiver
  * @param owner the person or team responsible
  * @param expires the last day on which the waiver is valid
+ * @param subjects the accepted faults; the entire check if it is empty or {@link #ALL}
  */
-public record Waiver(String check, List<String> nodes, String reason, String owner, LocalDate expires) {
+public record Waiver(String check, List<String> nodes, String reason, String owner, LocalDate expires, List<String> subjects) {
+
+    /** The subject of an unknown result. */
+    public static final String UNKNOWN = "unknown-result";
+
+    /** The subjects of a waiver that explicitly accepts any fault. */
+    public static final List<String> ALL = List.of("*");
+
     public Waiver {
         nodes = List.copyOf(nodes);
+        subjects = List.copyOf(subjects);
+    }
+
+    public Waiver(String check, List<String> nodes, String reason, String owner, LocalDate expires) {
+        this(check, nodes, reason, owner, expires, List.of());
+    }
+
+    /** Whether the waiver accepts any fault of its check. */
+    public boolean isEntire() {
+        return subjects.isEmpty() || subjects.equals(ALL);
+    }
+
+    public boolean covers(String fault) {
+        return isEntire() || subjects.contains(fault) || subjects.stream().anyMatch(subject -> includes(subject, fault));
+    }
+
+    /** Whether a fault is the accepted one, or what remains of it after an attribute or an item of a list is gone. */
+    public static boolean includes(String accepted, String fault) {
+        Iterator<String> words = List.of(fault.split(" ", -1)).iterator();
+        String wanted = words.next();
+        for (String word : accepted.split(" ", -1)) {
+            if (!wanted.isEmpty() && List.of(word.split(",", -1)).containsAll(List.of(wanted.split(",", -1)))) {
+                wanted = words.hasNext() ? words.next() : "";
+            } else if (!word.contains("=")) {
+                return false;
+            }
+        }
+        return wanted.isEmpty();
+    }
+
+    /** Names what the waiver accepts. */
+    public String scope() {
+        return isEntire() ? "the entire check" : Plural.list(subjects, 10);
+    }
+
+    /** Returns "by OWNER until DATE: REASON" for each waiver, with its subjects if there are several waivers. */
+    public static String describe(List<Waiver> waivers) {
+        return waivers.stream()
+                .map(one -> "by %s until %s: %s%s".formatted(one.owner, one.expires, one.reason, waivers.size() == 1 ? "" : " (" + one.scope() + ")"))
+                .collect(Collectors.joining("; "));
     }
 
     /** Whether the waiver matches this check. */

@@ -93,7 +93,7 @@ public record Quorum(
      */
     public static boolean stopped(Reading<Quorum> count) {
         return count instanceof Reading.Unknown<Quorum>(var why)
-                && why.startsWith("corosync is not responding: ")
+                
                 && why.contains("Cannot initialize CMAP service");
     }
 

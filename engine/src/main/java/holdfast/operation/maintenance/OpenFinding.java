@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.ChecksVersion;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding;
@@ -26,8 +27,8 @@ public record OpenFinding(String check, boolean failed, boolean severe, String m
                     finding.triage().map(Finding.Triage::faults).orElse(List.of())));
         }
         boolean isHidden = finding.status() == Finding.Status.WAIVED
-                || finding.message().startsWith(ChecksVersion.NEW_FAILURE)
-                || finding.message().startsWith(ChecksVersion.NEW_UNKNOWN);
+                || finding.has(SkipReason.NEW_FAILURE)
+                || finding.has(SkipReason.NEW_UNKNOWN);
         return isHidden && finding.check().equals(Gate.RUNNING)
                 ? Optional.of(new OpenFinding(finding.check(), true, false, finding.message(), List.of()))
                 : Optional.empty();

@@ -98,7 +98,7 @@ record EventLines(List<Event> events, Map<Event, Event> causes) {
                 event.check(),
                 event.description(),
                 event.severity(),
-                isShort ? "" : event.message().replaceFirst(" \\(as of [^)]*\\)$", ""));
+                isShort ? "" : event.message().replaceFirst(" \\([^()]*as of [^)]*\\)$", ""));
     }
 
     private String line(List<Event> same, boolean isShort) {

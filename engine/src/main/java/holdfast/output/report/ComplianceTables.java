@@ -176,7 +176,7 @@ final class ComplianceTables {
             case FAIL -> "f3";
             case UNKNOWN -> "u";
             case WAIVED, DEVIATION -> "w";
-            case NOT_CHECKED, PARTIAL, MANUAL, NOT_APPLICABLE -> "s";
+            case NOT_CHECKED, PARTIAL, MANUAL, NOT_CONFIGURED, NOTHING_TO_EXAMINE, NOT_APPLICABLE -> "s";
         };
     }
 

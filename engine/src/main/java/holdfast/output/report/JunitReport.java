@@ -192,7 +192,7 @@ final class JunitReport {
             case UNKNOWN ->
                 new Case(finding.check(), Outcome.ERROR, "unknown", "unknown: " + finding.message(), body(finding));
             case SKIP ->
-                new Case(finding.check(), Outcome.SKIPPED, "", "not applicable: " + finding.message(), body(finding));
+                new Case(finding.check(), Outcome.SKIPPED, "", finding.explained(), body(finding));
             case WAIVED ->
                 new Case(
                         finding.check(),

@@ -94,7 +94,7 @@ final class MarkdownReport {
                                 Plural.count(counts.expired(), "waiver has expired", "waivers have expired")));
         row("unknown", Integer.toString(counts.of(Finding.Status.UNKNOWN)));
         row("pass", Integer.toString(counts.of(Finding.Status.PASS)));
-        row("not applicable", Integer.toString(counts.of(Finding.Status.SKIP)));
+        row("skipped", Integer.toString(counts.of(Finding.Status.SKIP)));
         out.append('\n');
     }
 
@@ -132,7 +132,7 @@ final class MarkdownReport {
                     List.of("change", "target", "check", "message"),
                     drift.differences().stream()
                             .map(difference -> List.of(
-                                    difference.kind().displayName(),
+                                    difference.label(),
                                     where(difference),
                                     code(difference.check().orElse("")),
                                     text(difference.message())))

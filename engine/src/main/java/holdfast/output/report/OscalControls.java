@@ -155,7 +155,7 @@ final class OscalControls {
     }
 
     private static boolean applies(Row row) {
-        return row.result().score().worst() != ControlStatus.NOT_APPLICABLE;
+        return !row.result().score().worst().isSkipped();
     }
 
     /**

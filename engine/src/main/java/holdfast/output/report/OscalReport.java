@@ -419,10 +419,10 @@ final class OscalReport {
         observation.put("uuid", uuid);
         observation.put("title", markup(check) + ": " + status.label());
         observation.put(
-                "description", status == Finding.Status.PASS ? "The check passed." : "The check is not applicable.");
+                "description", status == Finding.Status.PASS ? "The check passed." : "The check was skipped.");
         observed(observation, "control-objective", sameStatus);
         List<String> messages = sameStatus.stream()
-                .map(evaluated -> evaluated.finding().message())
+                .map(evaluated -> evaluated.finding().explained())
                 .distinct()
                 .limit(20)
                 .toList();

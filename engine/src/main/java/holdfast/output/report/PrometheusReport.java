@@ -158,9 +158,7 @@ final class PrometheusReport {
 
     private void drift(Drift drift) {
         Metric kinds = metric("holdfast_drift_differences", "Differences from the earlier run, by kind.");
-        for (Difference.Kind kind : Difference.Kind.values()) {
-            kinds.add(Map.of("kind", kind.label()), drift.count(kind));
-        }
+drift.counts().forEach((kind, count) -> kinds.add(Map.of("kind", kind), count));
         kinds.write();
         metric(
                         "holdfast_drift_since_timestamp_seconds",

@@ -363,7 +363,7 @@ final class SarifReport {
         return changes.of(subject, finding.check())
                 .map(kind -> switch (kind) {
                     case FAILING, UNTOLD, NEW, LOST -> "new";
-                    case CHANGED, ACCEPTED, FIXED, BACK, TOLD, GONE -> "updated";
+                    case CHANGED, ACCEPTED, FIXED, ALLOWED, UNCHECKED, BACK, TOLD, GONE -> "updated";
                 })
                 .orElse("unchanged");
     }

@@ -43,7 +43,7 @@ final class DeviationAndWarningTest {
                 .runCases()
                 .getFirst();
         assertThat(result.actual()).isEqualTo(expected);
-        assertThat(result.message().equals(Verdict.DEVIATION + "the node is a router"))
+        assertThat(result.message().equals("deviation: the node is a router"))
                 .isEqualTo(expected.equals("skip"));
     }
 

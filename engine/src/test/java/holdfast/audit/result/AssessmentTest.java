@@ -97,7 +97,7 @@ final class AssessmentTest {
 
     @Test
     void nodesWithoutResultAreNamedAndMakeScorePartial() {
-        Finding skipped = finding("cis.a", Status.SKIP, Verdict.OTHER_RELEASE + "12 and 13 only");
+        Finding skipped = finding("cis.a", Status.SKIP, "applies to Debian 12 and 13 only");
         Assessment fleet = of(mixed(unreachable("down"), node("ancient", "11", skipped)));
         assertThat(fleet.summary()).startsWith("71% (partial) on 3 of 5 nodes");
         assertThat(fleet.gaps(5))
@@ -116,7 +116,7 @@ final class AssessmentTest {
 
     @Test
     void nodeWithoutFrameworkInItsPolicyIsLeftOut() {
-        Assessment fleet = of(mixed(node("other", "13", finding("cis.a", Status.SKIP, Verdict.NO_FRAMEWORK))));
+        Assessment fleet = of(mixed(node("other", "13", finding("cis.a", Status.SKIP, "the framework is not selected for this node"))));
         assertThat(fleet.summary()).startsWith("71% on 3 nodes");
     }
 
@@ -125,8 +125,8 @@ final class AssessmentTest {
         NodeResult node = node(
                 "upgraded",
                 "13",
-                finding("cis.a", Status.SKIP, Verdict.OTHER_RELEASE + "12 only"),
-                finding("cis.b", Status.SKIP, Verdict.NO_FRAMEWORK));
+                finding("cis.a", Status.SKIP, "applies to Debian 12 only"),
+                finding("cis.b", Status.SKIP, "the framework is not selected for this node"));
         assertThat(of(mixed(node)).unassessed()).containsOnlyKeys("upgraded");
     }
 
@@ -163,7 +163,7 @@ final class AssessmentTest {
                 "other",
                 "13",
                 finding("cis.a", Status.PASS, "ok"),
-                finding("cis.b", Status.SKIP, Verdict.NO_FRAMEWORK))));
+                finding("cis.b", Status.SKIP, "the framework is not selected for this node"))));
         assertThat(fleet.summary()).isEqualTo(of(mixed()).summary());
     }
 }

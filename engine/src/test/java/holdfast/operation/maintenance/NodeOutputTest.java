@@ -212,7 +212,7 @@ class NodeOutputTest {
 
     @Test
     void pendingRebootIsSeenDespiteWaiverOrPinnedChecks() {
-        String pinned = ChecksVersion.NEW_FAILURE + ": another kernel is selected";
+        String pinned = "new and not counted, would fail: another kernel is selected";
         assertThat(Stream.of(
                                 finding(Gate.RUNNING, Severity.HIGH, Status.WAIVED, "waived"),
                                 finding(Gate.RUNNING, Severity.HIGH, Status.SKIP, pinned),

@@ -108,7 +108,7 @@ final class KnownChecksTest {
 
     @Test
     void raisingThePinnedVersionIsNeitherNotifiedNorDrift() {
-        Finding pinned = later(Status.SKIP, ChecksVersion.NEW_FAILURE + ": too old");
+        Finding pinned = later(Status.SKIP, "new and not counted, would fail: too old");
         notified(OLD, pinned);
         assertThat(notified(OLD, later(Status.FAIL, "too old"))).isEmpty();
         assertThat(Drift.between(

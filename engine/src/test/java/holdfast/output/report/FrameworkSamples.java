@@ -72,7 +72,7 @@ public final class FrameworkSamples {
     }
 
     private static Finding result(String check, Status status) {
-        return finding(check, status, status == Status.SKIP ? Verdict.DEVIATION + "the node routes" : "as found");
+        return finding(check, status, status == Status.SKIP ? "deviation: the node routes" : "as found");
     }
 
     public static NodeResult unreachable(String name) {

@@ -75,7 +75,7 @@ controls:
       backup.guests: Shows whether every guest that the policy does not exempt has a recent backup on another machine.
       backup.cluster-config: Shows whether each node's configuration has a recent, verified backup on another disk or machine.
       ha.fencing: Shows whether fencing is ready and another member can restart each running HA guest.
-      storage.replication: Shows whether each enabled replication job succeeded and is up to date. A node without jobs passes.
+      storage.replication: Shows whether each enabled replication job succeeded and is up to date.
   "A.5.31": Obligations from laws and contracts
   "A.5.32": Licenses and copyright
   "A.5.33": Safe storage of business records

@@ -38,13 +38,12 @@ public final class DriftReport {
         json.put("any", drift.any());
         json.put("worse", drift.worse());
         JsonObject counts = json.putObject("counts");
-        for (Difference.Kind kind : Difference.Kind.values()) {
-            counts.put(kind.label(), drift.count(kind));
-        }
+drift.counts().forEach((kind, count) -> counts.put(kind, count));
         JsonArray differences = json.putArray("differences");
         drift.differences().forEach(difference -> {
             JsonObject one = differences.addObject();
             one.put("kind", difference.kind().label());
+            one.put("description", difference.label());
             one.put("worse", difference.kind().worse());
             one.put("subject", difference.subject());
             one.put("scope", difference.cluster() ? "cluster" : "node");

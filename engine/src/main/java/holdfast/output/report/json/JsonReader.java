@@ -1,5 +1,7 @@
 package holdfast.output.report.json;
 
+import holdfast.audit.result.Basis;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.AppliedChange;
 import holdfast.audit.result.ClusterResult;
@@ -323,7 +325,21 @@ public final class JsonReader {
                 finding.optional("resolution")
                         .map(present -> new Finding.Triage(
                                 finding.constant("resolution", Resolution.values(), Resolution::label),
-                                finding.optional("causes").isPresent() ? finding.texts("causes") : List.of())));
+                                optionalTexts(finding, "causes"))),
+                finding.json().has("reason") ? Optional.of(basis(finding)) : Optional.empty());
+    }
+
+    private static Basis basis(Value finding) {
+        return new Basis(
+                finding.optional("reason").map(present -> finding.constant("reason", SkipReason.values(), SkipReason::id)),
+                finding.optional("exemption").map(Value::text),
+                optionalTexts(finding, "subjects"),
+                optionalTexts(finding, "details"),
+                finding.optional("waivedBy").isPresent() ? finding.list("waivedBy", JsonReader::waiver) : List.of());
+    }
+
+    private static List<String> optionalTexts(Value object, String field) {
+        return object.optional(field).isPresent() ? object.texts(field) : List.of();
     }
 
     private static Finding.RenderedFile file(Value file) {
@@ -349,7 +365,7 @@ public final class JsonReader {
                 waiver.texts("nodes"),
                 waiver.text("reason"),
                 waiver.text("owner"),
-                waiver.date("expires"));
+                waiver.date("expires"), optionalTexts(waiver, "subjects"));
     }
 
     private static WaiverReview review(Value review) {

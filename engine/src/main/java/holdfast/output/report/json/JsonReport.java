@@ -1,5 +1,7 @@
 package holdfast.output.report.json;
 
+import holdfast.audit.result.Basis;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Severity;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.AppliedChange;
@@ -174,6 +176,7 @@ public final class JsonReport {
     private static void waiver(JsonObject json, Waiver waiver) {
         json.put("check", waiver.check());
         strings(json.putArray("nodes"), waiver.nodes());
+        unlessEmpty(json, "subjects", waiver.subjects());
         json.put("reason", waiver.reason());
         json.put("owner", waiver.owner());
         json.put("expires", waiver.expires().toString());
@@ -269,11 +272,10 @@ public final class JsonReport {
         strings(json.putArray("evidence"), finding.evidence());
         json.put("fixable", finding.fixable());
         // Absent from the findings of older versions, whose stored text must not change.
+        finding.recorded().ifPresent(basis -> basis(json, basis));
         finding.triage().ifPresent(triage -> {
             json.put("resolution", triage.resolution().label());
-            if (!triage.causes().isEmpty()) {
-                strings(json.putArray("causes"), triage.causes());
-            }
+unlessEmpty(json, "causes", triage.causes());
         });
         strings(json.putArray("advice"), finding.advice());
         if (finding.snippet().isPresent()) {
@@ -315,5 +317,22 @@ public final class JsonReport {
 
     private static String time(Instant instant) {
         return instant.truncatedTo(ChronoUnit.MILLIS).toString();
+    }
+
+    private static void basis(JsonObject json, Basis basis) {
+        json.put("reason", basis.reason().map(SkipReason::id).orElse(null));
+        basis.exemption().ifPresent(exemption -> json.put("exemption", exemption));
+        unlessEmpty(json, "subjects", basis.subjects());
+        unlessEmpty(json, "details", basis.details());
+        if (!basis.waivers().isEmpty()) {
+            JsonArray waivers = json.putArray("waivedBy");
+            basis.waivers().forEach(one -> waiver(waivers.addObject(), one));
+        }
+    }
+
+    private static void unlessEmpty(JsonObject json, String field, List<String> values) {
+        if (!values.isEmpty()) {
+            strings(json.putArray(field), values);
+        }
     }
 }

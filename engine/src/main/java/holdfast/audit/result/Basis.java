@@ -1,0 +1,50 @@
+package holdfast.audit.result;
+
+import holdfast.audit.check.SkipReason;
+import holdfast.model.policy.Waiver;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Why a finding has its status, as data. No decision reads a finding's message.
+ *
+ * @param reason why the check was skipped, or why its pass is no evidence
+ * @param exemption the policy key and values that a pass or skip depends on
+ * @param subjects the faults of a failure, or {@link Waiver#UNKNOWN} for a waived unknown result
+ * @param details the other values that identify a failure, such as a limit or an expiry date
+ * @param waivers the valid waivers that cover at least one of the subjects
+ */
+public record Basis(
+        Optional<SkipReason> reason,
+        Optional<String> exemption,
+        List<String> subjects,
+        List<String> details,
+        List<Waiver> waivers) {
+
+    public static final Basis NONE = new Basis(Optional.empty(), Optional.empty(), List.of(), List.of(), List.of());
+
+    public Basis {
+        subjects = List.copyOf(subjects);
+        details = List.copyOf(details);
+        waivers = List.copyOf(waivers);
+    }
+
+    /** The basis of a pass or a skip. */
+    public static Basis of(Optional<SkipReason> reason, Optional<String> exemption) {
+        return reason.isEmpty() && exemption.isEmpty()
+                ? NONE
+                : new Basis(reason, exemption, List.of(), List.of(), List.of());
+    }
+
+    /** The basis of a failure, or of a waived unknown result. */
+    public static Basis of(List<String> subjects, List<String> details, List<Waiver> waivers) {
+        return new Basis(Optional.empty(), Optional.empty(), subjects, details, waivers);
+    }
+
+    /** The subjects that no waiver covers. */
+    public List<String> open() {
+        return subjects.stream()
+                .filter(subject -> waivers.stream().noneMatch(waiver -> waiver.covers(subject)))
+                .toList();
+    }
+}

@@ -1,0 +1,113 @@
+package holdfast.audit.result;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Digests;
+import holdfast.model.policy.Waiver;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The entries of a failure's fingerprint in readable form. Waivers store the faults, so their format is permanent.
+ *
+ * @param faults each fault with its subject, such as {@code host-access vm:101 usb0}
+ * @param details the values that can change while the faults stay the same
+ */
+public record Subjects(List<String> faults, List<String> details) {
+
+    private static final int LENGTH = 400;
+
+    /** The keys that repeat the policy or describe the circumstances of a fault, by check or area. */
+    private static final Map<String, Set<String>> CIRCUMSTANCES = Map.of(
+            "access", Set.of("allowed", "warn-days", "max-days", "min-keys", "required-for", "served-name", "setting"),
+            "backup", Set.of("max-days", "max-hours", "other-jobs"),
+            "certificate", Set.of("limit-days", "served", "on-disk", "certificate", "port"),
+            "cluster", Set.of("min-margin", "view", "members", "configured-votes", "wait-for-all"),
+            "firewall", Set.of("required-input-policy", "services", "file", "kernel"),
+            "logging", Set.of("max-failed-logins"),
+            "pveproxy", Set.of("required-address", "service", "settings", "setting", "port"),
+            "sshd", Set.of("allowed", "allowed-from-members", "set-in-file", "default-value", "user"),
+            "time", Set.of("max-skew-ms", "max-offset-ms", "daemon"));
+
+    /** The attributes of a user or token that are no fault: by name, or by name and harmless value. */
+    private static final Set<String> ATTRIBUTES = Set.of(
+            "expire", "until", "since", "last-use", "comment", "before", "from", "without-totp",
+            "privsep=true", "owner=true", "purpose=true", "administrator=false", "enable=false", "expired=true",
+            "effective=false", "generic-name=false", "many-addresses=false");
+
+    private static final Set<String> CHANGING = Set.of(
+            "updates.security", "updates.vulnerabilities", "updates.running", "logging.auth-failures",
+            "host.brute-force", "access.root-daily-use", "cluster.latency", "time.skew");
+
+    /** Whether the subjects of a check change without an action of an administrator, as pending updates do. */
+    public static boolean changeByThemselves(String check) {
+        return CHANGING.contains(check);
+    }
+
+    public static Subjects of(String check, List<String> identity) {
+        Set<String> circumstances = CIRCUMSTANCES.getOrDefault(check.split("\\.", 2)[0], Set.of());
+        List<String> faults = new ArrayList<>();
+        List<String> details = new ArrayList<>();
+        for (String entry : identity) {
+            String[] parts = entry.split("=", 2);
+            String value = parts.length == 1 ? "" : parts[1];
+            boolean hasAttributes = check.startsWith("access.") && ("\t" + value).contains("\tsubject=");
+            (circumstances.contains(parts[0]) ? details : faults)
+                    .add(parts[0] + " " + (hasAttributes ? withAttributes(value, details) : value));
+        }
+        return new Subjects(faults.isEmpty() ? List.of("failure") : lines(faults), lines(details));
+    }
+
+    /** Returns the basis of this failure under those of the valid waivers that cover a part of it. */
+    public Basis under(List<Waiver> valid) {
+        List<String> open = new ArrayList<>(faults);
+        List<Waiver> used = new ArrayList<>();
+        for (Waiver waiver : valid) {
+            if (open.removeIf(waiver::covers)) {
+                used.add(waiver);
+            }
+        }
+        return Basis.of(faults, details, used);
+    }
+
+    private static String withAttributes(String value, List<String> details) {
+        List<String> fields = List.of(value.split("\t", -1));
+        String subject = fields.stream()
+                .filter(field -> field.startsWith("subject="))
+                .map(field -> field.substring("subject=".length()))
+                .distinct()
+                .collect(Collectors.joining(","));
+        StringBuilder fault = new StringBuilder(subject);
+        for (String field : fields) {
+            String name = field.split("=", 2)[0];
+            if (ATTRIBUTES.contains(name) || ATTRIBUTES.contains(field)) {
+                details.add(subject + " " + dated(name, field));
+            } else if (!name.equals("subject")) {
+                fault.append(' ').append(field);
+            }
+        }
+        return fault.toString();
+    }
+
+    private static String dated(String name, String field) {
+        if (!field.matches("(?:expire|until)=\\d{1,11}")) {
+            return field;
+        }
+        long seconds = Long.parseLong(field.substring(name.length() + 1));
+        return name + "=" + (seconds == 0 ? "never" : Instant.ofEpochSecond(seconds));
+    }
+
+    private static List<String> lines(List<String> texts) {
+        return texts.stream().map(Subjects::line).distinct().toList();
+    }
+
+    /** A digest keeps two faults apart that differ only in what is cut or cannot be printed. */
+    private static String line(String text) {
+        String words = text.strip().replaceAll("\\s+", " ");
+        String shown = Clean.line(words, LENGTH);
+        return shown.equals(words) ? words : shown + " #" + Digests.sha256(words).substring(0, 16);
+    }
+}
