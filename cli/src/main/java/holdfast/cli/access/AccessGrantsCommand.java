@@ -1,5 +1,7 @@
 package holdfast.cli.access;
 
+import holdfast.operation.journal.JournalException;
+import holdfast.operation.grant.RecordedGrant;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -106,6 +108,7 @@ public final class AccessGrantsCommand implements Callable<Integer> {
     private List<String> table(List<Row> rows) {
         List<List<String>> table =
                 new ArrayList<>(List.of(List.of("grant", "cluster", "user", "path", "ends", "role and reason")));
+        Map<TemporaryRole, String> typed = typedReasons();
         for (Row row : rows) {
             String end = row.role().end() + (row.role().end().isBefore(environment.now()) ? " (OVERDUE)" : "");
             table.add(Stream.of(
@@ -114,11 +117,24 @@ public final class AccessGrantsCommand implements Callable<Integer> {
                             Plural.list(row.users(), 3),
                             Plural.list(row.paths(), 3),
                             end,
-                            row.role().label())
+                            typed.getOrDefault(row.role(), row.role().label()))
                     .map(cell -> Clean.line(cell, 80))
                     .toList());
         }
         return Text.table(table, Integer.MAX_VALUE);
+    }
+
+    /** Only the machine that made a grant has its complete reason. */
+    private Map<TemporaryRole, String> typedReasons() {
+        Map<TemporaryRole, String> reasons = new LinkedHashMap<>();
+        try {
+            RecordedGrant.notRevoked(environment.runs(), environment.runs().all(broken -> {})).stream()
+                    .filter(grant -> !grant.reason().isEmpty())
+                    .forEach(grant -> reasons.put(grant.role(), grant.role().label(grant.reason())));
+        } catch (JournalException e) {
+            new Notices(environment, false).accept(e.why());
+        }
+        return reasons;
     }
 
     private static String json(List<Row> rows, boolean isComplete) {

@@ -38,7 +38,7 @@ final class ChangeReport {
     }
 
     /** Shows the plan. If a report takes standard output, the plan is shown only for a prompt. */
-    void plan(Plan plan, List<String> unreachable, long unknown) {
+    void plan(Plan plan, List<String> unreachable, List<String> unknown) {
         boolean isConsole = options.printed().isEmpty();
         if (isConsole
                 || (fixing.confirmation().needsPrompt() && !plan.changing().isEmpty())) {
@@ -72,7 +72,7 @@ final class ChangeReport {
     }
 
     /** In a dry run of a fix the plan is the main result, so it is printed last. */
-    void dryRunOfFix(ChangeOperation.Result done, Run run, long unknown) {
+    void dryRunOfFix(ChangeOperation.Result done, Run run, List<String> unknown) {
         ConsoleView view = view();
         if (done.planned()) {
             view.beforePlan(run);

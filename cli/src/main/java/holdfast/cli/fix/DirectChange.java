@@ -34,7 +34,7 @@ public record DirectChange(Confirmation confirmation, boolean diff, int forks, S
         Plan changes = new Plan(targets, List.of(), List.of());
         Duration timer = ChangeOperation.defaultTimer(fleet.sessions().factor());
         new PlanView(fleet.screen(), fleet.screen().out(), diff, false, timer, new RunOptions().typed(fleet.spec()))
-                .show(changes, skipped, 0);
+                .show(changes, skipped, List.of());
         Rollout.Settings settings = new Rollout.Settings(
                 run.id(),
                 Operator.name(),

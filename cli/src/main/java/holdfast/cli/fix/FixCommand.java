@@ -1,5 +1,9 @@
 package holdfast.cli.fix;
 
+import holdfast.base.text.Plural;
+import java.util.function.BiConsumer;
+import java.util.TreeMap;
+import java.util.Map;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Finding;
@@ -288,14 +292,14 @@ public final class FixCommand implements Callable<Integer> {
     }
 
     /** Nodes that could not be read are listed by name instead. */
-    private static long unknownResults(Scan.Result scan) {
-        return Stream.concat(
-                        scan.nodes().stream()
-                                .filter(node -> node.state() == NodeResult.State.OK)
-                                .flatMap(node -> node.findings().stream()),
-                        scan.clusters().stream().flatMap(cluster -> cluster.findings().stream()))
+    private static List<String> unknownResults(Scan.Result scan) {
+        Map<String, List<String>> places = new TreeMap<>();
+        BiConsumer<String, List<Finding>> add = (name, findings) -> findings.stream()
                 .filter(finding -> finding.status() == Finding.Status.UNKNOWN)
-                .count();
+                .forEach(finding -> places.computeIfAbsent(finding.check(), first -> new ArrayList<>()).add(name));
+        scan.nodes().stream().filter(node -> node.state() == NodeResult.State.OK).forEach(node -> add.accept(node.name(), node.findings()));
+        scan.clusters().forEach(cluster -> add.accept("cluster " + cluster.name(), cluster.findings()));
+        return places.entrySet().stream().map(check -> check.getKey() + " on " + Plural.list(check.getValue(), 3)).toList();
     }
 
     private RecordedOptions resume(String wanted) {

@@ -72,9 +72,9 @@ public final class PlanView {
      * Prints the plan.
      *
      * @param unreachable the selected nodes that could not be read
-     * @param unknown the number of unknown results, for which no fix can be planned
+     * @param unknown the unknown results, for which no fix can be planned
      */
-    public void show(Plan plan, List<String> unreachable, long unknown) {
+    public void show(Plan plan, List<String> unreachable, List<String> unknown) {
         if (!plan.targets().isEmpty() && !plan.aliases().isEmpty()) {
             plan.aliases().forEach(this::alias);
             out.println();
@@ -236,7 +236,7 @@ public final class PlanView {
             MemberLines members,
             List<Refusal> refusals,
             List<String> unreachable,
-            long unknown) {
+            List<String> unknown) {
         long checks = targets.stream()
                 .flatMap(target -> PlanSteps.checks(target).stream())
                 .distinct()
@@ -250,8 +250,8 @@ public final class PlanView {
         remains(targets).forEach(text -> line("remains", text));
         names("skipped", refusals.stream().map(Refusal::check).distinct().toList());
         names("not read", unreachable);
-        if (unknown > 0) {
-            line("unknown", Plural.count(unknown, "result") + ", so there may be further failures");
+        if (!unknown.isEmpty()) {
+            line("unknown", String.join("; ", unknown) + "; there may be further failures");
         }
         if (!diffs) {
             line(

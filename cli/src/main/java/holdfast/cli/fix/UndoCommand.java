@@ -209,7 +209,7 @@ public final class UndoCommand implements Callable<Integer> {
         // The journal has everything that an undo needs, so no check file is read.
         CheckRegistry registry = environment.builtInChecks().get();
         ChangeReport report = new ChangeReport(run, options, fixing, registry);
-        report.plan(plan, List.of(), 0);
+        report.plan(plan, List.of(), List.of());
         boolean restartsNothing = in.recorded()
                 .map(earlier -> earlier.started().command())
                 .filter(command -> command.startsWith("access ") || command.equals(ObservationPlan.COMMAND))

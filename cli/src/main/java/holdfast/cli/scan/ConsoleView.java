@@ -1,5 +1,6 @@
 package holdfast.cli.scan;
 
+import holdfast.model.policy.Waiver;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.check.Severity;
 import holdfast.audit.drift.Drift;
@@ -150,6 +151,7 @@ public final class ConsoleView {
                                 Clean.line(String.join(", ", review.waiver().nodes()), 200),
                                 Clean.line(review.waiver().owner(), 80),
                                 Clean.line(review.waiver().reason(), 200)));
+wrapped("covers " + Clean.line(review.waiver().scope(), 400));
             } else if (review.needsAttention()) {
                 boolean expired = review.state() == WaiverReview.State.EXPIRED;
                 out.println("  %s %s  waiver %s"
@@ -314,15 +316,9 @@ public final class ConsoleView {
             if (!finding.actual().isEmpty()) {
                 labelled("actual", finding.actual());
             }
-            finding.waiver()
-                    .ifPresent(waiver -> labelled(
-                            finding.waiverExpired() ? "expired" : "waived",
-                            "%s %s by %s: %s"
-                                    .formatted(
-                                            finding.waiverExpired() ? "waiver was valid until" : "until",
-                                            waiver.expires(),
-                                            waiver.owner(),
-                                            waiver.reason())));
+            finding.waiver().filter(waiver -> finding.waiverExpired()).ifPresent(waiver -> labelled("expired", "waiver was valid " + terms(waiver)));
+            finding.basis().waivers().forEach(waiver -> labelled("waived", terms(waiver)));
+            finding.refusal().ifPresent(why -> labelled("refused", why));
             steps(finding);
         }
         if (verbose) {
@@ -541,5 +537,9 @@ public final class ConsoleView {
 
     static boolean isNotProxmox(NodeResult node) {
         return node.facts().isPresent() && !node.facts().get().isProxmox();
+    }
+
+    private static String terms(Waiver waiver) {
+        return "until %s by %s: %s%s".formatted(waiver.expires(), waiver.owner(), waiver.reason(), waiver.isEntire() ? "" : " (" + waiver.scope() + ")");
     }
 }

@@ -333,6 +333,7 @@ final class Overview {
             steps.print("fix it, or add -v for the manual steps: holdfast fix");
             return;
         }
+        finding.refusal().ifPresent(why -> wrapped("not fixed automatically: " + Clean.line(why)));
         List<String> advice = finding.advice();
         for (int i = 0; i < advice.size(); i++) {
             if (i == advice.size() - 1) {

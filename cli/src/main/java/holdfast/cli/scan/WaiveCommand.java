@@ -1,5 +1,7 @@
 package holdfast.cli.scan;
 
+import holdfast.model.policy.WaiverRequest.Place;
+import holdfast.model.policy.WaiverRequest;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.ClusterResult;
@@ -41,21 +43,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Adds a waiver to the policy file. */
+/** Adds a waiver to the policy file, or renews one. */
 @Command(
         name = "waive",
         sortOptions = false,
-        description = "Accept a failed check until a given date by adding a waiver to the policy file.",
+        description = "Accept the current faults of a check until a given date, or renew a waiver.",
         exitCodeList = {
             "0:the policy contains the waiver",
             "2:usage, inventory or policy error, or nothing to waive; the policy is unchanged"
         },
         footer = {
             "",
-            "Runs the check to find out which nodes and clusters fail it. Changes nothing on the nodes and preserves comments in the policy file.",
+            "Runs the check, and records its faults in the policy file; any other fault still fails. A renewal keeps the nodes and subjects. Changes nothing on the nodes and preserves comments in the policy file.",
             "",
             "Examples:",
             "  holdfast waive backup.guests --until 2027-03-31 --why 'new backup server in March'",
+"  holdfast waive guest.isolation --subject vm:101 --until 90d --why 'license dongle'",
             "  holdfast waive certificate.served --on pve3 --until 30d --why 'ticket 4711' --who ops@example.com"
         })
 public final class WaiveCommand implements Callable<Integer> {
@@ -82,6 +85,15 @@ public final class WaiveCommand implements Callable<Integer> {
 
     @Option(names = "--who", paramLabel = "NAME", description = "Owner of the waiver (default: the local user)")
     private @Nullable String who;
+
+    @Option(names = "--subject", paramLabel = "NAME", description = "Accept only the faults of this guest, user, token, port or other subject (repeatable)")
+    private List<String> subjects = new ArrayList<>();
+
+    @Option(names = "--widen", description = "Accept the faults that the existing waivers do not cover, instead of renewing them")
+    private boolean widen;
+
+    @Option(names = "--entire-check", description = "Also accept future faults (default where they change by themselves, as pending updates do)")
+    private boolean entire;
 
     @Mixin
     private InventoryOptions inventory;
@@ -112,38 +124,32 @@ public final class WaiveCommand implements Callable<Integer> {
         if (why.isBlank() || owner.isBlank()) {
             throw new UsageError("a waiver requires a reason and an owner, for example: --why 'ticket 4711'");
         }
+        if (entire && !subjects.isEmpty()) {
+            throw new UsageError("--entire-check and --subject cannot be used together");
+        }
         ssh.validate();
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
         sources.validate(hosts, new Notices(environment, false));
         policyFile();
-        // A cluster's name is known only after its members were read.
-        List<String> nodes = !on.isEmpty() && check instanceof Check.OfNode<?>
-                ? named(loaded.hosts().stream().map(Host::name).toList())
-                : subjects(scan(check, loaded, hosts));
-        Waiver waiver = new Waiver(id, nodes, why.strip(), owner, expires);
-        PolicyFile file = policyFile();
-        List<Host> affected = hosts.stream()
-                .filter(host -> check instanceof Check.OfCluster<?> || waiver.names(List.of(host.name())))
-                .toList();
-        boolean exists = !affected.isEmpty()
-                && affected.stream().allMatch(host -> host.policy().waivers().contains(waiver));
-        if (!exists) {
-            add(waiver, file, affected);
+        boolean namesNodes = !on.isEmpty() && check instanceof Check.OfNode<?>;
+        WaiverRequest request = new WaiverRequest(id, on, subjects, why.strip(), owner, expires);
+        List<Host> scanned = hosts.stream().filter(host -> !namesNodes || request.waiver(on, List.of()).names(List.of(host.name()))).toList();
+        if (namesNodes) {
+            requireNames(loaded.hosts().stream().map(Host::name).toList());
         }
-        environment
-                .terminal()
-                .out()
-                .println(Clean.line(
-                        "%s %s on %s until %s (owner: %s) in %s"
-                                .formatted(
-                                        exists ? "already waived:" : "waived",
-                                        id,
-                                        String.join(", ", nodes),
-                                        expires,
-                                        owner,
-                                        file.path()),
-                        2000));
+        Scan.Result result = scan(check, loaded, scanned);
+        PolicyFile file = policyFile();
+        List<Waiver> inFile = WaiverEditor.waivers(file.text());
+        List<Place> places = places(result);
+        // A cluster's name is known only after its members were read.
+        if (!namesNodes && (!on.isEmpty() || widen || request.existing(inFile, places).isEmpty())) {
+            requireTargets(result);
+        }
+        WaiverChanges changes = WaiverChanges.of(request, inFile, places, widen, entire, LocalDate.ofInstant(environment.now(), ZoneOffset.UTC));
+        write(changes, file, hosts.stream().filter(host -> check instanceof Check.OfCluster<?>
+                || changes.written().stream().anyMatch(waiver -> waiver.names(List.of(host.name())))).toList());
+        changes.lines(file.path().toString()).forEach(line -> environment.terminal().out().println(Clean.line(line, 2000)));
         if (expires.isAfter(
                 LocalDate.ofInstant(environment.now(), ZoneOffset.UTC).plusYears(1))) {
             new Notices(environment, false)
@@ -152,25 +158,23 @@ public final class WaiveCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void add(Waiver waiver, PolicyFile file, List<Host> affected) {
+    private void write(WaiverChanges changes, PolicyFile file, List<Host> affected) {
+        if (!affected.isEmpty() && affected.stream().allMatch(host -> host.policy().waivers().containsAll(changes.written()))) {
+            return;
+        }
         List<Waiver> inFile = WaiverEditor.waivers(file.text());
         for (Host host : affected) {
             if (!host.policy().waivers().equals(inFile)) {
-                throw manually(
-                        waiver,
-                        "the inventory sets 'waivers' for %s, which overrides the policy file; add the lines above to its 'holdfast:' variable"
-                                .formatted(host.name()));
+                throw manually(changes, "the inventory sets 'waivers' for %s, which overrides the policy file; add the lines above to its 'holdfast:' variable".formatted(host.name()));
             }
         }
-        file.write(WaiverEditor.add(file.text(), waiver)
-                .orElseThrow(() -> manually(
-                        waiver,
-                        "cannot edit %s safely, because it uses JSON or inline YAML, or the reason or owner is not valid; add the lines above manually"
-                                .formatted(file.path()))));
+        file.write(changes.applyTo(file.text()).orElseThrow(() -> manually(changes,
+                "cannot edit %s safely, because it uses JSON, inline YAML or anchors, or the reason or owner is not valid; write the lines above manually".formatted(file.path()))));
     }
 
-    private UsageError manually(Waiver waiver, String reason) {
-        environment.terminal().err().print(WaiverEditor.yaml(waiver));
+    private UsageError manually(WaiverChanges changes, String reason) {
+        environment.terminal().err().println("waivers:");
+changes.written().stream().flatMap(waiver -> WaiverEditor.yaml(waiver).lines().skip(1)).forEach(environment.terminal().err()::println);
         return new UsageError(reason);
     }
 
@@ -230,14 +234,13 @@ public final class WaiveCommand implements Callable<Integer> {
                     .run(ssh.assignments(hosts, notices, notices.once(false)));
             result.nodes()
                     .forEach(node -> node.error()
-                            .ifPresent(error -> notices.accept("%s could not be read and is not included: %s"
+                            .ifPresent(error -> notices.accept("%s could not be read, so its faults are not known: %s"
                                     .formatted(node.name(), error.message()))));
             return result;
         }
     }
 
-    /** Returns the names for the waiver: those from {@code --on}, or those on which the check fails. */
-    private List<String> subjects(Scan.Result result) {
+    private void requireTargets(Scan.Result result) {
         if (result.nodes().stream().allMatch(node -> node.error().isPresent())
                 && result.nodes().stream().noneMatch(node -> on.contains(node.name()))) {
             throw new UsageError(
@@ -252,39 +255,31 @@ public final class WaiveCommand implements Callable<Integer> {
                             .formatted(id, cluster.name()));
                 }
             }
-            return named(Stream.concat(
+            requireNames(Stream.concat(
                             result.clusters().stream().map(ClusterResult::name),
                             result.nodes().stream().map(NodeResult::name))
                     .toList());
         }
-        List<String> failing = Stream.concat(
-                        result.nodes().stream()
-                                .filter(node -> fails(node.findings()))
-                                .map(NodeResult::name),
-                        result.clusters().stream()
-                                .filter(cluster -> fails(cluster.findings()))
-                                .map(ClusterResult::name))
-                .distinct()
+    }
+
+    private static List<Place> places(Scan.Result result) {
+        return Stream.concat(
+                        result.nodes().stream().filter(node -> node.error().isEmpty())
+                                .flatMap(node -> node.findings().stream().map(finding -> new Place(node.name(), List.of(), faults(finding)))),
+                        result.clusters().stream().flatMap(cluster -> cluster.findings().stream().map(finding -> new Place(cluster.name(), cluster.members(), faults(finding)))))
                 .toList();
-        if (failing.isEmpty()) {
-            throw new UsageError(
-                    "%s does not fail on any node that was read; to waive it anyway (for example, if its result is unknown), use --on"
-                            .formatted(id));
-        }
-        return failing;
     }
 
-    private static boolean fails(List<Finding> findings) {
-        return findings.stream().anyMatch(Finding::failing);
+    private static List<String> faults(Finding finding) {
+        return finding.undetermined() ? List.of(Waiver.UNKNOWN) : finding.basis().subjects();
     }
 
-    private List<String> named(List<String> known) {
+    private void requireNames(List<String> known) {
         for (String name : on) {
             if (known.stream().noneMatch(candidate -> Glob.matches(name, candidate))) {
                 throw new UsageError("--on: '%s' is not a node or cluster that %s applies to%s"
                         .formatted(Clean.line(name, 80), id, Problems.hint(name, known)));
             }
         }
-        return on;
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.cli.status;
 
+import holdfast.operation.grant.RecordedGrant;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
@@ -29,10 +30,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What the journals on this machine show as not yet ended. */
-record OpenWork(List<Unfinished> unfinished, List<TemporaryRole> grants) {
+/** What the journals on this machine show as not yet ended, and the runs that have changed the fleet. */
+record OpenWork(List<Unfinished> unfinished, List<RecordedGrant> grants, List<RecordedRun.Summary> changes) {
 
-    private static final Pattern ROLE = Pattern.compile("pveum role (?:add|delete) ([\\w.-]+)");
+
     private static final Pattern USER = Pattern.compile("[^-].*@[\\w.-]+");
 
     /**
@@ -60,9 +61,8 @@ record OpenWork(List<Unfinished> unfinished, List<TemporaryRole> grants) {
         unfinished.addAll(incomplete(runs, changes, isInFleet));
         return new OpenWork(
                 unfinished,
-                grants(runs, changes).stream()
-                        .filter(role -> role.end().isAfter(now))
-                        .toList());
+                RecordedGrant.notRevoked(runs, changes).stream()
+                        .filter(grant -> grant.role().end().isAfter(now)).toList(), changes.stream().filter(run -> run.changedNodes().stream().anyMatch(isInFleet)).toList());
     }
 
     /** Finds the latest run of each task that began to change nodes, and left some that no later run has covered. */
@@ -129,29 +129,4 @@ record OpenWork(List<Unfinished> unfinished, List<TemporaryRole> grants) {
                 (run.state() == State.RUNNING ? "history " : next) + run.id());
     }
 
-    /** Replays the steps that created and deleted the roles of grants. */
-    private static Set<TemporaryRole> grants(JournalDirectory runs, List<RecordedRun.Summary> changes)
-            throws JournalException {
-        Set<TemporaryRole> roles = new TreeSet<>(Comparator.comparing(TemporaryRole::name));
-        for (RecordedRun.Summary summary : changes) {
-            if (!summary.started().command().matches("access (grant|revoke)|undo")) {
-                continue;
-            }
-            RecordedRun run = runs.read(summary.id());
-            run.planned().values().stream()
-                    .filter(plan -> run.stateOf(plan.target()).equals(Optional.of(Entry.State.APPLIED)))
-                    .flatMap(plan -> plan.commands().stream())
-                    .forEach(step -> ROLE.matcher(step.command())
-                            .results()
-                            .flatMap(name -> TemporaryRole.parse(name.group(1)).stream())
-                            .forEach(role -> {
-                                if (step.command().contains("pveum role add ")) {
-                                    roles.add(role);
-                                } else {
-                                    roles.remove(role);
-                                }
-                            }));
-        }
-        return roles;
-    }
 }

@@ -1,5 +1,7 @@
 package holdfast.cli.status;
 
+import holdfast.operation.journal.RecordedRun;
+import holdfast.output.store.StoredRun;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
@@ -24,13 +26,14 @@ import java.util.stream.Stream;
  * The state of a fleet as this machine knows it.
  *
  * @param run the latest run with results for the entire fleet
+ * @param newer the latest scan of another series, if it is later
  * @param trend oldest first
  * @param policyErrors why the configured policy cannot be loaded
  */
 record Status(
         Instant now,
         String series,
-        Optional<Run> run,
+        Optional<Run> run, Optional<StoredRun> newer,
         List<TrendPoint> trend,
         OpenWork work,
         List<TimerState> timers,
@@ -115,6 +118,13 @@ record Status(
         return run.map(last -> Duration.between(last.finishedAt(), now));
     }
 
+    /** The runs that have changed a node since the shown scan began. */
+    List<RecordedRun.Summary> changedSince() {
+        return run.stream()
+                .flatMap(last -> work.changes().stream().filter(change -> !change.id().equals(last.id()) && change.lastAt().isAfter(last.startedAt())))
+                .toList();
+    }
+
     boolean isStale() {
         return age().filter(age -> age.compareTo(STALE) > 0).isPresent();
     }
@@ -146,6 +156,9 @@ record Status(
         if (run.isEmpty() || isStale()) {
             return timer.or(() -> Optional.of("scan"));
         }
+        if (!changedSince().isEmpty()) {
+ return Optional.of("scan");
+ }
         if (groups().stream().anyMatch(group -> group.failed().contains("cluster.inventory"))) {
             return Optional.of("inventory sync");
         }

@@ -1,5 +1,7 @@
 package holdfast.cli.status;
 
+import java.nio.file.Path;
+import java.nio.file.Files;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.TrendPoint;
@@ -83,8 +85,7 @@ public final class StatusCommand implements Callable<Integer> {
                 status = new Status(
                         environment.now(),
                         fleet.wanted().orElse(""),
-                        Optional.empty(),
-                        List.of(),
+                        Optional.empty(), Optional.empty(), List.of(),
                         work(Optional.empty()),
                         timers,
                         policyErrors());
@@ -93,6 +94,11 @@ public final class StatusCommand implements Callable<Integer> {
             throw new UsageError(e.why());
         } catch (StoreException e) {
             throw new UsageError(e.why());
+        }
+        for (String source : fleet.sources) {
+            if (status.run().isEmpty() && !source.matches(".*[,@].*") && !Files.exists(Path.of(source))) {
+                throw new UsageError("-i: %s does not exist, and the history has no scan of it; list the series with 'holdfast history'".formatted(Clean.line(source, 200)));
+            }
         }
         Optional<String> next = next(status);
         if (format.json()) {
@@ -127,7 +133,8 @@ public final class StatusCommand implements Callable<Integer> {
         return new Status(
                 environment.now(),
                 name,
-                last,
+last, history.list(RunFilter.ALL.ofCommand("scan").newest(1)).stream()
+                        .filter(other -> scans.stream().allMatch(own -> own.sequence() < other.sequence())).findFirst(),
                 trend.subList(Math.max(0, trend.size() - TREND), trend.size()),
                 work(last),
                 timers,

@@ -27,6 +27,9 @@ final class StatusJson {
                         .put("finishedAt", run.finishedAt().toString())
                         .put("ageSeconds", status.age().orElseThrow().toSeconds())
                         .put("outdated", status.isStale()));
+        list(root, "changedSince", status.changedSince(), (json, run) -> run.changedNodes().forEach(json.put("run", run.id()).put("command", run.started().command()).putArray("nodes")::add));
+        root.putNull("newerScan");
+        status.newer().ifPresent(run -> root.putObject("newerScan").put("run", run.id()).put("series", run.series()));
         list(root, "groups", status.groups(), (json, group) -> {
             json.put("name", group.name())
                     .put("cluster", group.isCluster())
@@ -58,9 +61,9 @@ final class StatusJson {
                 root,
                 "grants",
                 status.work().grants(),
-                (json, role) -> json.put("id", role.id())
-                        .put("role", role.name())
-                        .put("endsAt", role.end().toString()));
+                (json, grant) -> json.put("id", grant.role().id()).put("description", grant.description()).put("reason", grant.reason())
+                        .put("role", grant.role().name())
+                        .put("endsAt", grant.role().end().toString()));
         list(
                 root,
                 "unfinished",

@@ -1,5 +1,6 @@
 package holdfast.cli.status;
 
+import holdfast.base.text.Shell;
 import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -34,6 +35,10 @@ record StatusView(Terminal terminal, Status status) {
                                         run.command() + " " + run.id(),
                                         Plural.count(run.nodes().size(), "node")))
                         .orElse("none" + (status.series().isEmpty() ? "" : " in series " + status.series()))));
+        rows("changed", status.changedSince().reversed().stream()
+                .map(run -> "%s %s changed %s after this scan, so its results may be outdated".formatted(run.started().command(), run.id(), Plural.list(run.changedNodes(), NAMES))).toList());
+        rows("newer scan", status.newer().stream()
+                .map(run -> "%s, %s ago, is in another series; use --series %s".formatted(run.id(), Plural.duration(Duration.between(run.finishedAt(), status.now())), Shell.word(Clean.line(run.series())))).toList());
         rows(
                 "policy",
                 status.policyErrors().stream().map("CANNOT BE LOADED: "::concat).toList());
@@ -53,11 +58,7 @@ record StatusView(Terminal terminal, Status status) {
         rows(
                 "grants",
                 status.work().grants().stream()
-                        .map(role -> "%s (%s) ends in %s"
-                                .formatted(
-                                        role.id(),
-                                        role.label(),
-                                        Plural.duration(Duration.between(status.now(), role.end()))))
+                        .map(grant -> "%s ends in %s: %s%s".formatted(grant.role().id(), Plural.duration(Duration.between(status.now(), grant.role().end())), grant.description(), grant.reason().isEmpty() ? "" : " (" + grant.reason() + ")"))
                         .toList());
         work();
         rows(
@@ -141,7 +142,7 @@ record StatusView(Terminal terminal, Status status) {
         if (failures.size() > 1) {
             rows(
                     "trend",
-                    List.of("%s from %d to %s in the last %d runs"
+                    List.of("%s from %d to %s in the last %d scans and fixes"
                             .formatted(
                                     Sparkline.of(
                                             failures.stream()

@@ -12,6 +12,18 @@ import java.util.stream.Stream;
  */
 public record FaultId(String key, String value) {
 
+    private static final String QUALIFIER = "\u000b";
+
+    /** Adds a value that distinguishes faults for waivers, and leaves the fingerprint as it is. */
+    public FaultId qualified(String more) {
+        return more.isEmpty() ? this : new FaultId(key, value + QUALIFIER + more);
+    }
+
+    /** Returns a {@code key=value} entry without what {@link #qualified} has added. */
+    public static String unqualified(String entry) {
+        return entry.split(QUALIFIER, 2)[0];
+    }
+
     /** Joins the parts into one value. The order within a collection does not matter. */
     public static FaultId of(String key, Object... parts) {
         return new FaultId(key, Stream.of(parts).map(FaultId::text).collect(Collectors.joining(" ")));

@@ -132,7 +132,20 @@ public record Finding(
                 waiver,
                 false,
                 fingerprint,
-                Optional.of(new Triage(Resolution.DECISION, causes())), recorded);
+                Optional.of(new Triage(Resolution.DECISION, causes(), why)), recorded);
+    }
+
+    /** Returns a copy for a fix that a plan would refuse. The manual steps follow the advice that lets it proceed. */
+    public Finding refusedInAdvance(String why, List<String> instead) {
+        List<String> steps = Stream.of(instead.stream(), advice.stream().limit(1).map("or manually: "::concat), advice.stream().skip(1))
+                .flatMap(part -> part).toList();
+        return new Finding(check, title, severity, status, message, expected, actual, evidence, steps, snippet, Optional.empty(), waiver, false, fingerprint,
+                Optional.of(new Triage(Resolution.DECISION, causes(), why)), recorded);
+    }
+
+    /** Why {@code fix} refuses this failure. */
+    public Optional<String> refusal() {
+        return triage.map(Triage::refusal).filter(why -> !why.isEmpty());
     }
 
     /** Returns a copy with another remedy. */
@@ -217,15 +230,16 @@ public record Finding(
      *
      * @param causes the causes that it can share with failures of other checks; empty if they do not explain all of it
      * @param faults the entries of its fingerprint; retained only when a change is planned, and never stored
+     * @param refusal why the failure needs a decision; otherwise empty
      */
-    public record Triage(Resolution resolution, List<String> causes, List<String> faults) {
+    public record Triage(Resolution resolution, List<String> causes, List<String> faults, String refusal) {
         public Triage {
             causes = List.copyOf(causes);
             faults = List.copyOf(faults);
         }
 
-        public Triage(Resolution resolution, List<String> causes) {
-            this(resolution, causes, List.of());
+        public Triage(Resolution resolution, List<String> causes, String refusal) {
+            this(resolution, causes, List.of(), refusal);
         }
     }
 

@@ -1,5 +1,6 @@
 package holdfast.audit.result;
 
+import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Digests;
 import java.util.Collection;
@@ -29,7 +30,7 @@ public final class Fingerprint {
 
     /** The fingerprint of a result with these {@code key=value} entries. Their order and duplicates do not matter. */
     public static String of(Finding.Status status, Severity severity, Collection<String> identity) {
-        String entries = identity.stream()
+        String entries = identity.stream().map(FaultId::unqualified)
                 .distinct()
                 .sorted()
                 .map(entry -> entry.length() + ":" + entry)

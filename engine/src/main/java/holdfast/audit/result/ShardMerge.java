@@ -349,7 +349,7 @@ public record ShardMerge(Run run, List<String> split) {
                                 worst.status(),
                                 worst.severity(),
                                 failing.stream().map(Finding::fingerprint).toList()),
-                        worst.triage().map(triage -> new Finding.Triage(triage.resolution(), List.of())),
+                        worst.triage().map(triage -> new Finding.Triage(triage.resolution(), List.of(), triage.refusal())),
                 worst.recorded().map(present -> Basis.of(union(failing, Basis::subjects), union(failing, Basis::details), union(failing, Basis::waivers))));
     }
 

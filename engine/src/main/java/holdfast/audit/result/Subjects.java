@@ -54,6 +54,9 @@ public record Subjects(List<String> faults, List<String> details) {
         for (String entry : identity) {
             String[] parts = entry.split("=", 2);
             String value = parts.length == 1 ? "" : parts[1];
+            if (check.equals("firewall.exposure")) {
+                value = value.replace(" false ", " IPv4 ").replace(" true ", " IPv6 ");
+            }
             boolean hasAttributes = check.startsWith("access.") && ("\t" + value).contains("\tsubject=");
             (circumstances.contains(parts[0]) ? details : faults)
                     .add(parts[0] + " " + (hasAttributes ? withAttributes(value, details) : value));

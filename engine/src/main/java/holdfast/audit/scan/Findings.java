@@ -1,5 +1,6 @@
 package holdfast.audit.scan;
 
+import holdfast.audit.check.FaultId;
 import java.util.TreeSet;
 import java.util.Set;
 import holdfast.base.text.Plural;
@@ -51,6 +52,7 @@ final class Findings {
     private final Clock time;
     private final boolean isForFix;
     private final Interner interner;
+ private final RefusalForecast forecast;
     private final Map<FindingKey, Finding> plain = new ConcurrentHashMap<>();
 
     /** Everything that determines a finding other than a failure. */
@@ -61,7 +63,8 @@ final class Findings {
      *
      * @param isForFix whether findings retain their remedies and faults
      */
-    Findings(Templates templates, Clock time, boolean isForFix, Interner interner) {
+    Findings(Templates templates, Clock time, boolean isForFix, Interner interner, RefusalForecast forecast) {
+this.forecast = forecast;
         this.templates = templates;
         this.time = time;
         this.isForFix = isForFix;
@@ -94,6 +97,9 @@ final class Findings {
                         .orElseGet(() -> plain(key, Finding.Status.UNKNOWN));
             case Verdict.Fail fail -> {
                 Finding made = failure(key, fail, waivers(check, applies, policy));
+                if (!isForFix && made.fixable() && fail.remedy().orElse(null) instanceof Remedy.Steps steps) {
+                    forecast.add(made, steps);
+                }
                 yield isForFix ? made : interner.intern(made);
             }
         };
@@ -139,7 +145,7 @@ isPartlyWaived ? "not waived: %s; all faults: %s".formatted(Plural.list(open, 3)
                                 Causes.of(key.check().id(), fail.identity()).stream()
                                         .map(cause -> Clean.line(cause, 400))
                                         .toList(),
-                                isForFix ? fail.identity() : List.of())) : Optional.empty(), Optional.of(interner.intern(basis)));
+                                isForFix ? fail.identity().stream().map(FaultId::unqualified).toList() : List.of(), fail.remedy().orElse(null) instanceof Remedy.Refused refused ? Clean.line(refused.why(), 1000) : "")) : Optional.empty(), Optional.of(interner.intern(basis)));
     }
 
     private List<String> evidence(List<String> lines) {

@@ -1,5 +1,6 @@
 package holdfast.audit.scan;
 
+import java.util.LinkedHashMap;
 import holdfast.audit.check.Check;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
@@ -164,6 +165,7 @@ public final class Scan {
         private final ExecutorService evaluators;
         private final Arrivals arrivals;
         private final Interner interner = new Interner();
+ private final RefusalForecast forecast = new RefusalForecast(interner);
         private final Assessor assessor;
 
         /** Keyed by identity, since comparing policies is slow. Fully populated before the first connection. */
@@ -183,7 +185,7 @@ public final class Scan {
                         assignment.policy(),
                         policy -> distinct.computeIfAbsent(policy, first -> new ProbePlan(checks, first, interner)));
             }
-            this.assessor = new Assessor(checks, distinct.size(), new Findings(templates, time, isForFix, interner));
+            this.assessor = new Assessor(checks, distinct.size(), new Findings(templates, time, isForFix, interner, forecast));
         }
 
         private ProbePlan probePlans(Assignment assignment) {
@@ -232,11 +234,16 @@ public final class Scan {
             if (!isForFix) {
                 scanned.forEach(node -> node.saveTo(past));
             }
+            Map<ScannedNode, List<Finding>> found = new HashMap<>();
+            for (Evaluated one : all) {
+                found.put(one.node(), Parallel.outcome(one.findings()));
+            }
             Map<ScannedNode, Datacenter> homes = new HashMap<>();
             List<ClusterResult> clusters = new ArrayList<>();
             Map<String, ApiUse> uses = new HashMap<>();
             for (Datacenter datacenter : datacenters) {
                 Assessor.DatacenterResult together = together(datacenter);
+                List<Finding> shared = withRefusals(datacenter, together, found);
                 datacenter.nodes().forEach(node -> homes.put(node, datacenter));
                 datacenter.key().ifPresent(key -> together.use().ifPresent(use -> uses.put(key, use)));
                 datacenter
@@ -250,7 +257,7 @@ public final class Scan {
                                 group.id(),
                                 group.members().stream().map(ScannedNode::name).toList(),
                                 together.count(),
-                                together.findings(),
+                                shared,
                                 List.of())));
             }
             List<NodeResult> nodes = new ArrayList<>();
@@ -258,14 +265,20 @@ public final class Scan {
             for (Evaluated one : all) {
                 ScannedNode node = one.node();
                 Datacenter home = Objects.requireNonNull(homes.get(node));
-                List<Finding> own = Parallel.outcome(one.findings());
-                // For a cluster member, the findings of cluster checks belong to the cluster.
-                nodes.add(node.result(
-                        home.cluster().map(Scan::name),
-                        home.cluster().isPresent() ? own : assessor.merged(own, together(home))));
+nodes.add(node.result(home.cluster().map(Scan::name), Objects.requireNonNull(found.get(node))));
                 seen.add(new Seen(node.assignment, isForFix ? node.source(memory(home)) : NOT_KEPT, node.membership));
             }
             return compared(new Result(nodes, clusters, seen, ScannedNode.aliases(scanned), uses), datacenters);
+        }
+
+        /** Completes the findings of the nodes, and returns those of their cluster. A standalone node gets both. */
+        private List<Finding> withRefusals(Datacenter datacenter, Assessor.DatacenterResult together, Map<ScannedNode, List<Finding>> found) {
+            Map<ScannedNode, List<Finding>> members = new LinkedHashMap<>();
+            datacenter.nodes().forEach(node -> members.put(node, Objects.requireNonNull(found.get(node))));
+            RefusalForecast.Home home = new RefusalForecast.Home(members, together.count());
+            members.forEach((node, own) -> found.put(node,
+                    forecast.applied(datacenter.cluster().isPresent() ? own : assessor.merged(own, together), node, home, false)));
+            return forecast.applied(together.findings(), datacenter.nodes().getFirst(), home, true);
         }
 
         private Result compared(Result result, List<Datacenter> datacenters) {

@@ -1,5 +1,6 @@
 package holdfast.audit.scan;
 
+import holdfast.remote.probe.LoginUsed;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.inventory.Assignment;
@@ -80,6 +81,10 @@ final class ScannedNode {
     String name() {
         return assignment.target().name();
     }
+
+    Optional<LoginUsed> login() {
+ return outputs.toOptional().map(SpooledOutputs::login);
+ }
 
     boolean wasRead() {
         return outputs.isKnown();

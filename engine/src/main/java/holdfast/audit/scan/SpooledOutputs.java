@@ -88,4 +88,8 @@ final class SpooledOutputs {
             // The next scan continues from the previously cached data.
         }
     }
+
+    LoginUsed login() {
+ return login;
+ }
 }

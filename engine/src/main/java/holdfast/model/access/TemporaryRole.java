@@ -70,6 +70,18 @@ public record TemporaryRole(String name, Instant end) {
         return name.replaceFirst(PREFIX + "[^-]*-", "").replaceFirst("-[^-]*$", "");
     }
 
+    /** Returns the {@link #label()} with the reason as it was typed. */
+    public String label(String reason) {
+        String label = label();
+        for (int end = label.indexOf('-'); end > 0; end = label.indexOf('-', end + 1)) {
+            String role = label.substring(0, end);
+            if (of(this.end, role, reason, id()).equals(this)) {
+                return role + ": " + reason;
+            }
+        }
+        return label;
+    }
+
     /** The ACL entries of the grant: its own, and those that keep it in effect below later grants. */
     public List<UserConfig.Grant> entries(UserConfig config) {
         return config.grants().stream()

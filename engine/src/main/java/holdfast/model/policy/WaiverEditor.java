@@ -1,5 +1,8 @@
 package holdfast.model.policy;
 
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.yaml.Value;
@@ -11,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Adds a waiver to the text of a policy file. It only inserts text, so comments and layout are preserved. */
+/** Adds and renews waivers in the text of a policy file. Comments and layout are preserved. */
 public final class WaiverEditor {
 
     private static final String KEY = "waivers";
@@ -20,13 +23,16 @@ public final class WaiverEditor {
 
     /** Returns the waiver as the YAML of a policy that has nothing else. */
     public static String yaml(Waiver waiver) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("check", waiver.check());
-        fields.put("nodes", waiver.nodes());
-        fields.put("reason", waiver.reason());
-        fields.put("owner", waiver.owner());
-        fields.put("expires", waiver.expires().toString());
-        return YamlWriter.write(Map.of(KEY, List.of(fields)));
+        List<String> lines = new ArrayList<>();
+        PolicyKeys.plain(waiver).forEach((key, value) -> {
+            if (key.equals("subjects") && !waiver.isEntire()) {
+                lines.add(key + ":");
+                waiver.subjects().forEach(subject -> lines.add("  - " + YamlWriter.line(subject)));
+            } else {
+                lines.add(key + ": " + YamlWriter.line(value));
+            }
+        });
+        return KEY + ":\n  - " + String.join("\n    ", lines) + "\n";
     }
 
     /** Whether the policy text sets the list of waivers. */
@@ -50,8 +56,41 @@ public final class WaiverEditor {
         Optional<Value> before = parse(text);
         return before.flatMap(document -> insert(text, document, waiver))
                 .filter(edited -> parse(edited)
-                        .filter(after -> differsOnlyBy(waiver, before.orElseThrow(), after))
+                        .filter(after -> differsOnlyBy(all -> all.addFirst(waiver), before.orElseThrow(), after))
                         .isPresent());
+    }
+
+    /** Returns the text with the reason, owner and date of a waiver replaced, or empty if the layout is not supported. */
+    public static Optional<String> renew(String text, Waiver old, Waiver renewed) {
+        int index = waivers(text).indexOf(old);
+        Optional<Value> before = parse(text);
+        if (index < 0 || !(before.flatMap(WaiverEditor::entry).map(Value.Entry::value).orElse(null) instanceof Value.Sequence list)
+                || !(list.items().get(index) instanceof Value.Mapping fields)) {
+            return Optional.empty();
+        }
+        Map<String, String> values = Map.of("reason", renewed.reason(), "owner", renewed.owner(), "expires", renewed.expires().toString());
+        String edited = text;
+        // From the end, so that the earlier positions remain valid.
+        for (Map.Entry<String, Value.Entry> field : List.copyOf(fields.entries().entrySet()).reversed()) {
+            String value = values.get(field.getKey());
+            if (value != null && field.getValue().value() instanceof Value.Scalar scalar && !scalar.text().equals(value)) {
+                edited = replace(edited, scalar, YamlWriter.line(value));
+            }
+        }
+        return Optional.of(edited).filter(result -> parse(result)
+                .filter(after -> differsOnlyBy(all -> all.set(index, renewed), before.orElseThrow(), after)).isPresent());
+    }
+
+    private static String replace(String text, Value.Scalar old, String value) {
+        int line = text.lines().limit(old.where().line() - 1L).mapToInt(one -> one.length() + 1).sum();
+        String words = Pattern.quote(old.text()).replaceAll(" +", Matcher.quoteReplacement("\\E\\s+\\Q"));
+        Matcher scalar = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^']++|'')*+'|(?:[>|]-\\s+)?" + words).matcher(text);
+        if (!scalar.find(Math.min(text.length(), line + old.where().column() - 1))) {
+            return text;
+        }
+        // Keeping the quotes keeps a JSON file valid.
+        boolean lacksQuotes = scalar.group().startsWith("\"") && !value.startsWith("\"");
+        return text.substring(0, scalar.start()) + (lacksQuotes ? '"' + value + '"' : value) + text.substring(scalar.end());
     }
 
     private static Optional<String> insert(String text, Value document, Waiver waiver) {
@@ -79,12 +118,12 @@ public final class WaiverEditor {
         return Optional.of(String.join("\n", lines));
     }
 
-    private static boolean differsOnlyBy(Waiver waiver, Value before, Value after) {
+    private static boolean differsOnlyBy(Consumer<List<Waiver>> edit, Value before, Value after) {
         Problems problems = new Problems();
         Policy old = Policies.of(before, problems).base();
         Policy edited = Policies.of(after, problems).base();
         List<Waiver> expected = new ArrayList<>(old.waivers());
-        expected.addFirst(waiver);
+        edit.accept(expected);
         return edited.waivers().equals(expected) && otherKeys(edited).equals(otherKeys(old));
     }
 

@@ -32,8 +32,12 @@ public record GuestSettings(
         List<HostAccess> hostAccess,
         List<Nic> nics) {
 
-    /** An option that gives a guest access to the host. That of a pending change begins with {@code pending:}. */
-    public record HostAccess(Kind kind, String option) {
+    /**
+ * An option that gives a guest access to the host. That of a pending change begins with {@code pending:}.
+ *
+ * @param checksum of its value; may be empty
+ */
+    public record HostAccess(Kind kind, String option, String checksum) {
         public enum Kind {
             PRIVILEGED,
             CONFINEMENT,
@@ -70,7 +74,7 @@ public record GuestSettings(
     private static final Pattern START = Pattern.compile("(?:vm|ct):\\d{1,9}(?:\t\\d{1,18}){3}(?:\t.*)?");
     private static final Pattern NIC = Pattern.compile("(net\\d{1,3})=(.*)");
     private static final Pattern HOST =
-            Pattern.compile("host=(privileged|confinement|directory|device|arguments|hook) (\\S+)");
+            Pattern.compile("host=(privileged|confinement|directory|device|arguments|hook) (\\S+)((?: [0-9a-f]{4})?)");
 
     public GuestSettings {
         hostAccess = List.copyOf(hostAccess);
@@ -115,7 +119,7 @@ public record GuestSettings(
                         bridge.filter(trunks::contains).isPresent()));
             } else if (host.matches()) {
                 access.add(
-                        new HostAccess(HostAccess.Kind.valueOf(host.group(1).toUpperCase(Locale.ROOT)), host.group(2)));
+                        new HostAccess(HostAccess.Kind.valueOf(host.group(1).toUpperCase(Locale.ROOT)), host.group(2), host.group(3).strip()));
             } else if (!field.equals("template")) {
                 throw new IllegalArgumentException("unrecognized guest setting: " + Clean.line(field, 100));
             }

@@ -1,5 +1,5 @@
 # Prints one line for each guest of this node: its size, its network devices and the names of the options that give it access
-# to the host. The values of those options stay on the node. Given: sections.pl, etc-pve.pl.
+# to the host. The values of those options stay on the node, apart from a 16-bit checksum. Given: sections.pl, etc-pve.pl.
 mounted();
 my %mib = (K => 1 / 1024, M => 1, G => 1024, T => 1024**2, "" => 1 / 1024**2);
 # Raw LXC options that do not weaken a container (lxc.container.conf(5)).
@@ -48,6 +48,13 @@ sub host_access {
     return $value =~ m{(?:^|,)(?:file=|volume=)?(?:/dev/|cdrom(?:,|$))} ? "device" : $value =~ m{(?:^|,)(?:file=|volume=)?/} ? "directory" : undef;
 }
 
+sub checksum {
+    my ($value) = @_;
+    my $sum = 0;
+    $sum = ($sum * 257 + $_) % 65_521 for unpack "C*", join ",", sort grep { !/^(?:size|backup|replicate)=/ } split /,/, $value;
+    return sprintf "%04x", $sum;
+}
+
 sub summary {
     my ($type, $text) = @_;
     # Snapshots and pending changes follow the first section header.
@@ -60,7 +67,7 @@ sub summary {
     for (@lines) {
         my ($key, $value) = /^([a-z][\w.-]*)\s*[:=]\s*(.*?)\s*$/a or next;
         my $kind = host_access($key, $value);
-        $fields{"host=$kind $key"} = 1 if $kind;
+        $fields{ "host=$kind $key " . checksum($value) } = 1 if $kind;
         $fields{ "$key=" . $value =~ tr{A-Za-z0-9=,;:./_-}{?}cr } = 1 if $key =~ /^net\d{1,3}$/;
         next if $key !~ /^(?:(?:ide|sata|scsi|virtio|efidisk|tpmstate|mp)\d+|rootfs)$/ || $value =~ /\bmedia=cdrom\b/;
         my ($size, $unit) = $value =~ /(?:^|,)size=(\d+(?:\.\d+)?)([KMGT]?)/ or next;
@@ -71,7 +78,7 @@ sub summary {
     my %next = ($pending // "") =~ /^([a-z][\w.-]*)[ \t]*[:=][ \t]*(.*?)\s*$/amg;
     for my $key (sort keys %next) {
         my $kind = host_access($key, $next{$key});
-        $fields{"host=$kind pending:$key"} = 1 if $kind && !$fields{"host=$kind $key"};
+        $fields{ "host=$kind pending:$key " . checksum($next{$key}) } = 1 if $kind && !grep { /^host=$kind \Q$key\E / } keys %fields;
     }
     # A container without "cores" can use all of the node's; that is printed as 0.
     my $cores = $type eq "ct" ? $number->("cores", 0) : $number->("vcpus", $number->("sockets", 1) * $number->("cores", 1));

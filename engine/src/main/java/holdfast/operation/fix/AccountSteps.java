@@ -2,7 +2,7 @@ package holdfast.operation.fix;
 
 import java.util.List;
 
-/** Describes the reversal of the steps that set up the administrator account. The journal stores only their purposes. */
+/** Describes the reversal of the steps that set up the administrator account. It only selects a text. */
 final class AccountSteps {
 
     private record Step(String forward, String backward) {}
@@ -17,10 +17,6 @@ final class AccountSteps {
             new Step("allow %s to use sudo without a password", "remove the sudo rule for %s"));
 
     private AccountSteps() {}
-
-    static boolean createsAccount(String purpose) {
-        return purpose.startsWith("create the account ");
-    }
 
     /** Returns the purpose of the opposite step. Both directions are needed, because an undo can be undone. */
     static String reverse(String purpose) {

@@ -1,5 +1,6 @@
 package holdfast.operation.fix;
 
+import holdfast.audit.scan.FixObstacles;
 import holdfast.audit.check.Check;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
@@ -87,7 +88,7 @@ final class Drafts {
                                 split(new Proposal(seen, finding, steps), clusterOf.containsKey(node.name())).stream())
                         .forEach(proposal -> {
                             ClusterResult cluster = clusterOf.get(node.name());
-                            if (cluster != null && isForCluster(proposal.steps())) {
+                            if (cluster != null && FixObstacles.isForCluster(proposal.steps())) {
                                 ofClusters
                                         .computeIfAbsent(cluster, key -> new ArrayList<>())
                                         .add(proposal);
@@ -143,7 +144,7 @@ final class Drafts {
                 .toList();
         if (!clustered
                 || local.isEmpty()
-                || !isForCluster(steps)
+                || !FixObstacles.isForCluster(steps)
                 || !steps.changes().stream()
                         .allMatch(
                                 change -> change instanceof Change.EditFile || change instanceof Change.Precondition)) {
@@ -281,12 +282,4 @@ final class Drafts {
         };
     }
 
-    /** A file in {@code /etc/pve} outside {@code /etc/pve/nodes} is shared by all members. */
-    private static boolean isForCluster(Remedy.Steps steps) {
-        return steps.changes().stream().flatMap(Change::paths).anyMatch(Drafts::ofCluster);
-    }
-
-    private static boolean ofCluster(String path) {
-        return path.startsWith("/etc/pve/") && !path.startsWith("/etc/pve/nodes/");
-    }
 }

@@ -1,5 +1,6 @@
 package holdfast.operation.fix;
 
+import holdfast.remote.remedy.Remedy;
 import java.util.List;
 
 /** Thrown when a proposed plan cannot be created. */
@@ -12,7 +13,11 @@ final class PlanException extends Exception {
     record RefusalReason(String why, List<String> instead) {
         RefusalReason {
             instead = List.copyOf(instead);
-        }
+}
+
+ static RefusalReason of(Remedy.Refused refused) {
+ return new RefusalReason(refused.why(), refused.instead());
+ }
     }
 
     PlanException(String why, String... instead) {

@@ -1,5 +1,6 @@
 package holdfast.operation.fix;
 
+import holdfast.audit.scan.FixObstacles;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
 import holdfast.model.policy.Admin;
@@ -101,10 +102,7 @@ final class Preconditions {
     }
 
     private static RefusalReason isLocal(Target target) {
-        return new RefusalReason(
-                "%s is this machine and is not accessed over SSH, so a new login cannot be verified"
-                        .formatted(target.name()),
-                List.of("run holdfast from another machine, over SSH"));
+return RefusalReason.of(FixObstacles.local(target.name()));
     }
 
     private Optional<RefusalReason> missing(Remedy.Need need, Draft draft) {
@@ -152,13 +150,6 @@ final class Preconditions {
                                 "add the public key that this machine logs in with to host.admins or host.admin_keys, then try again")));
     }
 
-    /** Returns the users that must still be able to log in: those in the policy, or else this run's user. */
-    private static List<String> breakGlassUsers(Policy policy, String self) {
-        return policy.sshd().breakGlass().isEmpty()
-                ? List.of(self)
-                : policy.sshd().breakGlass();
-    }
-
     private Optional<RefusalReason> breakGlass(Scan.Seen seen) {
         Target target = seen.assignment().target();
         String self = login(seen).user();
@@ -166,20 +157,15 @@ final class Preconditions {
             return Optional.of(isLocal(target));
         }
         Policy policy = seen.assignment().policy();
-        List<String> users = breakGlassUsers(policy, self);
+        List<String> users = FixObstacles.breakGlassUsers(policy, login(seen));
         Optional<String> verified = policy.host()
                 .accountOf(login(seen))
                 .map(Admin::name)
                 .filter(admin -> handover(seen).isReady()
                         || (admin.equals(self) && login(seen).byKey()));
         if (verified.isEmpty() && users.stream().allMatch("root"::equals)) {
-            return Optional.of(new RefusalReason(
-                    "no break-glass login was verified on %s: sshd.break_glass names no user except root, and root's authorized_keys is on /etc/pve, which is unavailable if pve-cluster stops or hangs"
-                            .formatted(target.name()),
-                    List.of(
-                            "if the node has no other administrator, create one with an SSH key under /home and sudo access without a password, or list one in host.admins and fix host.admin-account",
-                            "name that user in the policy (--policy FILE): sshd: { break_glass: [ops] }")));
-        }
+return Optional.of(RefusalReason.of(FixObstacles.onlyRoot(target.name())));
+}
         for (String user : users) {
             if (user.equals("root") || verified.equals(Optional.of(user))) {
                 continue;
@@ -207,23 +193,8 @@ final class Preconditions {
         return seen.source().map(Source::login).orElse(new LoginUsed("root", false));
     }
 
-    /** A cluster-wide change is verified on every member; one that is not queried could be locked out unnoticed. */
     private static Optional<RefusalReason> everyMember(Draft draft) {
-        Set<String> read = new HashSet<>();
-        Set<String> wanted = new LinkedHashSet<>();
-        for (Scan.Seen seen : draft.verifiedOn()) {
-            if (seen.membership() instanceof Reading.Known<Membership>(var membership)
-                    && seen.source().isKnown()) {
-                read.add(membership.nodeName());
-                wanted.addAll(membership.memberNames());
-            }
-        }
-        wanted.removeAll(read);
-        return wanted.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new RefusalReason(
-                        "the change would also affect %s, where this run cannot verify access"
-                                .formatted(String.join(", ", wanted)),
-                        List.of("select all cluster members and make sure that each is reachable")));
+        return FixObstacles.unreadMembers(draft.verifiedOn().stream().filter(seen -> seen.source().isKnown()).flatMap(seen -> seen.membership().stream()).toList())
+                .map(RefusalReason::of);
     }
 }

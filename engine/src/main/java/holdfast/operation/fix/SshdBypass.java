@@ -1,5 +1,6 @@
 package holdfast.operation.fix;
 
+import holdfast.audit.scan.FixObstacles;
 import holdfast.operation.fix.Drafts.Draft;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.remedy.Change;
@@ -14,8 +15,6 @@ import java.util.stream.Stream;
 /** A login of holdfast that another server accepts, so that it succeeds even if sshd admits nobody. */
 record SshdBypass(String node, String server) {
 
-    private static final Pattern SSHD_FILES = Pattern.compile("/etc/ssh/|/etc/pam\\.d/sshd|authorized_keys");
-
     static Optional<SshdBypass> of(Draft draft) {
         return draft.verifiedOn().stream()
                 .flatMap(seen -> Preconditions.login(seen).otherServer().stream()
@@ -25,17 +24,7 @@ record SshdBypass(String node, String server) {
 
     /** Refuses a change of sshd or of its keys. */
     Optional<RefusalReason> refusal(Remedy.Steps steps) {
-        boolean changesSshd = steps.needs().stream().anyMatch(need -> need != Remedy.Need.EVERY_MEMBER)
-                || (steps.risk() == FixRisk.GUARDED
-                        && steps.changes().stream()
-                                .flatMap(change ->
-                                        change instanceof Change.Run run ? Stream.of(run.command()) : change.paths())
-                                .anyMatch(SSHD_FILES.asPredicate()));
-        return changesSshd
-                ? Optional.of(new RefusalReason(
-                        "holdfast logs in to %s through %s, so a new login cannot verify a change of sshd or its keys"
-                                .formatted(node, server),
-                        List.of("set the node's ansible_host and ansible_port to an address and port of sshd")))
+return FixObstacles.changesSshd(steps) ? Optional.of(RefusalReason.of(FixObstacles.otherServer(node, server)))
                 : Optional.empty();
     }
 

@@ -1,5 +1,6 @@
 package holdfast.operation.fix;
 
+import holdfast.operation.journal.StepKind;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.inventory.Assignment;
 import holdfast.operation.journal.Entry;
@@ -167,7 +168,7 @@ public record TargetPlan(
     boolean changesLogins() {
         return stage() == Stage.ACCOUNT
                 || stage() == Stage.INVENTORY
-                || commands.stream().map(PlannedCommand::purpose).anyMatch(AccountSteps::createsAccount);
+                || commands.stream().anyMatch(step -> StepKind.of(step.command()) == StepKind.CREATE_ACCOUNT);
     }
 
     TargetPlan noting(String note) {

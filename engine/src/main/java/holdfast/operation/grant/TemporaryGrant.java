@@ -214,7 +214,7 @@ public record TemporaryGrant(Principal user, String role, String path, Duration 
                     unlessEnded + Pveum.withdraw(path, own, other)));
         }
         steps.add(WritableCluster.step(
-                "give the role to %s on %s".formatted(user, path),
+                "grant %s to %s on %s".formatted(role, user, path),
                 "%s || exit\nlogger -t holdfast %s || :"
                         .formatted(
                                 Pveum.grant(path, own, name, true),

@@ -241,9 +241,20 @@ public sealed interface Entry {
             @JsonProperty("command") String command,
             @JsonProperty("purpose") String purpose,
             @JsonProperty("undo") String undo,
-            @JsonProperty("touches") List<String> touches) {
+            @JsonProperty("touches") List<String> touches,
+ @JsonProperty("kind") Optional<String> kind) {
         public CommandChange {
             touches = List.copyOf(touches);
+            // Journals of older versions have no kinds.
+            kind = kind.or(() -> Optional.of(StepKind.of(command).label()));
+        }
+
+        public CommandChange(String command, String purpose, String undo, List<String> touches) {
+            this(command, purpose, undo, touches, Optional.empty());
+        }
+
+        public boolean is(StepKind wanted) {
+            return kind.equals(Optional.of(wanted.label()));
         }
     }
 

@@ -1,5 +1,6 @@
 package holdfast.operation.journal;
 
+import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -193,7 +194,7 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
 
     /** Returns a summary without the entries. */
     public Summary summary() {
-        return new Summary(id, started(), outcome(), isPartlyApplied(), failedNodes(), changedNodes(), torn);
+        return new Summary(id, started(), outcome(), isPartlyApplied(), failedNodes(), changedNodes(), entries.getLast().at(), torn);
     }
 
     /**
@@ -207,7 +208,7 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
             Outcome outcome,
             boolean partlyApplied,
             List<String> failedNodes,
-            List<String> changedNodes,
+List<String> changedNodes, Instant lastAt,
             boolean torn) {
         public Summary {
             failedNodes = List.copyOf(failedNodes);

@@ -1,5 +1,7 @@
 package holdfast.output.notify;
 
+import holdfast.base.text.Clean;
+import holdfast.audit.result.Subjects;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
@@ -33,6 +35,8 @@ public record Condition(
     public enum Kind {
         /** A check fails and is not waived. */
         FAILING,
+        /** The faults under a waiver of the entire check. */
+        WAIVED,
         /** A check is unknown on a reachable node. */
         UNTOLD,
         /** A node is unreachable. */
@@ -124,7 +128,7 @@ public record Condition(
             Scope subject = new Scope("node", node.name());
             conditions.add(present(subject));
             if (node.state() == NodeResult.State.OK) {
-                node.findings().forEach(finding -> of(subject, finding).ifPresent(conditions::add));
+                node.findings().forEach(finding -> of(subject, finding, run).ifPresent(conditions::add));
             } else {
                 // The error can vary between runs, so it is not part of the state.
                 conditions.add(new Condition(
@@ -141,7 +145,7 @@ public record Condition(
         for (ClusterResult cluster : run.clusters()) {
             Scope subject = subject(cluster, run);
             conditions.add(present(subject));
-            cluster.findings().forEach(finding -> of(subject, finding).ifPresent(conditions::add));
+            cluster.findings().forEach(finding -> of(subject, finding, run).ifPresent(conditions::add));
         }
         for (WaiverReview review : run.waivers()) {
             if (review.state() == WaiverReview.State.EXPIRED) {
@@ -161,9 +165,9 @@ public record Condition(
         return List.copyOf(single.values());
     }
 
-    /** Identifies a waiver by its check and nodes, so that a new expiry date does not make it a different waiver. */
+    /** Identifies a waiver by its check, nodes and subjects, so that a new expiry date does not make it a different waiver. */
     static Scope subject(Waiver waiver) {
-        return new Scope("waiver", "%s for %s".formatted(waiver.check(), String.join(", ", waiver.nodes())));
+        return new Scope("waiver", "%s for %s".formatted(waiver.check(), String.join(", ", waiver.nodes())) + (waiver.isEntire() ? "" : " (" + Clean.line(waiver.scope(), 200) + ")"));
     }
 
     /** Returns the findings of a subject. */
@@ -202,7 +206,7 @@ public record Condition(
         return new Condition(Kind.PRESENT, subject, "", Optional.empty(), "present", "");
     }
 
-    private static Optional<Condition> of(Scope subject, Finding finding) {
+    private static Optional<Condition> of(Scope subject, Finding finding, Run run) {
         return switch (finding.status()) {
             case FAIL ->
                 Optional.of(new Condition(
@@ -210,7 +214,7 @@ public record Condition(
                         subject,
                         finding.check(),
                         Optional.of(finding.severity()),
-                        finding.fingerprint(),
+                        FailureState.of(finding),
                         finding.message()));
             case UNKNOWN ->
                 Optional.of(new Condition(
@@ -220,7 +224,15 @@ public record Condition(
                         Optional.of(finding.severity()),
                         "unknown",
                         finding.message()));
-            case PASS, SKIP, WAIVED -> Optional.empty();
+            case WAIVED -> finding.basis().waivers().stream()
+                    .filter(waiver -> waiver.isEntire() && !finding.undetermined())
+                    .filter(waiver -> waiver.subjects().isEmpty() || !Subjects.changeByThemselves(finding.check()))
+                    .findFirst()
+                    .map(waiver -> new Condition(Kind.WAIVED, subject, finding.check(), Optional.of(finding.severity()), FailureState.of(finding),
+                            "%s (the entire check is waived %s)".formatted(finding.message(), Waiver.describe(List.of(waiver)))));
+            // Remember that there is no fault, so that the first one is reported.
+case PASS, SKIP -> run.waivers().stream().anyMatch(review -> review.waiver().isEntire() && review.waiver().isAbout(finding.check()))
+ ? Optional.of(new Condition(Kind.WAIVED, subject, finding.check(), Optional.empty(), "", "")) : Optional.empty();
         };
     }
 }

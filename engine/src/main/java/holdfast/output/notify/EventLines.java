@@ -62,7 +62,7 @@ record EventLines(List<Event> events, Map<Event, Event> causes) {
 
     /** A failure that has ended has no finding that could confirm its cause. */
     private static boolean explains(Event cause, Event event, Optional<Finding> finding, List<Finding> findings) {
-        return cause.description().equals(event.description())
+        return cause.isLike(event)
                 && event.kind() == Condition.Kind.FAILING
                 && Causes.isCausedBy(event.check(), cause.check())
                 && (event.change() == Notification.Change.ENDED
@@ -88,7 +88,7 @@ record EventLines(List<Event> events, Map<Event, Event> causes) {
         return lines;
     }
 
-    private Event root(Event event) {
+    Event root(Event event) {
         Event cause = causes.get(event);
         return cause == null ? event : root(cause);
     }
@@ -114,14 +114,15 @@ record EventLines(List<Event> events, Map<Event, Event> causes) {
                 .toList();
         return "%s%s: %s%s%s%s"
                 .formatted(
-                        event.severity()
-                                .filter(severity -> event.change() != Notification.Change.ENDED)
-                                .map(severity -> severity.label().toUpperCase(Locale.ROOT) + " ")
-                                .orElse(""),
+severity(event),
                         Clean.line(Plural.list(names, isShort ? 3 : 12), 400),
                         event.description(),
                         event.check().isEmpty() ? "" : ": " + Clean.line(event.check(), 80),
-                        isShort || event.message().isEmpty() ? "" : ": " + Clean.line(event.message(), 300),
+                        isShort || event.message().isEmpty() ? "" : ": " + Clean.line(event.message(), event.change() == Notification.Change.CHANGED ? 900 : 300),
                         consequences.isEmpty() ? "" : "; also causes: " + Plural.list(consequences, 12));
+    }
+
+    static String severity(Event event) {
+        return event.severity().filter(severity -> event.isWorse()).map(severity -> severity.label().toUpperCase(Locale.ROOT) + " ").orElse("");
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.output.notify;
 
+import java.util.stream.Collectors;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
@@ -66,7 +67,7 @@ public record Notice(
         notification.events().forEach(event -> all.append('\n').append(event));
         notification
                 .conditions()
-                .forEach((key, state) -> all.append('\n').append(key).append(state));
+                .forEach((key, state) -> all.append('\n').append(key).append(FailureState.fingerprint(state)));
         return new Notice(
                 "notice_" + Digests.sha256(all.toString()).substring(0, 32),
                 at,
@@ -118,7 +119,7 @@ public record Notice(
                 Map.of());
     }
 
-    /** Returns a one-line summary of the events. */
+    /** Returns the worst event, and the numbers of the others. */
     public String headline() {
         if (events.isEmpty()) {
             return counts.map(known -> "holdfast: summary: %s, %s"
@@ -127,22 +128,17 @@ public record Notice(
                                     Plural.count(known.of(Finding.Status.UNKNOWN), "unknown result")))
                     .orElse("holdfast: test notification");
         }
-        Map<String, Integer> counted = new LinkedHashMap<>();
-        events.forEach(event -> counted.merge(event.description(), 1, Integer::sum));
-        long critical = events.stream()
-                .filter(event -> event.change() != Notification.Change.ENDED
-                        && event.severity().filter(Severity.CRITICAL::equals).isPresent())
-                .count();
-        List<String> parts = new ArrayList<>();
-        counted.forEach((label, count) -> parts.add(
-                (label.endsWith(" failing") ? Plural.count(count, "check") : String.valueOf(count)) + " " + label));
-        if (events.size() == 1
-                && (events.get(0).kind() == Condition.Kind.RUN_FAILED
-                        || events.get(0).kind() == Condition.Kind.MAINTENANCE)) {
-            return "holdfast: " + events.get(0).description();
-        }
-        return "holdfast: %s%s"
-                .formatted(String.join(", ", parts), critical == 0 ? "" : " (%d critical)".formatted(critical));
+        Notification.Event worst = new EventLines(events, causes).root(events.getFirst());
+        Map<Boolean, List<Notification.Event>> same = events.stream()
+                .collect(Collectors.partitioningBy(event -> event.check().equals(worst.check()) && event.isLike(worst) && event.severity().equals(worst.severity())));
+        List<String> names = same.getOrDefault(true, List.of()).stream()
+                .filter(event -> event.kind() != Condition.Kind.RUN_FAILED && event.kind() != Condition.Kind.MAINTENANCE)
+                .map(event -> Clean.line(event.subject().displayName(), 60)).toList();
+        Map<String, Integer> others = new LinkedHashMap<>();
+        same.getOrDefault(false, List.of()).forEach(event -> others.merge(event.description(), 1, Integer::sum));
+        return "holdfast: " + EventLines.severity(worst) + worst.description()
+                + (names.isEmpty() ? "" : ": " + (worst.check().isEmpty() ? "" : Clean.line(worst.check(), 80) + " on ") + Plural.list(names, 2))
+                + (others.isEmpty() ? "" : others.entrySet().stream().map(other -> other.getValue() + " " + other.getKey()).collect(Collectors.joining(", ", " (also ", ")")));
     }
 
     /** Returns the human-readable text: the headline, a line for each of the first events, and the origin. */
@@ -185,7 +181,7 @@ public record Notice(
         root.put("schema", SCHEMA);
         root.put("id", id);
         root.put("at", at.truncatedTo(ChronoUnit.MILLIS).toString());
-        // Chat services display the field with this name.
+        // Slack and compatible services display the field with this name.
         root.put("text", text());
         root.put("headline", headline());
         root.put("series", Clean.line(series, 1000));
@@ -206,6 +202,7 @@ public record Notice(
             ObjectNode json = array.addObject();
             json.put("event", event.change().label());
             json.put("kind", event.kind().label());
+            json.put("description", event.description());
             ArrayNode topics = json.putArray("topics");
             event.topics().forEach(topic -> topics.add(topic.label()));
             json.put("scope", event.subject().scope());

@@ -1,5 +1,6 @@
 package holdfast.output.notify;
 
+import holdfast.model.policy.Waiver;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.result.Finding;
@@ -43,7 +44,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
     public Map<String, String> withoutEvents(Map<String, String> before) {
         Map<String, String> kept = new LinkedHashMap<>(conditions);
         for (Event event : events) {
-            String former = before.get(event.key());
+            String former = event.kind() == Condition.Kind.WAIVED ? before.getOrDefault(event.key(), "") : before.get(event.key());
             if (former == null) {
                 kept.remove(event.key());
             } else {
@@ -67,12 +68,23 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         }
     }
 
+    /** Distinguishes events that have the same {@link Change}. */
+    public enum Detail {
+        NONE,
+        /** A changed failure has only lost faults. */
+        IMPROVED,
+        /** A failure is accepted by an exemption instead of a waiver. */
+        EXEMPTED,
+        /** A condition has ended because its check is skipped. */
+        UNCHECKED
+    }
+
     /**
-     * A reportable change. Its {@code toString()} is part of the notice id.
+     * A reportable change.
      *
      * @param topics the topics that the event belongs to
      * @param check empty if the event is not about a check
-     * @param message one sentence; empty if the condition ended
+     * @param message one sentence; may be empty
      */
     public record Event(
             Change change,
@@ -81,10 +93,43 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             String check,
             Optional<Severity> severity,
             Set<Topic> topics,
-            String message) {
+            String message, Detail detail) {
 
         public Event {
             topics = topics.isEmpty() ? EnumSet.noneOf(Topic.class) : EnumSet.copyOf(topics);
+        }
+
+        public Event(Change change, Condition.Kind kind, Condition.Scope subject, String check, Optional<Severity> severity, Set<Topic> topics, String message) {
+            this(change, kind, subject, check, severity, topics, message, Detail.NONE);
+        }
+
+        /** This text is part of notice ids, also of those that an older version failed to deliver. */
+        @Override
+        public String toString() {
+            return "Event[change=%s, kind=%s, subject=%s, check=%s, severity=%s, topics=%s, message=%s]".formatted(change, kind, subject, check, severity, topics, message);
+        }
+
+        boolean isLike(Event other) {
+            return kind == other.kind && change == other.change && detail == other.detail;
+        }
+
+        boolean isWorse() {
+            return (change == Change.BEGAN || change == Change.CHANGED) && detail != Detail.IMPROVED;
+        }
+
+        /** Higher is worse. Only a critical failure outranks an unreachable node. */
+        int rank() {
+            if (!isWorse()) {
+                return change == Change.ENDED && detail == Detail.NONE ? 0 : 1;
+            }
+            int level = severity.map(Severity::ordinal).orElse(0);
+            return switch (kind) {
+                case FAILING, WAIVED -> 10 + 2 * level;
+                case LOST, RUN_FAILED, MAINTENANCE -> 15;
+                case UNTOLD -> 4 + level;
+                case WAIVER_EXPIRED -> 3;
+                case PRESENT -> 2;
+            };
         }
 
         /** Returns the key of the event's condition. */
@@ -94,15 +139,28 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
 
         /** Returns a short description of the event. */
         public String description() {
+            return switch (detail) {
+                case IMPROVED -> "improved";
+                case EXEMPTED -> "accepted";
+                case UNCHECKED -> "no longer checked";
+                case NONE -> plainDescription();
+            };
+        }
+
+        private String plainDescription() {
             return switch (kind) {
-                case FAILING ->
-                    switch (change) {
+                case FAILING -> switch (change) {
                         case BEGAN -> "newly failing";
                         case CHANGED -> "changed";
                         case ENDED -> "no longer failing";
-                        case ACCEPTED -> message.startsWith(Verdict.EXEMPTED) ? "accepted" : "waived";
+                        case ACCEPTED -> "waived";
                     };
-                case UNTOLD -> change == Change.ENDED ? "no longer unknown" : "now unknown";
+                case WAIVED -> "new fault under a waiver";
+                case UNTOLD -> switch (change) {
+                        case BEGAN, CHANGED -> "now unknown";
+                        case ENDED -> "no longer unknown";
+                        case ACCEPTED -> "waived";
+                    };
                 case LOST -> change == Change.ENDED ? "reachable again" : "unreachable";
                 case PRESENT -> change == Change.ENDED ? "removed" : "new";
                 case WAIVER_EXPIRED ->
@@ -133,7 +191,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             Optional<Run> baseline,
             Supplier<Optional<Run>> previous,
             Set<Topic> wanted) {
-        FormerSeverities severities = new FormerSeverities(baseline, previous);
+        FailureChanges failures = new FailureChanges(baseline, previous);
         List<Condition> now = Condition.of(run);
         boolean first = isFirst(notified);
         Map<String, String> before = new LinkedHashMap<>();
@@ -146,10 +204,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         Map<String, String> after = new LinkedHashMap<>();
         for (Condition condition : now) {
             after.put(condition.key(), condition.state());
-            String former = before.get(condition.key());
-            if (former == null || hasChanged(condition, former, severities)) {
-                add(events, began(condition, former == null ? Change.BEGAN : Change.CHANGED, hasBaseline), wanted);
-            }
+            event(condition, before, failures, hasBaseline).ifPresent(event -> add(events, event, wanted));
         }
         RunCoverage known = RunCoverage.of(run, now);
         before.forEach((key, state) -> {
@@ -166,13 +221,25 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         return new Notification(sorted(events), after);
     }
 
-    /** Across fingerprint versions, a failure has changed only if its severity is known to differ. */
-    private static boolean hasChanged(Condition condition, String former, FormerSeverities severities) {
-        if (condition.kind() != Condition.Kind.FAILING || Fingerprint.areComparable(former, condition.state())) {
-            return !condition.state().equals(former);
+    private static Optional<Event> event(Condition now, Map<String, String> before, FailureChanges failures, boolean hasBaseline) {
+        String former = before.get(now.key());
+        if (now.kind() == Condition.Kind.WAIVED) {
+            // A newly waived failure is reported as such, and here only if it also has a further fault.
+            String unwaived = before.get(new Condition.Key(Condition.Kind.FAILING, now.subject(), now.check()).text());
+            return now.state().isEmpty() || (unwaived != null && FailureState.basis(unwaived).subjects().isEmpty())
+                    ? Optional.empty()
+                    : failures.underWaiver(now, Optional.ofNullable(unwaived == null ? former : unwaived))
+                            .map(message -> began(now, Change.CHANGED, hasBaseline, message, Detail.NONE));
         }
-        Optional<Severity> severity = severities.of(former);
-        return severity.isPresent() && !severity.equals(condition.severity());
+        if (former == null) {
+            return Optional.of(began(now, Change.BEGAN, hasBaseline, now.message(), Detail.NONE));
+        }
+        if (now.kind() != Condition.Kind.FAILING) {
+            return former.equals(now.state()) ? Optional.empty() : Optional.of(began(now, Change.CHANGED, hasBaseline, now.message(), Detail.NONE));
+        }
+        return failures.hasChanged(now, former)
+                ? Optional.of(began(now, Change.CHANGED, hasBaseline, failures.describe(now, former), failures.hasImproved(now, former) ? Detail.IMPROVED : Detail.NONE))
+                : Optional.empty();
     }
 
     /** Determines the events to report when the run itself failed. */
@@ -181,7 +248,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         Map<String, String> after = new LinkedHashMap<>(notified);
         List<Event> events = new ArrayList<>();
         if (!failure.state().equals(after.put(failure.key(), failure.state()))) {
-            add(events, began(failure, Change.BEGAN, true), wanted);
+            add(events, began(failure, Change.BEGAN, true, message, Detail.NONE), wanted);
         }
         return new Notification(events, after);
     }
@@ -214,7 +281,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 switch (condition.kind()) {
                     case PRESENT -> present.add(condition.subject());
                     case UNTOLD -> unknown.add(condition.subject() + "\n" + condition.check());
-                    case FAILING, LOST, WAIVER_EXPIRED, RUN_FAILED, MAINTENANCE -> {}
+                    case FAILING, WAIVED, LOST, WAIVER_EXPIRED, RUN_FAILED, MAINTENANCE -> {}
                 }
             }
             return new RunCoverage(unreachable, present, unknown, run);
@@ -223,7 +290,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         /** Determines the status of an earlier condition that is absent from this run. */
         ConditionStatus statusOf(Condition.Key key) {
             return switch (key.kind()) {
-                case FAILING, UNTOLD -> {
+                case FAILING, WAIVED, UNTOLD -> {
                     if (isGone(key.subject())) {
                         // The node's removal is reported; its failures are dropped without separate events.
                         yield ConditionStatus.GONE;
@@ -232,6 +299,9 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                             && !unreachable.contains(key.subject())
                             && run.checks().contains(key.check())
                             && !unknown.contains(key.subject() + "\n" + key.check());
+                    if (evaluated && key.kind() == Condition.Kind.WAIVED) {
+                        yield finding(key, run).filter(Finding::undetermined).isPresent() ? ConditionStatus.NOT_KNOWN : ConditionStatus.GONE;
+                    }
                     yield evaluated ? ConditionStatus.ENDED : ConditionStatus.NOT_KNOWN;
                 }
                 case PRESENT -> isGone(key.subject()) ? ConditionStatus.ENDED : ConditionStatus.NOT_KNOWN;
@@ -261,10 +331,10 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         }
     }
 
-    private static Event began(Condition condition, Change change, boolean hasBaseline) {
+    private static Event began(Condition condition, Change change, boolean hasBaseline, String message, Detail detail) {
         Set<Topic> topics = EnumSet.noneOf(Topic.class);
         switch (condition.kind()) {
-            case FAILING -> {
+            case FAILING, WAIVED -> {
                 if (hasBaseline) {
                     topics.add(Topic.DRIFT);
                 }
@@ -286,14 +356,15 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 condition.subject(),
                 condition.check(),
                 condition.severity(),
-                topics,
-                condition.message());
+                topics, message, detail);
     }
 
     private static Event ended(Condition.Key key, Run run) {
         Optional<String> accepted = accepted(key, run);
+        Optional<Finding> finding = finding(key, run);
+        Optional<String> unchecked = finding.filter(Finding::unchecked).map(Finding::explained);
         Topic topic = switch (key.kind()) {
-            case FAILING, UNTOLD, LOST, PRESENT -> Topic.DRIFT;
+            case FAILING, WAIVED, UNTOLD, LOST, PRESENT -> Topic.DRIFT;
             case WAIVER_EXPIRED -> Topic.WAIVER;
             case RUN_FAILED, MAINTENANCE -> Topic.FAILURE;
         };
@@ -304,22 +375,20 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 key.check(),
                 Optional.empty(),
                 EnumSet.of(topic),
-                accepted.orElse(""));
+                accepted.or(() -> unchecked).orElse(""),
+                finding.flatMap(Finding::exemption).isPresent() ? Detail.EXEMPTED : unchecked.isPresent() ? Detail.UNCHECKED : Detail.NONE);
+    }
+
+    private static Optional<Finding> finding(Condition.Key key, Run run) {
+        return Condition.findings(run, key.subject()).filter(finding -> finding.check().equals(key.check())).findFirst();
     }
 
     /** Describes the waiver that covers a failure or renews an expired waiver; empty if the condition simply ended. */
     private static Optional<String> accepted(Condition.Key key, Run run) {
         return switch (key.kind()) {
-            case FAILING ->
-                Condition.findings(run, key.subject())
-                        .filter(finding -> finding.check().equals(key.check()))
-                        .findFirst()
-                        .flatMap(finding -> finding.status() == Finding.Status.WAIVED
-                                ? finding.waiver()
-                                        .map(waiver -> "by %s until %s: %s"
-                                                .formatted(waiver.owner(), waiver.expires(), waiver.reason()))
-                                : finding.exemption()
-                                        .map(exemption -> "%s (%s)".formatted(Verdict.EXEMPTED, exemption)));
+            case FAILING, UNTOLD -> finding(key, run).flatMap(finding -> finding.status() == Finding.Status.WAIVED
+                    ? Optional.of(Waiver.describe(finding.basis().waivers()) + (finding.undetermined() ? "; the result is unknown" : ""))
+                    : finding.exemption().map(exemption -> "%s (%s)".formatted(Verdict.EXEMPTED, exemption)));
             case WAIVER_EXPIRED ->
                 run.waivers().stream()
                         .filter(review -> review.state() != WaiverReview.State.EXPIRED)
@@ -328,16 +397,13 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                         .map(review -> "by %s until %s"
                                 .formatted(
                                         review.waiver().owner(), review.waiver().expires()));
-            case UNTOLD, LOST, PRESENT, RUN_FAILED, MAINTENANCE -> Optional.empty();
+            case WAIVED, LOST, PRESENT, RUN_FAILED, MAINTENANCE -> Optional.empty();
         };
     }
 
     private static List<Event> sorted(List<Event> events) {
         return events.stream()
-                .sorted(Comparator.comparing((Event event) -> event.change() == Change.ENDED)
-                        .thenComparing(
-                                event -> event.severity().map(Severity::ordinal).orElse(Integer.MAX_VALUE),
-                                Comparator.reverseOrder())
+                .sorted(Comparator.comparingInt(Event::rank).reversed().thenComparing(Event::change)
                         .thenComparing(Event::kind))
                 .toList();
     }

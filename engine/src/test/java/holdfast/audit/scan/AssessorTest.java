@@ -57,7 +57,7 @@ final class AssessorTest {
     private Instant today = NOW;
     private final InstantSource clock = () -> today;
     private final Findings findings =
-            new Findings(new Templates(getClass().getClassLoader()), clock.withZone(ZoneOffset.UTC), true, interner);
+            new Findings(new Templates(getClass().getClassLoader()), clock.withZone(ZoneOffset.UTC), true, interner, new RefusalForecast(interner));
     private List<Check<?>> checks = List.of();
     private Assessor assessor = new Assessor(checks, POLICIES, findings);
 

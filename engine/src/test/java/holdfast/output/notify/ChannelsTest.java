@@ -370,7 +370,7 @@ class ChannelsTest {
                         .readTree(Files.readString(file))
                         .path("headline")
                         .asString())
-                .isEqualTo("holdfast: 1 check newly failing (1 critical)");
+                .isEqualTo("holdfast: CRITICAL newly failing: sshd.root-login on pve1");
     }
 
     @Test
@@ -418,7 +418,7 @@ class ChannelsTest {
         assertThat(parts[0].lines())
                 .contains(
                         "To: ops@example.com",
-                        "Subject: holdfast: 1 check newly failing (1 critical)",
+                        "Subject: holdfast: CRITICAL newly failing: sshd.root-login on pve1",
                         "Date: Sun, 22 Nov 2026 04:00:05 GMT",
                         "Auto-Submitted: auto-generated")
                 .allMatch(line -> line.matches("[A-Z][A-Za-z-]+: \\p{ASCII}*"));

@@ -325,7 +325,7 @@ public final class JsonReader {
                 finding.optional("resolution")
                         .map(present -> new Finding.Triage(
                                 finding.constant("resolution", Resolution.values(), Resolution::label),
-                                optionalTexts(finding, "causes"))),
+                                optionalTexts(finding, "causes"), finding.optional("refusal").map(Value::text).orElse(""))),
                 finding.json().has("reason") ? Optional.of(basis(finding)) : Optional.empty());
     }
 

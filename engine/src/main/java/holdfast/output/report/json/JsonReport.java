@@ -275,6 +275,7 @@ public final class JsonReport {
         finding.recorded().ifPresent(basis -> basis(json, basis));
         finding.triage().ifPresent(triage -> {
             json.put("resolution", triage.resolution().label());
+finding.refusal().ifPresent(why -> json.put("refusal", why));
 unlessEmpty(json, "causes", triage.causes());
         });
         strings(json.putArray("advice"), finding.advice());

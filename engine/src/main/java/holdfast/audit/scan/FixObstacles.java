@@ -1,0 +1,73 @@
+package holdfast.audit.scan;
+
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.probe.LoginUsed;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.FixRisk;
+import holdfast.remote.remedy.Remedy;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The refusals of a fix that need no further query, so that a scan and a plan agree on them. */
+public final class FixObstacles {
+
+    private static final Pattern SSHD_FILES = Pattern.compile("/etc/ssh/|/etc/pam\\.d/sshd|authorized_keys");
+
+    private FixObstacles() {}
+
+    /** Whether the steps change sshd or its keys. */
+    public static boolean changesSshd(Remedy.Steps steps) {
+        return steps.needs().stream().anyMatch(need -> need != Remedy.Need.EVERY_MEMBER)
+                || (steps.risk() == FixRisk.GUARDED
+                        && steps.changes().stream()
+                                .flatMap(change -> change instanceof Change.Run run ? Stream.of(run.command()) : change.paths())
+                                .anyMatch(SSHD_FILES.asPredicate()));
+    }
+
+    /** A file in {@code /etc/pve} outside {@code /etc/pve/nodes} is shared by all members. */
+    public static boolean isForCluster(Remedy.Steps steps) {
+        return steps.changes().stream().flatMap(Change::paths)
+                .anyMatch(path -> path.startsWith("/etc/pve/") && !path.startsWith("/etc/pve/nodes/"));
+    }
+
+    public static Remedy.Refused otherServer(String node, String server) {
+        return Remedy.refused(
+                "holdfast logs in to %s through %s, so a new login cannot verify a change of sshd or its keys".formatted(node, server),
+                "set the node's ansible_host and ansible_port to an address and port of sshd");
+    }
+
+    public static Remedy.Refused local(String node) {
+        return Remedy.refused(
+                "%s is this machine and is not accessed over SSH, so a new login cannot be verified".formatted(node),
+                "run holdfast from another machine, over SSH");
+    }
+
+    /** Returns the users that must still be able to log in: those in the policy, or else this run's user. */
+    public static List<String> breakGlassUsers(Policy policy, LoginUsed login) {
+        return policy.sshd().breakGlass().isEmpty() ? List.of(login.user()) : policy.sshd().breakGlass();
+    }
+
+    public static Remedy.Refused onlyRoot(String node) {
+        return Remedy.refused(
+                "no break-glass login was verified on %s: sshd.break_glass names no user except root, and root's authorized_keys is on /etc/pve, which is unavailable if pve-cluster stops or hangs".formatted(node),
+                "if the node has no other administrator, create one with an SSH key under /home and sudo access without a password, or list one in host.admins and fix host.admin-account",
+                "name that user in the policy (--policy FILE): sshd: { break_glass: [ops] }");
+    }
+
+    /** A cluster-wide change is verified on every member; one that is not queried could be locked out unnoticed. */
+    public static Optional<Remedy.Refused> unreadMembers(List<Membership> read) {
+        Set<String> missing = new LinkedHashSet<>();
+        read.forEach(member -> missing.addAll(member.memberNames()));
+        read.forEach(member -> missing.remove(member.nodeName()));
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Remedy.refused(
+                        "the change would also affect %s, where this run cannot verify access".formatted(String.join(", ", missing)),
+                        "select all cluster members and make sure that each is reachable"));
+    }
+}

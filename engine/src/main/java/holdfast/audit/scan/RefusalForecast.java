@@ -1,0 +1,109 @@
+package holdfast.audit.scan;
+
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.Resolution;
+import holdfast.base.text.Clean;
+import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.model.policy.Policy;
+import holdfast.model.quorum.MemberState;
+import holdfast.model.quorum.QuorumAssessment;
+import holdfast.remote.probe.LoginUsed;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.FixRisk;
+import holdfast.remote.remedy.Remedy;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Marks the failures of a scan whose fix is already known to be refused. */
+final class RefusalForecast {
+
+    /** Without a node's name, equal findings remain shared. */
+    private static final String NODE = "the node";
+
+    /** What remains of a remedy, which a scan does not retain. */
+    private record Fix(Set<Remedy.Need> needs, boolean isGuarded, boolean changesSshd, boolean isShared, boolean risksVote) {}
+
+    /**
+     * The cluster of a node, or the standalone node itself.
+     *
+     * @param findings the node findings of each member
+     */
+    record Home(Map<ScannedNode, List<Finding>> findings, Optional<ClusterResult.Count> count) {}
+
+    private final Map<Finding, Fix> fixes = new ConcurrentHashMap<>();
+    private final Interner interner;
+
+    RefusalForecast(Interner interner) {
+        this.interner = interner;
+    }
+
+    void add(Finding finding, Remedy.Steps steps) {
+        fixes.computeIfAbsent(finding, first -> new Fix(
+                steps.needs(),
+                steps.risk() == FixRisk.GUARDED,
+                FixObstacles.changesSshd(steps),
+                FixObstacles.isForCluster(steps),
+                !steps.needs().contains(Remedy.Need.ADMIN_KEY) && steps.changes().stream().anyMatch(RefusalForecast::risksVote)));
+    }
+
+    private static boolean risksVote(Change change) {
+        return change instanceof Change.Run run
+                ? !run.command().contains("fail2ban")
+                : change instanceof Change.Rescue || change.paths().anyMatch(path -> path.startsWith("/etc/pve/"));
+    }
+
+    /** Returns the findings of a node, or those of the cluster whose fixes run on that node. */
+    List<Finding> applied(List<Finding> findings, ScannedNode node, Home home, boolean ofCluster) {
+        return findings.stream()
+                .map(finding -> !finding.fixable() ? finding : Optional.ofNullable(fixes.get(finding))
+                        .flatMap(fix -> node.login().flatMap(login -> byLogin(fix, node, login))
+                                .or(() -> byMembers(fix, finding.check(), home))
+                                .or(() -> byQuorum(fix, node, home, !fix.isGuarded() && (ofCluster || fix.isShared()))))
+                        .map(refusal -> interner.intern(finding.refusedInAdvance(Clean.line(refusal.why(), 1000), refusal.instead())))
+                        .orElse(finding))
+                .toList();
+    }
+
+    private static Optional<Remedy.Refused> byLogin(Fix fix, ScannedNode node, LoginUsed login) {
+        if (fix.isGuarded() && node.assignment.target().local()) {
+            return Optional.of(FixObstacles.local(NODE));
+        }
+        if (fix.changesSshd() && login.otherServer().isPresent()) {
+            return login.otherServer().map(server -> FixObstacles.otherServer(NODE, server));
+        }
+        Policy policy = node.assignment.policy();
+        return fix.needs().contains(Remedy.Need.BREAK_GLASS)
+                        && FixObstacles.breakGlassUsers(policy, login).stream().allMatch("root"::equals)
+                        && policy.host().accountOf(login).isEmpty()
+                ? Optional.of(FixObstacles.onlyRoot(NODE))
+                : Optional.empty();
+    }
+
+    private static Optional<Remedy.Refused> byMembers(Fix fix, String check, Home home) {
+        Optional<Remedy.Refused> unread = fix.needs().contains(Remedy.Need.EVERY_MEMBER)
+                ? FixObstacles.unreadMembers(home.findings().keySet().stream().flatMap(member -> member.membership.stream()).toList())
+                : Optional.empty();
+        return unread.or(() -> home.findings().entrySet().stream()
+                .filter(member -> fix.isShared() && member.getValue().stream().anyMatch(finding -> finding.check().equals(check)
+                        && (finding.status() == Finding.Status.UNKNOWN || finding.resolution().orElse(null) == Resolution.DECISION)))
+                .map(member -> member.getKey().name())
+                .findFirst()
+                .map(name -> Remedy.refused(
+                        "the change affects every cluster member and is not safe on " + name,
+                        "resolve the result of this check on %s first".formatted(name))));
+    }
+
+    private static Optional<Remedy.Refused> byQuorum(Fix fix, ScannedNode node, Home home, boolean onlyWrites) {
+        return home.count()
+                .filter(count -> !count.quorate() || count.margin() < 1)
+                .flatMap(count -> node.source(ApiUsageHistory.NONE).then(MemberState.PROBE::read).toOptional())
+                .flatMap(state -> onlyWrites
+                        ? QuorumAssessment.againstWriting(state)
+                        : fix.risksVote() ? QuorumAssessment.against(state, Map.of()) : QuorumAssessment.againstReloading(state, Map.of()))
+                .map(why -> Remedy.refused(why, "restore the missing votes or add a QDevice; to accept the risk instead, run fix with --ignore-quorum"));
+    }
+}

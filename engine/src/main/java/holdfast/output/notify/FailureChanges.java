@@ -1,0 +1,111 @@
+package holdfast.output.notify;
+
+import holdfast.audit.check.Severity;
+import holdfast.audit.result.FaultChange;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.Fingerprint;
+import holdfast.audit.result.Run;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.Waiver;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Compares a failure with its notified state. What an older version did not store is looked up in earlier runs. */
+final class FailureChanges {
+
+    private final Optional<Run> baseline;
+    private final Supplier<Optional<Run>> previous;
+    private @Nullable List<Run> runs;
+    private @Nullable Map<String, Finding> earlier;
+
+    FailureChanges(Optional<Run> baseline, Supplier<Optional<Run>> previous) {
+        this.baseline = baseline;
+        this.previous = previous;
+    }
+
+    /** Across fingerprint versions, a failure has changed only if its severity is known to differ. */
+    boolean hasChanged(Condition now, String former) {
+        String before = FailureState.fingerprint(former);
+        String after = FailureState.fingerprint(now.state());
+        return Fingerprint.areComparable(before, after) ? !before.equals(after) : otherSeverity(now, former).isPresent();
+    }
+
+    boolean hasImproved(Condition now, String former) {
+        return change(now, former).isImprovement()
+                && otherSeverity(now, former).filter(old -> old.compareTo(now.severity().orElse(old)) < 0).isEmpty();
+    }
+
+    /** Returns the old and the new values, followed by the message. */
+    String describe(Condition now, String former) {
+        FaultChange change = change(now, former);
+        String values = change.isKnown()
+                ? change.describe()
+                : notified(now, former).map(Finding::message).filter(old -> !old.equals(now.message())).map("was: "::concat)
+                        .orElse("the earlier values were not recorded");
+        return Stream.of(otherSeverity(now, former).map(old -> "the severity was " + old.label()).orElse(""), values, "result: " + now.message())
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    /**
+     * Names the faults that have appeared under a waiver of the entire check.
+     *
+     * @param notified the state that the channel has for this check, if any
+     */
+    Optional<String> underWaiver(Condition now, Optional<String> notified) {
+        return notified.or(() -> lastSeen(now).map(old -> old.failing() && !old.undetermined() ? FailureState.of(old) : ""))
+                .flatMap(former -> {
+                    FaultChange change = change(now, former);
+                    if (!former.isEmpty() && !change.isKnown()) {
+                        return hasChanged(now, former) ? Optional.of(describe(now, former)) : Optional.empty();
+                    }
+                    return Optional.of(change.added())
+                            .filter(added -> !added.isEmpty())
+                            .map(added -> "%s; result: %s".formatted(Plural.list(added, 5), now.message()));
+                });
+    }
+
+    private static FaultChange change(Condition now, String former) {
+        return new FaultChange(FailureState.basis(former), FailureState.basis(now.state()));
+    }
+
+    private Optional<Severity> otherSeverity(Condition now, String former) {
+        return Fingerprint.severity(FailureState.fingerprint(former))
+                .or(() -> notified(now, former).map(Finding::severity))
+                .filter(old -> old != now.severity().orElse(old));
+    }
+
+    private Optional<Finding> notified(Condition now, String former) {
+        return Optional.ofNullable(earlier().get(now.check() + FailureState.fingerprint(former)));
+    }
+
+    /** A node that could not be read shows nothing about its faults. */
+    private Optional<Finding> lastSeen(Condition now) {
+        return runs().reversed().stream()
+                .flatMap(run -> Condition.findings(run, now.subject()))
+                .filter(finding -> finding.check().equals(now.check()) && finding.status() != Finding.Status.UNKNOWN)
+                .findFirst();
+    }
+
+    private List<Run> runs() {
+        if (runs == null) {
+            runs = Stream.concat(baseline.stream(), previous.get().stream()).toList();
+        }
+        return runs;
+    }
+
+    private Map<String, Finding> earlier() {
+        if (earlier == null) {
+            Map<String, Finding> found = new HashMap<>();
+            runs().stream().flatMap(Run::findings).filter(Finding::failing).forEach(finding -> found.put(finding.check() + finding.fingerprint(), finding));
+            earlier = found;
+        }
+        return earlier;
+    }
+}

@@ -1,0 +1,37 @@
+package holdfast.output.notify;
+
+import holdfast.audit.result.Basis;
+import holdfast.audit.result.Finding;
+import java.util.List;
+
+/**
+ * A failure as a channel remembers it: the fingerprint, then a line for each subject and detail. Older versions stored
+ * only the fingerprint.
+ */
+final class FailureState {
+
+    private static final String SUBJECT = "s ";
+    private static final String DETAIL = "d ";
+
+    private FailureState() {}
+
+    static String of(Finding finding) {
+        StringBuilder state = new StringBuilder(finding.fingerprint());
+        finding.basis().subjects().forEach(subject -> state.append('\n').append(SUBJECT).append(subject));
+        finding.basis().details().forEach(detail -> state.append('\n').append(DETAIL).append(detail));
+        return state.toString();
+    }
+
+    /** Returns the fingerprint of a failure, and any other state unchanged. */
+    static String fingerprint(String state) {
+        return state.split("\n", 2)[0];
+    }
+
+    static Basis basis(String state) {
+        return Basis.of(values(state, SUBJECT), values(state, DETAIL), List.of());
+    }
+
+    private static List<String> values(String state, String mark) {
+        return state.lines().filter(line -> line.startsWith(mark)).map(line -> line.substring(mark.length())).toList();
+    }
+}
