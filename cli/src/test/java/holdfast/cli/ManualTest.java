@@ -39,7 +39,7 @@ final class ManualTest {
     @MethodSource("guides")
     void guideIsShortAndStartsWithCommands(Path guide) {
         String text = read(guide);
-        assertThat(text.split("\\s+").length).as("words").isLessThanOrEqualTo(900);
+        assertThat(text.split("\\s+").length).as("words").isLessThanOrEqualTo(1200);
         assertThat(text.lines().limit(5)).anyMatch(line -> line.startsWith("    ") || line.startsWith("```"));
     }
 

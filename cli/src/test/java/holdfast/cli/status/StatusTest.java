@@ -98,4 +98,20 @@ final class StatusTest {
         assertThat(run.output().replaceAll("\\s+", " "))
                 .contains("policy.yml:1", "merge conflict", "history --from-nodes");
     }
+
+    @Test
+    void newerScanOfAnotherSeriesIsNamed() {
+        Replay replay = Replay.of(Replay.PVE9, directory);
+        replay.run("scan");
+        assertThat(replay.run("status", "--format", "json").json().get("newerScan").isNull()).isTrue();
+
+        replay.run("scan", "--series", "other");
+
+        assertThat(replay.run("status").out().replaceAll("\\s+", " ")).contains("--series other");
+    }
+
+    @Test
+    void missingInventoryIsAUsageError() {
+        assertThat(Program.in(directory).run("status", "-i", "nosuch.yml").code()).isEqualTo(2);
+    }
 }

@@ -1,5 +1,6 @@
 package holdfast.audit.drift;
 
+import holdfast.audit.result.WaiverReview;
 import holdfast.model.policy.Waiver;
 import holdfast.audit.result.FaultChange;
 import holdfast.audit.check.SkipReason;
@@ -90,6 +91,7 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
         private final boolean sameHosts;
         private final List<Difference> found = new ArrayList<>();
         private final List<String> notCompared = new ArrayList<>();
+private final boolean otherRequirements;
         private boolean acrossVersions;
 
         Comparer(Run before, Run after) {
@@ -98,6 +100,7 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
             this.checks = new LinkedHashSet<>(after.checks());
             this.checks.retainAll(new LinkedHashSet<>(before.checks()));
             this.sameHosts = before.context().limit().equals(after.context().limit());
+this.otherRequirements = hasOtherRequirements();
         }
 
         Drift compare(Baseline since) {
@@ -341,7 +344,21 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
             if (finding.unchecked()) {
                 return Difference.Kind.UNCHECKED;
             }
-            return hasOtherPolicy() ? Difference.Kind.ALLOWED : Difference.Kind.FIXED;
+            return otherRequirements ? Difference.Kind.ALLOWED : Difference.Kind.FIXED;
+        }
+
+        /** Another waiver or node also changes the policy's digest, but cannot make a check pass. */
+        private boolean hasOtherRequirements() {
+            List<String> old = before.context().policy().requirements();
+            List<String> now = after.context().policy().requirements();
+            if (old.isEmpty() || now.isEmpty() || waiversAndNodes(before).equals(waiversAndNodes(after))) {
+                return hasOtherPolicy();
+            }
+            return !old.containsAll(now) || (sameHosts && !now.containsAll(old));
+        }
+
+        private static List<?> waiversAndNodes(Run run) {
+            return List.of(run.context().limit(), run.waivers().stream().map(WaiverReview::waiver).toList(), run.nodes().stream().map(NodeResult::name).toList());
         }
 
         /** The digest covers only the selected hosts' policies. */
@@ -361,7 +378,7 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
             boolean same = comparable
                     ? former.fingerprint().equals(finding.fingerprint())
                     : former.severity() == finding.severity();
-            return same ? Optional.empty() : Optional.of(Difference.Kind.CHANGED);
+            return same && !(comparable && new FaultChange(former.basis(), finding.basis()).hasNewFault()) ? Optional.empty() : Optional.of(Difference.Kind.CHANGED);
         }
 
         private static String message(Difference.Kind kind, Finding former, Finding finding) {
@@ -373,7 +390,7 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
                             .map(waiver -> "%s (the waiver by %s expired after %s)"
                                     .formatted(finding.message(), waiver.owner(), waiver.expires()))
                             .orElse(
-                                    former.status() == Finding.Status.WAIVED && !(faults.isKnown() && !faults.added().isEmpty())
+                                    former.status() == Finding.Status.WAIVED && !faults.hasNewFault()
 ? finding.message() + " (the waiver was removed)"
                                             : finding.message());
                 case ACCEPTED -> finding.status() == Finding.Status.WAIVED

@@ -1,5 +1,6 @@
 package holdfast.audit.result;
 
+import java.util.regex.Pattern;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.model.policy.Waiver;
@@ -20,7 +21,7 @@ public record Subjects(List<String> faults, List<String> details) {
 
     private static final int LENGTH = 400;
 
-    /** The keys that repeat the policy or describe the circumstances of a fault, by check or area. */
+    /** The keys that repeat the policy or describe the circumstances of a fault, by area. */
     private static final Map<String, Set<String>> CIRCUMSTANCES = Map.of(
             "access", Set.of("allowed", "warn-days", "max-days", "min-keys", "required-for", "served-name", "setting"),
             "backup", Set.of("max-days", "max-hours", "other-jobs"),
@@ -38,6 +39,10 @@ public record Subjects(List<String> faults, List<String> details) {
             "privsep=true", "owner=true", "purpose=true", "administrator=false", "enable=false", "expired=true",
             "effective=false", "generic-name=false", "many-addresses=false");
 
+    /** The entries that are a fault only with another value. */
+    private static final Pattern HARMLESS = Pattern.compile(
+            "setting=.* (?:password|kbdinteractive)authentication no|(?:last-run-failed|issuer-missing)=false|(?:can-log-in|has-sudo)=true");
+
     private static final Set<String> CHANGING = Set.of(
             "updates.security", "updates.vulnerabilities", "updates.running", "logging.auth-failures",
             "host.brute-force", "access.root-daily-use", "cluster.latency", "time.skew");
@@ -54,12 +59,9 @@ public record Subjects(List<String> faults, List<String> details) {
         for (String entry : identity) {
             String[] parts = entry.split("=", 2);
             String value = parts.length == 1 ? "" : parts[1];
-            if (check.equals("firewall.exposure")) {
-                value = value.replace(" false ", " IPv4 ").replace(" true ", " IPv6 ");
-            }
             boolean hasAttributes = check.startsWith("access.") && ("\t" + value).contains("\tsubject=");
-            (circumstances.contains(parts[0]) ? details : faults)
-                    .add(parts[0] + " " + (hasAttributes ? withAttributes(value, details) : value));
+            (circumstances.contains(parts[0]) || HARMLESS.matcher(entry).matches() ? details : faults)
+                    .add(parts[0] + " " + (hasAttributes ? withAttributes(value, details) : readable(check, value)));
         }
         return new Subjects(faults.isEmpty() ? List.of("failure") : lines(faults), lines(details));
     }
@@ -74,6 +76,15 @@ public record Subjects(List<String> faults, List<String> details) {
             }
         }
         return Basis.of(faults, details, used);
+    }
+
+    private static String readable(String check, String value) {
+        return switch (check) {
+            case "firewall.exposure" -> value.replace(" false ", " IPv4 ").replace(" true ", " IPv6 ");
+            // A migration must not end the waiver for a guest.
+            case "backup.guests", "ha.fencing", "ha.state" -> value.replaceFirst("^((?:vm|ct):\\d+) \\S+", "$1");
+            default -> value;
+        };
     }
 
     private static String withAttributes(String value, List<String> details) {

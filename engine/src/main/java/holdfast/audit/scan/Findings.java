@@ -241,7 +241,7 @@ boolean hasCurrent = false;
  oldest = given.isBefore(oldest) ? given : oldest;
             }
         }
-        return oldest.equals(Instant.MAX) ? "" : (hasCurrent ? " (current, with some data as of " : " (as of ") + AS_OF.format(oldest.atOffset(ZoneOffset.UTC)) + " UTC)";
+        return oldest.equals(Instant.MAX) ? "" : (hasCurrent ? " (includes cached data as of " : " (as of ") + AS_OF.format(oldest.atOffset(ZoneOffset.UTC)) + " UTC)";
     }
 
     /** A waiver that names a fault takes precedence over one of the entire check. */

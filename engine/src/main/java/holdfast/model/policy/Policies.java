@@ -185,6 +185,11 @@ public final class Policies {
         return HexFormat.of().formatHex(digest.digest());
     }
 
+    /** A short digest of everything but the waivers, which cannot make a check pass. */
+    static String requirementsDigest(Policy policy) {
+        return Digests.sha256(digested(policy).replaceFirst("(?m)^waivers:.*", "")).substring(0, 16);
+    }
+
     /** Omits the later keys that have their default, so that a policy written before they existed keeps its digest. */
     private static String digested(Policy policy) {
         List<String> defaults = canonical(builtIn(policy.profile()).base());

@@ -33,12 +33,15 @@ final class FailureChanges {
     boolean hasChanged(Condition now, String former) {
         String before = FailureState.fingerprint(former);
         String after = FailureState.fingerprint(now.state());
-        return Fingerprint.areComparable(before, after) ? !before.equals(after) : otherSeverity(now, former).isPresent();
+        return Fingerprint.areComparable(before, after) ? !before.equals(after) || (!former.equals(now.state()) && change(now, former).hasNewFault()) : otherSeverity(now, former).isPresent();
     }
 
-    boolean hasImproved(Condition now, String former) {
-        return change(now, former).isImprovement()
-                && otherSeverity(now, former).filter(old -> old.compareTo(now.severity().orElse(old)) < 0).isEmpty();
+    Notification.Detail detail(Condition now, String former) {
+        FaultChange change = change(now, former);
+        if (!change.isKnown() || change.hasNewFault() || otherSeverity(now, former).filter(old -> old.compareTo(now.severity().orElse(old)) < 0).isPresent()) {
+            return Notification.Detail.NONE;
+        }
+        return change.isImprovement() ? Notification.Detail.IMPROVED : Notification.Detail.SAME_FAULTS;
     }
 
     /** Returns the old and the new values, followed by the message. */

@@ -73,6 +73,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         NONE,
         /** A changed failure has only lost faults. */
         IMPROVED,
+ /** A changed failure has the same faults, with other values. */
+ SAME_FAULTS,
         /** A failure is accepted by an exemption instead of a waiver. */
         EXEMPTED,
         /** A condition has ended because its check is skipped. */
@@ -124,7 +126,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             }
             int level = severity.map(Severity::ordinal).orElse(0);
             return switch (kind) {
-                case FAILING, WAIVED -> 10 + 2 * level;
+                case FAILING, WAIVED -> detail == Detail.SAME_FAULTS ? 2 : 10 + 2 * level;
                 case LOST, RUN_FAILED, MAINTENANCE -> 15;
                 case UNTOLD -> 4 + level;
                 case WAIVER_EXPIRED -> 3;
@@ -143,7 +145,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 case IMPROVED -> "improved";
                 case EXEMPTED -> "accepted";
                 case UNCHECKED -> "no longer checked";
-                case NONE -> plainDescription();
+                case NONE, SAME_FAULTS -> plainDescription();
             };
         }
 
@@ -238,7 +240,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             return former.equals(now.state()) ? Optional.empty() : Optional.of(began(now, Change.CHANGED, hasBaseline, now.message(), Detail.NONE));
         }
         return failures.hasChanged(now, former)
-                ? Optional.of(began(now, Change.CHANGED, hasBaseline, failures.describe(now, former), failures.hasImproved(now, former) ? Detail.IMPROVED : Detail.NONE))
+                ? Optional.of(began(now, Change.CHANGED, hasBaseline, failures.describe(now, former), failures.detail(now, former)))
                 : Optional.empty();
     }
 

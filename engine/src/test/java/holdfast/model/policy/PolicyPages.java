@@ -185,12 +185,13 @@ properties.put("subjects", nodes);
         }
         page.append("""
 
-                A waiver requires all five keys:
+                A waiver requires all keys except `subjects`:
 
                 | Key | Meaning |
                 | --- | --- |
                 | `check` | a check ID, or a glob such as `certificate.*` |
                 | `nodes` | one or more node names or globs; to waive a cluster finding, match the cluster name or all of its members |
+                | `subjects` | the accepted [faults](baselines.md#waivers), as `holdfast waive` writes them; without it, the entire check |
                 | `reason` | why the failure is accepted |
                 | `owner` | the person or team responsible |
                 | `expires` | the last day on which the waiver is valid, such as `2026-12-31` |

@@ -256,4 +256,13 @@ class NotificationTest {
                         more, firstLost.withoutEvents(Map.of()), Optional.empty(), Optional::empty, ALL)))
                 .containsExactly("pve1 newly failing sshd.root-login", "pve1 newly failing time.skew");
     }
+
+    @Test
+    void newFailurePrecedesAWaiverInTheSubjectAndTheText() {
+        Notification before = first(day(0, node("pve1", root(Status.FAIL), time(Status.PASS))));
+        Notification after = next(day(1, node("pve1", root(Status.WAIVED), time(Status.FAIL))), before);
+
+        assertThat(Notice.of("s", Optional.empty(), "desk", Optional.empty(), after, Runs.START).text())
+                .startsWith("holdfast: MEDIUM newly failing: time.skew on pve1 (also 1 waived)\n\n- MEDIUM pve1");
+    }
 }

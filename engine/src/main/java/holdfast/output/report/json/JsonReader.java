@@ -237,9 +237,7 @@ public final class JsonReader {
                                         ? new PolicySummary(
                                                 run.texts("profiles"),
                                                 run.texts("exemptions"),
-                                                run.optional("frameworks").isPresent()
-                                                        ? run.texts("frameworks")
-                                                        : List.of())
+                                                optionalTexts(run, "frameworks"), optionalTexts(run, "requirementDigests"))
                                         : PolicySummary.NONE),
                         run.at("selection").texts("checks"),
                         root.list("nodes", JsonReader::node),

@@ -126,6 +126,7 @@ public final class JsonReport {
         json.put("controller", run.context().controller());
         strings(json.putArray("inventory"), run.context().inventory());
         json.put("policyDigest", run.context().policyDigest());
+unlessEmpty(json, "requirementDigests", run.context().policy().requirements());
         if (!run.context().policy().profiles().isEmpty()) {
             strings(json.putArray("profiles"), run.context().policy().profiles());
             strings(json.putArray("exemptions"), run.context().policy().exemptions());

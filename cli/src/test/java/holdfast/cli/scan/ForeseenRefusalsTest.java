@@ -1,0 +1,59 @@
+package holdfast.cli.scan;
+
+import tools.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import java.io.IOException;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.stream.Stream;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import holdfast.cli.replay.Replay;
+
+final class ForeseenRefusalsTest {
+
+    @TempDir
+    private Path directory;
+
+    private JsonNode failure(Replay cluster, String check, String policy) throws IOException {
+        Path file = Files.writeString(directory.resolve("policy.yml"), policy);
+        return cluster.run("scan", "--checks", check, "--policy", file.toString(), "--format", "json").json().findParent("resolution");
+    }
+
+    private Replay withPasswords() {
+        return Replay.of(Replay.PVE9_FAULTY, directory).only("pve2").edit("pve2", "sshd.effective", text -> text.replace("00-0-faults", "50-faults"));
+    }
+
+    @Test
+    void sshdFixWithoutABreakGlassUserNeedsADecision() throws IOException {
+        Replay cluster = withPasswords();
+        assertThat(failure(cluster, "sshd.password-authentication", "{}").get("fixable").asBoolean()).isTrue();
+
+        JsonNode refused = failure(cluster, "sshd.password-authentication", "sshd: {break_glass: [root]}");
+
+        assertThat(refused.get("fixable").asBoolean()).isFalse();
+        assertThat(refused.get("resolution").asString()).isEqualTo("decision");
+        assertThat(refused.get("refusal").asString()).contains("sshd.break_glass");
+    }
+
+    @Test
+    void clusterWideFixNeedsEveryMember() throws IOException {
+        Replay cluster = Replay.of(Replay.PVE9, directory);
+        Stream.of("pve1", "pve2", "pve3").forEach(node -> cluster.edit(node, "firewall.state", text -> text.replace("enable: 1", "enable: 0")));
+        assertThat(failure(cluster, "firewall.enabled", "{}").get("fixable").asBoolean()).isTrue();
+
+        assertThat(failure(cluster.down("pve3"), "firewall.enabled", "{}").get("refusal").asString()).contains("pve3");
+    }
+
+    @Test
+    void fixLeavesAPartlyWaivedCheckAlone() throws IOException {
+        Replay cluster = withPasswords();
+        JsonNode subject = failure(cluster, "sshd.password-authentication", "{}").at("/subjects/0");
+
+        JsonNode partly = failure(cluster, "sshd.password-authentication",
+                "waivers: [{check: 'sshd.*', nodes: ['*'], subjects: [%s], reason: r, owner: o, expires: 2099-01-01}]".formatted(subject));
+
+        assertThat(partly.get("fixable").asBoolean()).isFalse();
+        assertThat(partly.get("refusal").asString()).contains("waived");
+    }
+}

@@ -1,0 +1,120 @@
+package holdfast.cli.scan;
+
+import java.util.Optional;
+import java.util.List;
+import holdfast.checks.Catalogue;
+import java.nio.file.Files;
+import tools.jackson.databind.JsonNode;
+import java.util.HashMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.function.Consumer;
+import holdfast.cli.replay.Replay;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.provider.ValueSource;
+import holdfast.checks.Library;
+import holdfast.output.notify.Topic;
+import tools.jackson.databind.node.ObjectNode;
+import holdfast.audit.result.Run;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.io.IOException;
+import holdfast.audit.result.ControlStatus;
+import holdfast.output.notify.Notification;
+import holdfast.audit.check.CheckRegistry;
+import java.nio.file.Path;
+import holdfast.output.report.json.JsonReader;
+import holdfast.audit.result.ControlEvidence;
+import holdfast.audit.drift.Drift;
+import holdfast.audit.drift.Difference;
+
+final class TypedReasonsTest {
+
+    @TempDir
+    private Path directory;
+
+    private JsonNode scan(String recording, String policy) throws IOException {
+        Path file = Files.writeString(directory.resolve("policy.yml"), policy);
+        return Replay.of(recording, directory).run("scan", "--policy", file.toString(), "--format", "json").json();
+    }
+
+    private static Run read(JsonNode report, Consumer<ObjectNode> edit) throws Exception {
+        JsonNode copy = report.deepCopy();
+        copy.findParents("fingerprint").forEach(finding -> edit.accept((ObjectNode) finding));
+        return JsonReader.run(copy.toString());
+    }
+
+    private static Run read(JsonNode report) throws Exception {
+        return read(report, finding -> {});
+    }
+
+    private static List<ControlEvidence> controls(Run run) {
+        CheckRegistry registry = Catalogue.registry();
+        return ControlEvidence.of(run, Library.read(List.of("iso27001"), registry).addTo(registry, List.of("iso27001")).frameworks().getFirst());
+    }
+
+    private static List<Notification.Event> events(Run before, Run after) {
+        return Notification.of(after, Map.of(), Optional.of(before), Optional::empty, EnumSet.allOf(Topic.class)).events();
+    }
+
+    private static List<?> decisions(Run before, Run after) {
+        return List.of(
+                controls(after),
+                after.findings().map(one -> List.of(one.reason(), one.exemption(), one.undetermined(), one.uncounted())).toList(),
+                Drift.between(before, after, "").differences().stream().map(one -> List.of(one.label(), one.subject(), one.check())).toList(),
+                events(before, after).stream().map(one -> List.of(one.description(), one.subject(), one.check())).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"reworded", "unknown: exempted by policy (a: b)", "collecting data", "new and not counted"})
+    void messagesDecideNeitherStatusesNorDriftNorNotifications(String text) throws Exception {
+        JsonNode one = scan(Replay.PVE9_FAULTY, "waivers: [{check: 'sshd.*', nodes: ['*'], reason: r, owner: o, expires: 2099-01-01}]");
+        JsonNode other = scan(Replay.PVE9, "checks_version: 2\ncluster: {require_quorum: false}");
+        Consumer<ObjectNode> reword = finding -> finding.put("message", text);
+
+        assertThat(events(read(one), read(other))).isNotEmpty();
+        assertThat(decisions(read(one, reword), read(other, reword))).isEqualTo(decisions(read(one), read(other)));
+        assertThat(decisions(read(other, reword), read(one, reword))).isEqualTo(decisions(read(other), read(one)));
+    }
+
+    @Test
+    void runWithoutTheTypedFieldsCausesNoDriftAndNoNotification() throws Exception {
+        JsonNode report = scan(Replay.PVE9_FAULTY, "waivers: [{check: 'sshd.*', nodes: ['*'], reason: r, owner: o, expires: 2099-01-01}]");
+        Run older = read(report, finding -> finding.remove(List.of("reason", "exemption", "subjects", "details", "waivedBy")));
+
+        assertThat(Drift.between(older, read(report), "").differences()).isEmpty();
+        assertThat(events(older, read(report))).isEmpty();
+        assertThat(controls(older)).isEqualTo(controls(read(report)));
+    }
+
+    @Test
+    void absentReplicationAndUnconfiguredChecksAreNoEvidence() throws Exception {
+        Map<String, ControlStatus> statuses = new HashMap<>();
+        controls(read(scan(Replay.PVE9, "profile: baseline"))).forEach(control -> control.checks().forEach((status, ids) -> ids.forEach(id -> statuses.put(id, status))));
+
+        assertThat(statuses)
+                .containsEntry("storage.replication", ControlStatus.NOTHING_TO_EXAMINE)
+                .containsEntry("storage.redundancy", ControlStatus.PARTIAL)
+                .containsEntry("logging.forwarding", ControlStatus.NOT_CONFIGURED)
+                .containsEntry("access.review", ControlStatus.NOT_CONFIGURED);
+    }
+
+    @Test
+    void weakerPolicyFixesNothing() throws Exception {
+        Run strict = read(scan(Replay.PVE9, "certificates: {require_trusted: true}\naccess: {review_days: 30}"));
+
+        Drift drift = Drift.between(strict, read(scan(Replay.PVE9, "profile: baseline")), "");
+
+        assertThat(drift.differences()).extracting(Difference::label).contains("no longer checked", "passing with the changed policy").doesNotContain("newly fixed");
+        assertThat(drift.counts().get("fixed")).isEqualTo(drift.count(Difference.Kind.ALLOWED) + drift.count(Difference.Kind.UNCHECKED));
+    }
+
+    @Test
+    void fixBesideANewWaiverIsAFix() throws Exception {
+        Run faulty = read(scan(Replay.PVE9_FAULTY, "profile: baseline"));
+        Run fixed = read(scan(Replay.PVE9, "waivers: [{check: time.skew, nodes: ['*'], reason: r, owner: o, expires: 2099-01-01}]"));
+
+        assertThat(Drift.between(faulty, fixed, "").differences()).extracting(Difference::kind).contains(Difference.Kind.FIXED).doesNotContain(Difference.Kind.ALLOWED);
+    }
+}

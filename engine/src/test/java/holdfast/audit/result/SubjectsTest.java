@@ -1,0 +1,48 @@
+package holdfast.audit.result;
+
+import org.junit.jupiter.api.Test;
+import java.time.LocalDate;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import static org.assertj.core.api.Assertions.assertThat;
+import holdfast.model.policy.Waiver;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class SubjectsTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            access.root-tokens    | root-token=expire=0;subject=root@pam!a      | root-token=expire=1800000000;subject=root@pam!a | true
+            access.root-tokens    | root-token=privsep=false;subject=root@pam!a | root-token=privsep=true;subject=root@pam!a      | true
+            access.root-tokens    | root-token=privsep=true;subject=root@pam!a  | root-token=privsep=false;subject=root@pam!a     | false
+            access.root-tokens    | root-token=subject=root@pam!ab              | root-token=subject=root@pam!a                   | false
+            access.token-sources  | new-address=address=a;subject=t             | new-address=address=a;address=b;subject=t       | false
+            sshd.crypto           | weak-algorithms=MACs a,b                    | weak-algorithms=MACs b                          | true
+            sshd.crypto           | weak-algorithms=MACs a,b                    | weak-algorithms=MACs b,c                        | false
+            cluster.member-login  | login-failed=pve1 pve2                      | login-failed=pve2 pve1                          | false
+            backup.guests         | no-backup=vm:100 pve1                       | no-backup=vm:100 pve2                           | true
+            firewall.exposure     | open-to-networks=TCP 80 nginx               | open-to-internet=TCP 80 nginx                   | false
+            """)
+    void waiverCoversOnlyTheSameOrASmallerFault(String check, String accepted, String later, boolean isCovered) {
+        Waiver waiver = new Waiver(check, List.of("*"), "r", "o", LocalDate.MAX, of(check, accepted).faults());
+
+        assertThat(of(check, later).under(List.of(waiver)).open().isEmpty()).isEqualTo(isCovered);
+    }
+
+    @Test
+    void longFaultsRemainDistinct() {
+        assertThat(of("a.b", "k=" + "x".repeat(500) + 1)).isNotEqualTo(of("a.b", "k=" + "x".repeat(500) + 2));
+    }
+
+    @Test
+    void changedExpiryIsShownAsDates() {
+        Basis before = of("access.root-tokens", "root-token=expire=0;subject=t").under(List.of());
+        Basis after = of("access.root-tokens", "root-token=expire=86400;subject=t").under(List.of());
+
+        assertThat(new FaultChange(before, after).describe()).isEqualTo("was: t expire=never; now: t expire=1970-01-02T00:00:00Z");
+    }
+
+    private static Subjects of(String check, String entry) {
+        return Subjects.of(check, List.of(entry.replace(';', '\t')));
+    }
+}
