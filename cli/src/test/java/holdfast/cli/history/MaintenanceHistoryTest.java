@@ -1,5 +1,8 @@
 package holdfast.cli.history;
 
+import java.time.ZoneOffset;
+import java.time.Clock;
+import holdfast.cli.replay.Replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
@@ -280,5 +283,17 @@ final class MaintenanceHistoryTest {
                     .containsExactly(first);
             assertThat(run("history", "verify").out()).contains("3 journals", "intact");
         }
+    }
+
+    @Test
+    void statusNamesTheNodesThatWereChangedAfterItsScan() throws JournalException {
+        Replay replay = Replay.of(Replay.PVE9, state);
+        new Program(Program.in(state).state(), ssh -> replay, Clock.fixed(Instant.parse("2026-11-22T01:30:00Z"), ZoneOffset.UTC)).run(replay.words("scan"));
+        start(0, "pve1 done");
+        assertThat(run("status", "--format", "json").json().get("changedSince")).isEmpty();
+
+        String later = start(0, "pve2 done", "pve3 gate");
+
+        assertThat(run("status").out()).contains(later + " changed pve2 after this scan");
     }
 }

@@ -21,7 +21,7 @@ final class ForeseenRefusalsTest {
     }
 
     private Replay withPasswords() {
-        return Replay.of(Replay.PVE9_FAULTY, directory).only("pve2").edit("pve2", "sshd.effective", text -> text.replace("00-0-faults", "50-faults"));
+        return Replay.of(Replay.PVE9, directory).fault("pve2", "sshd.").edit("pve2", "sshd.effective", text -> text.replace("00-0-faults", "50-faults"));
     }
 
     @Test
@@ -55,5 +55,12 @@ final class ForeseenRefusalsTest {
 
         assertThat(partly.get("fixable").asBoolean()).isFalse();
         assertThat(partly.get("refusal").asString()).contains("waived");
+    }
+
+    @Test
+    void fixThatWouldRiskTheQuorumNeedsADecision() throws IOException {
+        Replay cluster = Replay.of(Replay.PVE9_FAULTY, directory).only("pve2").edit("pve2", "sshd.effective", text -> text.replace("00-0-faults", "50-faults"));
+
+        assertThat(failure(cluster, "sshd.password-authentication", "{}").get("refusal").asString()).contains("would lose quorum");
     }
 }

@@ -181,13 +181,16 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
 
     /** Returns the nodes that were or may have been changed, or that a dry run would change. */
     public List<String> changedNodes() {
-        return planned().values().stream()
+        // A maintenance has no plans, and changes nothing before a node has passed the gate.
+        Stream<String> maintained = entries.stream()
+                .flatMap(entry -> entry instanceof Entry.Checkpoint point && !point.target().isEmpty() && !point.step().equals("gate") ? Stream.of(point.target()) : Stream.empty());
+        Stream<String> changed = planned().values().stream()
                 .filter(plan -> stateOf(plan.target())
                         .map(state -> state == Entry.State.APPLIED || state == Entry.State.UNCONFIRMED)
                         .orElseGet(
                                 () -> started().check() || !steps(plan.target()).isEmpty()))
-                .flatMap(plan -> plan.members().isEmpty() ? Stream.of(plan.node()) : plan.members().stream())
-                .distinct()
+                .flatMap(plan -> plan.members().isEmpty() ? Stream.of(plan.node()) : plan.members().stream());
+return Stream.concat(changed, maintained).distinct()
                 .sorted()
                 .toList();
     }
