@@ -1,5 +1,18 @@
 package holdfast.checks.guest;
 
+import holdfast.model.policy.Policies;
+import holdfast.audit.check.Evaluator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import holdfast.audit.check.FaultId;
+import java.util.List;
+import holdfast.model.proxmox.GuestSettings;
+import holdfast.testkit.ScriptNode;
+import org.junit.jupiter.api.io.TempDir;
+import holdfast.audit.check.Verdict;
+import java.nio.file.Path;
+import java.io.IOException;
+
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
@@ -73,5 +86,25 @@ final class IsolationTest {
                 .advising("remove pending mp0 from ct:302")
                 .notShowing("ct:300")
                 .notShowing("ct:301");
+    }
+
+    @Test
+    void otherHostDirectoryIsAnotherSubjectWithTheSameFingerprint(@TempDir Path root) throws IOException {
+        List<String> stick = identity(root, "/mnt/stick,mp=/data");
+        List<String> host = identity(root, "/,mp=/data");
+
+        assertThat(identity(root, "/mnt/stick,backup=0,mp=/data")).isEqualTo(stick).isNotEqualTo(host);
+        assertThat(stick).map(FaultId::unqualified).containsExactly("host-access=ct:200 mp0");
+    }
+
+    private static List<String> identity(Path root, String mount) throws IOException {
+        String output = new ScriptNode(root)
+                .file("/etc/pve/.members", "{}")
+                .file("/etc/pve/storage.cfg", "")
+                .file("/etc/pve/local/lxc/200.conf", "unprivileged: 1\nmp0: " + mount + "\n")
+                .run(GuestSettings.PROBE.commands().findFirst().orElseThrow())
+                .stdout();
+        assertThat(output).doesNotContain("/data");
+        return ((Verdict.Fail) Evaluator.node(new Isolation(), new FakeSource().outputs("guest.settings", output), Policies.builtIn("baseline").base())).identity();
     }
 }

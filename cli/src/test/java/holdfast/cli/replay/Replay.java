@@ -54,6 +54,7 @@ public final class Replay implements Connector {
     private final Recording recording;
     private final Path directory;
     private final Clock clock;
+    private volatile String user;
     private final Map<String, Map<String, Output>> outputs = new ConcurrentHashMap<>();
     private final Set<String> down = ConcurrentHashMap.newKeySet();
     private final Set<String> used = new ConcurrentSkipListSet<>();
@@ -164,6 +165,12 @@ public final class Replay implements Connector {
         return this;
     }
 
+    /** Replaces the user of the recorded logins. */
+ public Replay loggedInAs(String name) {
+ user = name;
+ return this;
+ }
+
     /** Makes the node refuse connections. */
     public Replay down(String node) {
         down.add(node);
@@ -248,7 +255,7 @@ public final class Replay implements Connector {
 
         @Override
         public String user() {
-            return node.user();
+            return user == null ? node.user() : user;
         }
 
         @Override

@@ -29,7 +29,7 @@ final class ForeseenRefusalsTest {
         Replay cluster = withPasswords();
         assertThat(failure(cluster, "sshd.password-authentication", "{}").get("fixable").asBoolean()).isTrue();
 
-        JsonNode refused = failure(cluster, "sshd.password-authentication", "sshd: {break_glass: [root]}");
+        JsonNode refused = failure(cluster.loggedInAs("root"), "sshd.password-authentication", "{}");
 
         assertThat(refused.get("fixable").asBoolean()).isFalse();
         assertThat(refused.get("resolution").asString()).isEqualTo("decision");
@@ -61,6 +61,7 @@ final class ForeseenRefusalsTest {
     void fixThatWouldRiskTheQuorumNeedsADecision() throws IOException {
         Replay cluster = Replay.of(Replay.PVE9_FAULTY, directory).only("pve2").edit("pve2", "sshd.effective", text -> text.replace("00-0-faults", "50-faults"));
 
-        assertThat(failure(cluster, "sshd.password-authentication", "{}").get("refusal").asString()).contains("would lose quorum");
+        assertThat(failure(cluster, "sshd.password-authentication", "{}").has("refusal")).isFalse();
+assertThat(failure(cluster, "sshd.password-authentication,cluster.*", "{}").get("refusal").asString()).contains("would lose quorum");
     }
 }

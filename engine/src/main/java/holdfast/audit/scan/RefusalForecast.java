@@ -101,6 +101,8 @@ final class RefusalForecast {
         return home.count()
                 .filter(count -> !count.quorate() || count.margin() < 1)
                 .flatMap(count -> node.source(ApiUsageHistory.NONE).then(MemberState.PROBE::read).toOptional())
+// A scan of selected checks can read too little for this decision.
+.filter(state -> state.votes().isKnown() && state.files().isKnown())
                 .flatMap(state -> onlyWrites
                         ? QuorumAssessment.againstWriting(state)
                         : fix.risksVote() ? QuorumAssessment.against(state, Map.of()) : QuorumAssessment.againstReloading(state, Map.of()))
