@@ -35,6 +35,7 @@ final class EveryFixRealTest {
     private static final Map<String, String> IRREVERSIBLE = Map.of(
             "access.unknown-privileges", "Proxmox VE does not accept the removed privileges again",
             "backup.script", "the withdrawn script damages pmxcfs and is never restored",
+            "certificate.served", "the former certificate was only in the memory of pveproxy",
             "cluster.member-login", "an undo would lock a member out, so the health check rolls it back");
 
     /** Fixes with an expensive setup, which their regression tests apply, undo and compare. */
@@ -68,7 +69,7 @@ final class EveryFixRealTest {
                         .formatted(cluster.node("pve1")
                                 .sh("head -n 1 ~ops/.ssh/authorized_keys")
                                 .strip())),
-        API(Release.BOOKWORM, "all", "certificate.served,certificate.names", EveryFixRealTest::certificateFaults),
+        API(Release.BOOKWORM, "all", "certificate.names", EveryFixRealTest::certificateFaults),
         REPOSITORIES(Release.TRIXIE, "pve1", "updates.possible", cluster -> {
             cluster.node("pve1").useEnterpriseRepositories();
             return "updates: { channel: no-subscription }";
@@ -130,7 +131,6 @@ final class EveryFixRealTest {
     }
 
     private static String certificateFaults(RealCluster cluster) {
-        cluster.node("pve1").staleServedCertificate();
         cluster.node("pve2").misnameNodeCertificate();
         return "{}";
     }
@@ -220,6 +220,7 @@ final class EveryFixRealTest {
     void irreversibleFixesAreApplied() throws JournalException {
         RealCluster cluster = SharedCluster.fresh(Release.TRIXIE);
         RealNode node = cluster.node("pve1");
+        node.staleServedCertificate();
         node.writeFile(WithdrawnScriptTest.PATH, WithdrawnScriptTest.RELEASED);
         node.sh("echo 'role:Look:VM.Audit,VM.Gaze:' >>/etc/pve/user.cfg");
         node.sh("sed 's/^pve2 /pve1 /' /etc/pve/nodes/pve2/ssh_known_hosts >/etc/pve/local/ssh_known_hosts");

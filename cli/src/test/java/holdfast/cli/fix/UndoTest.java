@@ -307,7 +307,7 @@ final class UndoTest extends OwnState {
 
     /** Fixes that cannot be undone. The undo must report that. */
     private static final Set<Case> IRREVERSIBLE =
-            EnumSet.of(Case.ROLE_OF_ANOTHER_VERSION, Case.KERNEL_ON_NO_BOOT_PARTITION);
+            EnumSet.of(Case.ROLE_OF_ANOTHER_VERSION, Case.KERNEL_ON_NO_BOOT_PARTITION, Case.CERTIFICATE_NOT_LOADED);
 
     /** Returns the problems of one case, or an empty list if the undo restored everything. */
     private List<String> problems(Case one) {

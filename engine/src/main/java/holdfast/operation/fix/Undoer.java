@@ -86,12 +86,14 @@ public final class Undoer {
             if (!incomplete && state.get() != Entry.State.APPLIED) {
                 continue;
             }
-            if (isIrreversible(entry)) {
+            // The rollback of an interrupted reload can still be completed.
+            if (isIrreversible(entry) && !(incomplete && entry.commands().isEmpty())) {
                 refusals.add(refused(
                         entry,
                         "this change cannot be undone: %s"
-                                .formatted(entry.commands().stream()
-                                        .map(Entry.CommandChange::purpose)
+                                .formatted(Stream.concat(
+                                                entry.commands().stream().map(Entry.CommandChange::purpose),
+                                                entry.reloads().stream().map(Entry.Purpose::purpose))
                                         .collect(Collectors.joining("; "))),
                         "if necessary, revert it manually; to see what was done: holdfast history %s"
                                 .formatted(run.id())));
@@ -120,10 +122,10 @@ public final class Undoer {
         return Stage.of(entry.target(), !entry.members().isEmpty());
     }
 
-    /** Whether the change consists only of commands that cannot be undone. */
+    /** Whether the change consists only of reloads, and of commands that cannot be undone. */
     static boolean isIrreversible(Entry.Planned entry) {
         return entry.files().isEmpty()
-                && !entry.commands().isEmpty()
+                && !(entry.commands().isEmpty() && entry.reloads().isEmpty())
                 && entry.commands().stream().allMatch(command -> command.undo().isBlank());
     }
 
