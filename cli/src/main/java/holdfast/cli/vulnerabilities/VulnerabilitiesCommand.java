@@ -1,5 +1,6 @@
 package holdfast.cli.vulnerabilities;
 
+import holdfast.output.download.FeedDownload;
 import holdfast.audit.scan.NodeReader;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -43,10 +44,12 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:no node is exposed, as far as the data covers it",
             "1:a node is exposed",
-            "2:usage, inventory or policy error; no node was contacted",
+            "2:usage, inventory or policy error, or no data; no node was contacted",
             "3:a result is unknown, even if a node is exposed"
         },
         footer = {
+            "",
+            "Without a network, use --data with a copy of " + FeedDownload.DEBIAN + ". A kernel's CVE id also needs this data, because it can affect other packages.",
             "",
             "Debian's data does not cover the packages that Proxmox builds; add your own advisories for those. A CVE id is also looked up in the changelogs of the installed Proxmox kernels. To include the check updates.vulnerabilities in scans, set vulnerability_download or vulnerability_data. See docs/guides/vulnerabilities.md.",
             "",
@@ -114,9 +117,7 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
         VulnerabilityData data = sources.vulnerabilityData(
                 options.location().or(() -> Optional.of(options.downloaded()).filter(Files::isDirectory)));
         boolean hasCve = ids.stream().anyMatch(id -> id.matches("(?i)CVE-.*"));
-        boolean changelogsSuffice = hasCve && options.location().isEmpty();
-        if (!changelogsSuffice
-                && data.advisories().isEmpty()
+        if (data.advisories().isEmpty()
                 && data.feeds().values().stream().noneMatch(Reading::isKnown)) {
             throw new UsageError(new TreeMap<>(data.feeds())
                             .descendingMap().values().stream()
@@ -125,7 +126,7 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
                                             : Stream.<String>empty())
                                     .findFirst()
                                     .orElse("there is no vulnerability data")
-                    + "; get it from Debian with --download, or name a copy with --data");
+                    + "; get it with --download, or without a network, use --data with a copy of " + FeedDownload.DEBIAN);
         }
         FleetExposure fleet = new FleetExposure(data, ids.stream().distinct().toList(), environment.now());
         Probe<InstalledPackages> probe = InstalledPackages.probe("", InstalledPackages::parse);

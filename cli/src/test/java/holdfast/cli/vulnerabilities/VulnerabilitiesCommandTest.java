@@ -1,5 +1,6 @@
 package holdfast.cli.vulnerabilities;
 
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
@@ -63,7 +64,7 @@ final class VulnerabilitiesCommandTest extends OwnState {
 
     @Test
     @Tag("integration")
-    void changelogsOfSignedAndUnsignedKernelsNeedNoData() throws IOException {
+    void changelogsOfSignedAndUnsignedKernelsSupplementTheData() throws IOException {
         try (SimulatedCluster cluster = TokenNodes.start(1)) {
             cluster.node(1)
                     .file("/state/packages", """
@@ -81,9 +82,16 @@ final class VulnerabilitiesCommandTest extends OwnState {
                     .file(
                             "/usr/share/doc/proxmox-kernel-6.8.12-12-pve/changelog.Debian.gz",
                             "proxmox-kernel-6.8 (6.8.12-12) bookworm; urgency=medium\n\n  * fix CVE-2026-1002\n");
-            assertThat(run(cluster, "CVE-2026-1001").code()).isZero();
-            assertThat(run(cluster, "CVE-2026-1002").out()).contains("6.8.12-12", "--reboot if-needed");
-            assertThat(run(cluster, "CVE-2026-1003").code()).isEqualTo(3);
+            Invocation withoutData = run(cluster, "CVE-2026-1001");
+            assertThat(withoutData.code()).isEqualTo(2);
+            assertThat(withoutData.err()).contains("--download", "--data", "tracker/data/json");
+
+            Path data = Files.writeString(directory.resolve("json"), """
+                    {"bash": {"CVE-2026-1": {"releases": {"bookworm": {"status": "resolved", "fixed_version": "1"}}}}}
+                    """);
+            assertThat(run(cluster, "CVE-2026-1001 --data " + data).code()).isZero();
+            assertThat(run(cluster, "CVE-2026-1002 --data " + data).out()).contains("6.8.12-12", "--reboot if-needed");
+            assertThat(run(cluster, "CVE-2026-1003 --data " + data).code()).isEqualTo(3);
         }
     }
 }
