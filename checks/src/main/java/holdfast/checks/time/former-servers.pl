@@ -5,6 +5,7 @@ sub timesyncd_servers {
     my %lists;
     for my $entry (grep { defined $_->[0] } systemd_settings("/etc/systemd/timesyncd.conf", "Time")) {
         my ($key, $value) = @$entry[0, 5];
+        $key = "NTP" if $key eq "Servers";    # Its former name still works.
         $lists{$key} = $value eq "" ? "" : ($lists{$key} // "") . " $value";
     }
     return map { "$_\tplain" } split " ", $lists{NTP} || $lists{FallbackNTP} || "";

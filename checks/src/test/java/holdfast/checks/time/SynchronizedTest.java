@@ -688,9 +688,9 @@ final class SynchronizedTest {
                                 .file("/etc/systemd/timesyncd.conf", "[Time]\nNTP=old.test\nFallbackNTP=spare.test\n")
                                 .file(
                                         "/etc/systemd/timesyncd.conf.d/corp.conf",
-                                        "[Time]\r\nNTP=\r\nNTP=a.test b.test\r\n"))
+                                        "[Time]\r\nNTP=\r\nNTP=a.test b.test\r\nServers=c.test\r\n"))
                 .fixedBy(steps -> assertThat(steps.written().toString())
-                        .contains("a.test", "b.test")
+                        .contains("a.test", "b.test", "c.test")
                         .doesNotContain("old.test", "spare.test"))
                 .under(TWO_SERVERS)
                 .fixedBy(steps -> assertThat(steps.notes())
