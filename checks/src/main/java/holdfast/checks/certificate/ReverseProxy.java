@@ -1,16 +1,18 @@
 package holdfast.checks.certificate;
 
+import java.util.stream.Stream;
+import java.security.cert.X509Certificate;
+import holdfast.remote.probe.SourceReader;
+import holdfast.model.proxmox.CertificateChain;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,14 +21,30 @@ import java.util.Set;
  * A socket of another program that may serve the node's certificate.
  *
  * @param unit its systemd service, or {@code -}
+ * @param status 0, {@link #TIMED_OUT}, or another value if it rejected every handshake
  */
-record ReverseProxy(String port, String program, String unit, List<Certificate> served, boolean timedOut) {
+record ReverseProxy(String port, String program, String unit, List<Handshake> handshakes, int status) {
 
+    /** The chain that a client gets for a server name. */
+    record Handshake(String name, Certificate leaf, CertificateChain chain) {
+
+        static Handshake parse(String text) {
+            String[] parts = text.split("roots:", 2);
+            List<Certificate> sent = Certificates.parse(parts[0]);
+            if (parts.length < 2 || sent.isEmpty()) {
+                throw new IllegalArgumentException("a served certificate is not readable");
+            }
+            return new Handshake(
+                    text.lines().findFirst().orElseThrow(), sent.getFirst(), CertificateChain.parse(parts[0], parts[1]));
+        }
+    }
+
+    private static final int TIMED_OUT = 124;
     private static final int ACME_LIFETIME_DAYS = 100;
 
     static final Probe<List<ReverseProxy>> PROBE = Probe.command(
             "proxmox.reverse-proxies",
-            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(ReverseProxy.class, "proxies.pl")),
+            Perl.command(SourceReader.code(SourceReader.ROOT_CAS) + ScriptFile.beside(ReverseProxy.class, "proxies.pl")),
             Duration.ofSeconds(30),
             output -> parse(Sections.parse(output.stdout())));
 
@@ -44,15 +62,51 @@ record ReverseProxy(String port, String program, String unit, List<Certificate> 
                             words[1].replaceFirst(".*:", ""),
                             words[2],
                             words[3],
-                            Certificates.parse(section.text()),
-                            !section.ok());
+                            Stream.of(section.text().split("(?m)^name ", -1))
+                                    .filter(text -> !text.isBlank())
+                                    .map(Handshake::parse)
+                                    .toList(),
+                            section.exit());
                 })
                 .distinct()
                 .toList();
     }
 
+    /** Returns why its certificates are not known. A proxy may reject all clients on one of a port's addresses. */
+    Optional<String> unread(List<ReverseProxy> all) {
+        if (status == TIMED_OUT) {
+            return Optional.of("%s on port %s timed out".formatted(program, port));
+        }
+        boolean isRead = status == 0
+                || all.stream()
+                        .anyMatch(other ->
+                                other.port.equals(port) && other.program.equals(program) && !other.handshakes.isEmpty());
+        return isRead
+                ? Optional.empty()
+                : Optional.of(
+                        "%s on port %s rejected the node's TLS handshakes; test it from a client: openssl s_client -connect NAME:%s"
+                                .formatted(program, port, port));
+    }
+
+    /** A default certificate does no harm beside one that matches the requested name. */
+    private Stream<Handshake> inUse() {
+        List<Handshake> matching =
+                handshakes.stream().filter(one -> one.leaf().isFor(one.name())).toList();
+        return (matching.isEmpty() ? handshakes : matching).stream();
+    }
+
+    /** Returns an expired CA that clients with these further root CAs need. */
+    Optional<Certificate> expiredIssuer(List<X509Certificate> roots, Instant now) {
+        return inUse().flatMap(one -> one.chain().trusting(roots).limitingIssuer().stream())
+                .filter(issuer -> issuer.notAfter().isBefore(now))
+                .findFirst();
+    }
+
     /** Returns a served certificate that one of the node's has replaced, or that has expired. */
     Optional<Certificate> outdated(Certificates files, Instant now) {
+        List<Certificate> served = handshakes.stream()
+                .flatMap(one -> Certificates.parse(one.chain().certificates()).stream())
+                .toList();
         List<Certificate> chain = Certificates.parse(files.chain().certificates());
         boolean hasOtherChain = files.served().matches(served::contains) && !served.containsAll(chain);
         return served.stream()
@@ -64,11 +118,9 @@ record ReverseProxy(String port, String program, String unit, List<Certificate> 
                         || files.node().matches(node -> isReplaced(old, node, false, now))
                         || files.served().matches(custom -> isReplaced(old, custom, files.acme(), now)))
                 .findFirst()
-                // An expired default certificate does no harm beside a valid one for the node's name.
-                .or(() -> served.stream()
-                        .filter(one -> !one.names().isEmpty())
-                        .max(Comparator.comparing(Certificate::notAfter))
-                        .filter(one -> one.notAfter().isBefore(now)));
+                .or(() -> inUse().map(Handshake::leaf)
+                        .filter(one -> one.notAfter().isBefore(now))
+                        .findFirst());
     }
 
     /** A proxy may order its own certificate for the same names. ACME clients renew with a third of the lifetime left. */

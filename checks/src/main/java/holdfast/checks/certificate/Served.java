@@ -10,6 +10,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.Certificates;
@@ -59,29 +60,40 @@ public final class Served implements Check.OfNode<Served.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         Verdict api = evaluateFixed(facts, policy);
+        String manual = api instanceof Verdict.Fail ? " [manual fix]" : "";
         Faults faults = new Faults();
         for (ReverseProxy proxy : facts.proxies().orElse(List.of())) {
-            proxy.outdated(facts.files(), facts.now())
-                    .ifPresent(old -> faults.add(
+            Optional<Certificate> outdated = proxy.outdated(facts.files(), facts.now());
+            outdated.ifPresent(old -> faults.add(
                             FaultId.of("proxy-not-reloaded", proxy.program(), proxy.port(), old.fingerprint()),
                             "%s on port %s serves %s %s%s"
                                     .formatted(
                                             proxy.program(),
                                             proxy.port(),
                                             old.notAfter().isBefore(facts.now())
-                                                    ? "a certificate that expired on"
+                                                    ? "a certificate for %s that expired on".formatted(old.names().isEmpty() ? old.subject() : Plural.list(old.names(), 3))
                                                     : "an earlier certificate of this node, valid until",
                                             old.notAfter().toString().substring(0, 10),
-                                            api instanceof Verdict.Fail ? " [manual fix]" : ""),
+                                            manual),
                             proxy.advice()));
+            proxy.expiredIssuer(policy.certificates().caFile().authorities(), facts.now())
+                    .filter(issuer -> !outdated.equals(Optional.of(issuer)))
+                    .ifPresent(issuer -> faults.add(
+                            FaultId.of("proxy-ca-expired", proxy.program(), proxy.port(), issuer.fingerprint()),
+                            "%s on port %s serves a chain whose CA %s (signed by %s) expired on %s%s"
+                                    .formatted(
+                                            proxy.program(),
+                                            proxy.port(),
+                                            issuer.subject(),
+                                            issuer.issuer(),
+                                            issuer.notAfter().toString().substring(0, 10),
+                                            manual),
+                            "get a renewed chain from the issuing CA; " + proxy.advice()));
         }
         Optional<String> unread = switch (facts.proxies()) {
             case Reading.Unknown<List<ReverseProxy>>(var why) -> Optional.of(why);
             case Reading.Known<List<ReverseProxy>>(var all) ->
-                all.stream()
-                        .filter(ReverseProxy::timedOut)
-                        .findFirst()
-                        .map(proxy -> "%s on port %s timed out".formatted(proxy.program(), proxy.port()));
+                all.stream().flatMap(proxy -> proxy.unread(all).stream()).findFirst();
         };
         return faults.failure("the node's current certificate on every port")
                 .map(proxies -> api instanceof Verdict.Fail own && proxies instanceof Verdict.Fail others

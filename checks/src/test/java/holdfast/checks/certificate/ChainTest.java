@@ -106,7 +106,7 @@ final class ChainTest {
     private static CheckBench behindProxy(CertificateNode node, String served, int status) {
         return bench(
                 new Served(),
-                node.proxies(section("proxy 127.0.0.1:443 nginx nginx.service", served, status))
+                node.proxies(section("proxy 127.0.0.1:443 nginx nginx.service", served.isEmpty() ? "" : "name -\n" + served + "roots:\n" + TRUSTED, status))
                         .source());
     }
 
@@ -122,6 +122,24 @@ final class ChainTest {
         behindProxy(new CertificateNode().custom(LEAF + VALID), LEAF + EXPIRED, 0)
                 .fails("nginx");
         behindProxy(new CertificateNode().custom(LEAF + VALID), LEAF + VALID, 0).passes();
+    }
+
+    @Test
+    void proxyFailsOnlyForAnExpiredCaThatClientsNeed() {
+        behindProxy(new CertificateNode(), LEAF + EXPIRED, 0).fails("CA CN=Issuing (signed by CN=Root) expired");
+        behindProxy(new CertificateNode(), LEAF + VALID + CROSS, 0).passes();
+    }
+
+    @Test
+    void proxyMayRejectAllClientsOnOneAddress() {
+        String sockets = section("proxy [::1]:443 nginx -", "", 1)
+                + section("proxy 127.0.0.1:PORT nginx -", "name -\n" + LEAF + "roots:")
+                + section("tested", "2");
+        String probe = "proxmox.reverse-proxies";
+
+        bench(new Served(), new CertificateNode().source().outputs(probe, sockets.replace(":PORT", ":443"))).passes();
+        bench(new Served(), new CertificateNode().source().outputs(probe, sockets.replace(":PORT", ":8443")))
+                .isUnknown("nginx on port 443 rejected");
     }
 
     @Test

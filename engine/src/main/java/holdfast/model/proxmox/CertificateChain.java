@@ -23,6 +23,15 @@ public record CertificateChain(List<X509Certificate> certificates, List<X509Cert
     private static final Comparator<X509Certificate> EXPIRY =
             Comparator.comparing(certificate -> certificate.getNotAfter().toInstant());
 
+    /** Parses two PEM texts. Only root CAs count in the node's store: an intermediate CA there does not help its clients. */
+    public static CertificateChain parse(String certificates, String store) {
+        return new CertificateChain(
+                Certificates.chain(certificates),
+                Certificates.chain(store).stream()
+                        .filter(root -> root.getSubjectX500Principal().equals(root.getIssuerX500Principal()))
+                        .toList());
+    }
+
     public CertificateChain trusting(List<X509Certificate> more) {
         return new CertificateChain(
                 certificates, Stream.concat(roots.stream(), more.stream()).toList());

@@ -59,7 +59,7 @@ public record Certificates(
     static final String NAME = "proxmox.certificates";
 
     static final String COMMAND = Perl.command(ClusterFiles.COMMON
-            + SourceReader.code(SourceReader.UNITS)
+            + SourceReader.code(SourceReader.UNITS, SourceReader.ROOT_CAS)
             + ScriptFile.beside(Certificates.class, "certificates.pl"));
     static final Duration LIMIT = Duration.ofSeconds(8);
 
@@ -94,13 +94,9 @@ public record Certificates(
                 name.map(own -> NodeNames.of(own, sections))
                         .orElseGet(() -> Reading.unknown("could not determine the node name from /etc/pve/local")),
                 sections.section("acme").map(Sections.Section::ok).orElse(false),
-                new CertificateChain(
-                        chain(sections.text(!absent && hasKey ? "pveproxy-ssl.pem" : "pve-ssl.pem")
-                                .orElse("")),
-                        // An intermediate CA in the node's store does not help its clients.
-                        chain(sections.text("roots").orElse("")).stream()
-                                .filter(root -> root.getSubjectX500Principal().equals(root.getIssuerX500Principal()))
-                                .toList()));
+                CertificateChain.parse(
+                        sections.text(!absent && hasKey ? "pveproxy-ssl.pem" : "pve-ssl.pem").orElse(""),
+                        sections.text("roots").orElse("")));
     }
 
     /** Returns the certificate that pveproxy should serve: the custom one if its key exists. */

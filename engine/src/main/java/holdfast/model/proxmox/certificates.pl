@@ -1,4 +1,4 @@
-# The certificates that a node may serve. Given: sections.pl, etc-pve.pl.
+# The certificates that a node may serve. Given: sections.pl, etc-pve.pl, root-cas.pl.
 mounted();
 my $folder = readlink "/etc/pve/local";
 section("local", $folder, defined $folder ? 0 : 1);
@@ -46,12 +46,8 @@ contents("resolv.conf", "/etc/resolv.conf", lines(qr/^(?:search|domain)\s/));
 my $named = (slurp("/etc/default/pveproxy") // "") =~ /^[ \t]*(?:export[ \t]+)?TLS_KEY_FILE=./m;
 
 # The root CAs that OpenSSL finds for a chain from another CA.
-my @chain = map { (slurp("/etc/pve/local/$_-ssl.pem") // "") =~ /(-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----)/g } qw(pveproxy pve);
-if (@chain > 1) {
-    my ($hashes) = output("sh", "-c", 'for one; do echo "$one" | openssl x509 -noout -issuer_hash; done', "sh", splice @chain, 0, 10);
-    my %files = map { my $hash = $_; map { ("/etc/ssl/certs/$hash.$_" => 1) } 0 .. 4 } $hashes =~ /^([0-9a-f]{8})$/mg;
-    section("roots", join "", map { certificates(needed($_)) } sort keys %files);
-}
+my @chain = map { pem_blocks(slurp("/etc/pve/local/$_-ssl.pem") // "") } qw(pveproxy pve);
+section("roots", root_cas(@chain)) if @chain > 1;
 
 # The last section marks the output as complete.
 section("pveproxy-ssl.key", "", $named || -e "/etc/pve/local/pveproxy-ssl.key" ? 0 : 1);

@@ -15,6 +15,7 @@ public enum SourceReader {
     LINES("lines"),
     LOGIN_AGENTS("login-agents"),
     PAM("lines", "pam"),
+    ROOT_CAS("root-cas"),
     SUDOERS("sudoers"),
     SYSTEMD_SETTINGS("lines", "systemd-settings"),
     UNITS("units");
