@@ -112,6 +112,11 @@ public final class Pem {
 
     /** A name and its key, for building chains. */
     public record Holder(String name, KeyPair key) {
+        public String privateKey() {
+            return "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n"
+                    .formatted(Base64.getEncoder().encodeToString(key.getPrivate().getEncoded()));
+        }
+
         public String signs(Holder other, Instant end, String... names) {
             return certificate(other.name, name, Duration.ofDays(730), end, other.key, key, names);
         }

@@ -102,7 +102,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
                     .advice(
                             facts.isIssuedByClusterCa()
                                     ? "check the node's clock, then: pvecm updatecerts --force && systemctl reload pveproxy"
-                                    : UPLOAD);
+                                    : "have the issuing CA correct the certificate or its chain, then " + UPLOAD);
         }
         if (facts.files().authority() instanceof Reading.Unknown<Certificate>(var why)) {
             return unknown("cannot determine whether the cluster CA issued the certificate on port %d: %s", port, why);

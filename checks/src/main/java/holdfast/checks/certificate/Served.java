@@ -42,11 +42,15 @@ public final class Served implements Check.OfNode<Served.Facts> {
 
     private static final Remedy.Steps RELOAD = Remedy.steps(ApiEndpoint.RELOAD).settlingWithin(ApiEndpoint.SETTLE);
 
+    private static final String STORE_KEY =
+            "store the certificate's key outside /etc/ssl/private, with the group www-data and mode 640, and name it in TLS_KEY_FILE;"
+                    + " then: chmod a+r /etc/default/pveproxy && systemctl reload pveproxy";
+
     private static final Change.Precondition KEY_READABLE = new Change.Precondition(
             "! grep -qs '^[^#]*TLS_KEY_FILE=.' /etc/default/pveproxy || setpriv --reuid www-data --regid www-data --clear-groups"
                     + " bash -c '. /etc/default/pveproxy && [ -r \"${TLS_KEY_FILE:-/dev/null}\" ]' >/dev/null 2>&1",
             "pveproxy runs as www-data, which cannot read /etc/default/pveproxy or the key in its TLS_KEY_FILE",
-            "let the group www-data read both files, and enter their directories");
+            STORE_KEY);
 
     @Override
     public Probe<Facts> probe(Policy policy) {
@@ -193,6 +197,11 @@ public final class Served implements Check.OfNode<Served.Facts> {
             return Remedy.refused(
                     "reloading pveproxy would load an expired certificate",
                     "fix %s: see certificate.expiry".formatted(file));
+        }
+        if (facts.files().keyUnusable()) {
+            return Remedy.refused(
+                    "reloading pveproxy could take the API down: its user www-data cannot read /etc/default/pveproxy or the key in TLS_KEY_FILE, or that key belongs to another certificate",
+                    STORE_KEY);
         }
         Remedy.Steps steps = RELOAD.noting("undo cannot restore the certificate that pveproxy has loaded now");
         return file.equals("pve-ssl.pem") ? steps : steps.given(KEY_READABLE);

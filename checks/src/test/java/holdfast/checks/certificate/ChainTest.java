@@ -100,7 +100,8 @@ final class ChainTest {
                 .tls("verify error:num=79:invalid CA certificate\n" + LEAF + VALID)
                 .text();
         bench(new Names(), new CertificateNode().custom(LEAF + VALID).source().outputs("proxmox.api-endpoint", api))
-                .fails("invalid CA certificate");
+                .fails("invalid CA certificate")
+                .advising("have the issuing CA correct");
     }
 
     private static CheckBench behindProxy(CertificateNode node, String served, int status) {

@@ -11,7 +11,6 @@ import holdfast.testkit.ScriptNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -53,8 +52,7 @@ final class ReverseProxyTest {
 
     /** Serves {@code site} for ui.example.com, and {@code others} for all other names. */
     private String tls(String site, String others, String options) throws IOException {
-        String key = "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n"
-                .formatted(Base64.getEncoder().encodeToString(SITE.key().getPrivate().getEncoded()));
+        String key = SITE.privateKey();
         new ScriptNode(root).file("/certs/site.pem", site + key).file("/others.pem", others + key);
         return start(("openssl s_server -www -accept 127.0.0.1:0 -cert others.pem -servername ui.example.com -cert2 certs/site.pem " + options)
                 .strip()

@@ -1,5 +1,12 @@
 package holdfast.checks.certificate;
 
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import holdfast.remote.probe.ProbeCommand;
+import holdfast.model.proxmox.Certificates;
+import holdfast.testkit.ScriptNode;
 import static holdfast.checks.certificate.CertificateNode.in;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -116,5 +123,24 @@ final class ServedTest {
     @Test
     void untrustedCertificateIsNotFixable() {
         on(node()).under("certificates: { require_trusted: true }").refusesToFix("that holdfast does not have");
+    }
+
+    @Test
+    @Tag("integration")
+    void reloadIsAdvisedOnlyIfTheNamedKeyIsReadableAndMatches(@TempDir Path root) {
+        Pem.Holder own = Pem.holder("CN=pve1");
+        ProbeCommand probe = Certificates.PROBE.commands().findFirst().orElseThrow();
+        ScriptNode files = new ScriptNode(root)
+                .program("setpriv", "shift 5; exec \"$@\"")
+                .file("/etc/default/pveproxy", "TLS_KEY_FILE='@ROOT@/own.key' # ours\n")
+                .file("/etc/pve/local/pveproxy-ssl.pem", own.signs(own, in(80)));
+        Supplier<CheckBench> scan = () -> bench(new Served(), node().source().gives(probe.name(), files.run(probe)));
+        scan.get().refusesToFix("TLS_KEY_FILE");
+
+        files.file("/own.key", own.privateKey());
+        scan.get().fixedBy(steps -> assertThat(steps.changes()).contains(ApiEndpoint.RELOAD));
+
+        files.file("/own.key", Pem.holder("CN=other").privateKey());
+        scan.get().refusesToFix("TLS_KEY_FILE");
     }
 }

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * @param custom {@code /etc/pve/local/pveproxy-ssl.pem}, uploaded or from ACME; empty if absent
  * @param customKey whether {@code pveproxy-ssl.key} exists or {@code TLS_KEY_FILE} names another key; without one,
  *     pveproxy ignores the certificate
+ * @param keyUnusable whether pveproxy cannot read the key in {@code TLS_KEY_FILE}, or it does not match {@code custom}
  * @param authority {@code /etc/pve/pve-root-ca.pem}
  * @param nodeName the node's directory name in {@code /etc/pve/nodes}; empty if it could not be read
  * @param names the node's names and addresses
@@ -43,6 +44,7 @@ public record Certificates(
         Reading<Certificate> node,
         Optional<Reading<Certificate>> custom,
         boolean customKey,
+        boolean keyUnusable,
         Reading<Certificate> authority,
         Optional<String> nodeName,
         Reading<NodeNames> names,
@@ -89,6 +91,7 @@ public record Certificates(
                         ? Optional.empty()
                         : Optional.of(sections.text("pveproxy-ssl.pem").then(text -> first("pveproxy-ssl.pem", text))),
                 hasKey,
+                !absent && sections.section("unusable-key").isPresent(),
                 sections.text("pve-root-ca.pem").then(text -> first("pve-root-ca.pem", text)),
                 name,
                 name.map(own -> NodeNames.of(own, sections))
