@@ -84,7 +84,7 @@ record ReverseProxy(String port, String program, String unit, List<Handshake> ha
         return isRead
                 ? Optional.empty()
                 : Optional.of(
-                        "%s on port %s rejected the node's TLS handshakes; test it from a client: openssl s_client -connect NAME:%s"
+                        "%s on port %s completed no TLS handshake with the node; test it from a client: openssl s_client -connect NAME:%s"
                                 .formatted(program, port, port));
     }
 

@@ -140,7 +140,7 @@ final class ChainTest {
 
         bench(new Served(), new CertificateNode().source().outputs(probe, sockets.replace(":PORT", ":443"))).passes();
         bench(new Served(), new CertificateNode().source().outputs(probe, sockets.replace(":PORT", ":8443")))
-                .isUnknown("nginx on port 443 rejected");
+                .isUnknown("nginx on port 443 completed no TLS handshake");
     }
 
     @Test

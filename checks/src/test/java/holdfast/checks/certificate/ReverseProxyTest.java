@@ -102,7 +102,7 @@ final class ReverseProxyTest {
 
     @Test
     void serverThatRejectsEveryHandshakeIsUnknown() throws IOException {
-        scan("docker-proxy", "", tls(VALID, VALID, "-tls1_2 -cipher aRSA")).isUnknown("docker-proxy on port 443 rejected");
+        scan("docker-proxy", "", tls(VALID, VALID, "-tls1_2 -cipher aRSA")).isUnknown("docker-proxy on port 443 completed no TLS handshake");
     }
 
     @Test
@@ -129,7 +129,7 @@ final class ReverseProxyTest {
         if (passes) {
             result.passes();
         } else {
-            result.isUnknown("rejected");
+            result.isUnknown("completed no TLS handshake");
         }
     }
 }
