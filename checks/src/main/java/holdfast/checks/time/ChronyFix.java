@@ -72,6 +72,10 @@ public final class ChronyFix {
     private static final String LIST_SERVERS =
             "list NTP servers in the policy, for example: time: { servers: [ntp.example.com] }";
 
+    /** After a failed key exchange, chrony waits ever longer, and "chronyc refresh" does not end that. */
+    private static final String RETRY_NTS =
+            "after repairing an NTS source, retry it without stepping the clock: systemctl restart chrony && chronyc makestep 1 0";
+
     private static final Duration WAIT = Duration.ofSeconds(60);
 
     /**
@@ -172,7 +176,7 @@ public final class ChronyFix {
                     Change.Precondition.unused(
                             query("obstacle"),
                             "the clock would not be synchronized within three minutes",
-                            "fix the time source or the route to its UDP port 123 (with NTS, also TCP port 4460) first; for a large offset, start chrony manually and let it slew the clock"));
+                            "fix the time source or the route to its UDP port 123 (with NTS, also TCP port 4460) first; for a large offset, start chrony manually and let it slew the clock; " + RETRY_NTS));
             changes.add(Change.Precondition.ends(
                     "the steady clock of the node and its running containers (neither rollback nor undo reverses a step)",
                     query("step")));
@@ -217,7 +221,8 @@ public final class ChronyFix {
                             "chrony is running but cannot reach or trust its sources, and the policy lists no others",
                             LIST_SERVERS,
                             "or allow UDP port 123 to the current sources: chronyc -n sources",
-                            "an NTS source also needs TCP port 4460, and blocks all plain sources while it fails: chronyc -N authdata"));
+                            "an NTS source also needs TCP port 4460, and blocks all plain sources while it fails: chronyc -N authdata",
+                            RETRY_NTS));
         }
         if (!isSynchronized() && !servers.isEmpty()) {
             switch (facts.chrony().readsSources()) {
