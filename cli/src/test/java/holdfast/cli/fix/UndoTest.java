@@ -369,6 +369,11 @@ final class UndoTest extends OwnState {
         assertUndone(Case.ADMIN_ACCOUNT);
     }
 
+    @Test
+    void undoOfAReloadIsRefused() throws InterruptedException, ExecutionException {
+        assertUndone(Case.CERTIFICATE_NOT_LOADED, Case.API_STOPPED_AND_CERTIFICATE_NOT_LOADED);
+    }
+
     /** {@link EveryFixRealTest} covers all other fixes, but containers have no boot loader. */
     @Test
     void kernelFixesAreUndone() throws InterruptedException, ExecutionException {
