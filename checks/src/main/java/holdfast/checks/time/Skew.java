@@ -109,9 +109,10 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
                     .remedy(
                             Remedy.refused(
                                     "aligning the clocks immediately would make the time jump, which HA and Ceph treat as a fault",
-                                    "fix time.synchronized on %s and %s, with the same time.servers for all members: holdfast fix --checks time.synchronized"
-                                            .formatted(slow.node(), fast.node()),
-                                    "wait for chrony to slew the clocks, then scan again; never step the clock of a running member"));
+                                    "if time.synchronized fails, fix it first: holdfast fix --checks time.synchronized",
+"compare the time sources of %s and %s: chronyc -n sources".formatted(slow.node(), fast.node()),
+"if they differ, configure the same sources in /etc/chrony, comment out makestep in chrony.conf until the clocks agree, and restart chrony: systemctl restart chrony",
+"wait for chrony to slew the clocks, then scan again; never step the clock of a running member"));
         }
         if (most > limit && uncertainty <= limit) {
             return unknown(

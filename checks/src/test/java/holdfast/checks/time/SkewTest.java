@@ -99,4 +99,11 @@ final class SkewTest {
     void clocksAreNeverStepped() {
         bench(new Skew(), at(0, 10), at(700, 10)).refusesToFix("would make the time jump");
     }
+
+    @Test
+    void adviceCoversMembersThatAreSynchronizedToDifferentSources() {
+        bench(new Skew(), at(0, 10), at(3000, 10))
+                .advising("compare the time sources of pve1 and pve2: chronyc -n sources")
+                .advising("comment out makestep");
+    }
 }
