@@ -157,6 +157,7 @@ public final class Votes implements Check.OfCluster<MemberState> {
                                     .collect(Collectors.joining(", "))));
             advice.add("on %s: systemctl status corosync-qdevice; corosync-qdevice-tool -sv"
                     .formatted(Views.names(without)));
+            advice.add("if the client is stopped, start it: systemctl enable --now corosync-qdevice");
             advice.add("on the QDevice host: systemctl status corosync-qnetd; corosync-qnetd-tool -l");
         }
         if (why.isEmpty()) {

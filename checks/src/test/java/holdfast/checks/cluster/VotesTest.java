@@ -87,6 +87,7 @@ final class VotesTest {
                         Severity.HIGH,
                         "pve2 counts only 2 of 3 votes as present: the QDevice's vote is not counted on pve2 (client not registered)")
                 .advising("on pve2: systemctl status corosync-qdevice")
+                .advising("systemctl enable --now corosync-qdevice")
                 .advising("systemctl status corosync-qnetd");
         bench(
                         new Votes(),
