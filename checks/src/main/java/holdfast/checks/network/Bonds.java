@@ -131,7 +131,7 @@ public final class Bonds implements Check.OfNode<Bonds.Facts> {
                 "%s has %d of %d working members: %s"
                         .formatted(bond.name(), bond.working(), bond.expected(), String.join(", ", reasons)),
                 absent > 0
-                        ? "compare /etc/network/interfaces with the existing interfaces: ip -br link"
+                        ? "correct the bond's members in /etc/network/interfaces to the names that 'ip -br link' shows, then apply the file: ifreload -a"
                         : "check the cables and switch ports: "
                                 + (bond.mode().equals("ovs")
                                         ? "ovs-appctl bond/show " + Shell.word(bond.name())

@@ -189,7 +189,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         List<String> advice = new ArrayList<>();
         switch (path) {
             case UNFILTERED, SHARED_NETWORK -> {
-                advice.add("move the guests to a VLAN or bridge on which the node has no address");
+                advice.add("move the guests to a VLAN or bridge on which the node has no address, not even an IPv6 link-local one");
                 if (path == Path.UNFILTERED) {
                     advice.add(
                             "or enable the firewall and close the ports that it leaves open: see firewall.enabled and firewall.exposure");
@@ -203,7 +203,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
             }
             case NAT ->
                 links.forEach(link -> advice.add(
-                        "drop forwarded connections to each member, and add the same command as a post-up line in /etc/network/interfaces: iptables -I FORWARD -i %s -d MEMBER_ADDRESS -m conntrack --ctstate NEW -j DROP"
+                        "drop forwarded connections to every address of each member, and add the same command as a post-up line in /etc/network/interfaces: iptables -I FORWARD -i %s -d MEMBER_ADDRESS -m conntrack --ctstate NEW -j DROP"
                                 .formatted(Shell.word(link))));
             case LINK_LOCAL -> {
                 advice.add(

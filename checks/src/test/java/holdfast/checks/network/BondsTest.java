@@ -105,4 +105,9 @@ final class BondsTest {
                                 1, 2, "192.0.2.11 1500 bond0.5 bond0\n198.51.100.11 1500 bond0.6 bond0", bond, ""))
                 .fails("every corosync link uses bond0");
     }
+
+    @Test
+    void adviceForMissingMemberAppliesTheCorrection() {
+        bench(new Bonds(), node(1, "bond0 2 active-backup eno1=up")).advising("apply the file: ifreload -a");
+    }
 }

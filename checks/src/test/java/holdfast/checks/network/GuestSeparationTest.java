@@ -97,6 +97,7 @@ final class GuestSeparationTest {
                         Severity.MEDIUM,
                         "guests on vmbr0 can reach these node ports, and no firewall rule blocks them: 22 (sshd), 5405 (corosync), 8006 (pveproxy)")
                 .showing("from guests 100, 101")
+                .advising("not even an IPv6 link-local one")
                 .advising("see firewall.enabled")
                 .offersNoFix();
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr0\n")
@@ -147,6 +148,7 @@ final class GuestSeparationTest {
                 .failsAs(
                         Severity.MEDIUM,
                         "guests on vmbr1 can reach other cluster members (172.29.77.12 port 22, 172.29.77.12 port 8006)")
+                .advising("every address of each member")
                 .advising("iptables -I FORWARD -i vmbr1");
         rules = rules.replace(
                 "-A FORWARD -j",
