@@ -57,7 +57,7 @@ record NetworkConfig(
             String key = words.getFirst();
             List<String> values = words.subList(1, words.size());
             boolean isKnown;
-            if (key.matches("auto|allow-\\w+")) {
+            if (key.matches("auto|allow-[\\w.-]+")) {
                 auto.addAll(key.matches("auto|allow-(?:auto|hotplug|ovs)") ? values : List.of());
                 continue;
             }

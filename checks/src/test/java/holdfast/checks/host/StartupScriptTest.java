@@ -118,4 +118,11 @@ final class StartupScriptTest {
         node().file("/sys/class/net/link1/type", "65534\n");
         check().passes();
     }
+
+    @Test
+    void allowLineOfABridgeWithAHyphenIsRecognized() throws IOException {
+        node().file("/etc/network/interfaces.d/ovs", "allow-br-prv patch0\n");
+
+        check().passes("GRUB boots");
+    }
 }

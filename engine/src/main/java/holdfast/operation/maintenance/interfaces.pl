@@ -9,7 +9,7 @@ sub named {
             my ($directory, $suffix) = ($file =~ s{[^/]*$}{}r, $key eq "source" ? "" : "/*");
             push @names, map { named($_, $depth + 1) } grep { -f } map { glob((m{^/} ? "" : $directory) . $_ . $suffix) } @values;
         }
-        push @names, @values if $key =~ /^(?:auto|iface|allow-\w+)$/ || $key =~ /(?:ports|slaves|bonds|raw.device)$/;
+        push @names, @values if $key =~ /^(?:auto|iface|allow-[\w.-]+)$/ || $key =~ /(?:ports|slaves|bonds|raw.device)$/;
     }
     # A VLAN such as eno1.5 needs eno1.
     return map { ($_, s/[.:]\w+$//r) } @names;

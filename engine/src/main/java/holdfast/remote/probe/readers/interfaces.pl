@@ -19,7 +19,7 @@ sub interface_lines {
 
 sub interface_row {
     my ($key, $values) = @_;
-    return "$key $values\n" =~ s/ #.*//r if $key =~ /^(?:auto|allow-\w+|iface|address|bridge-ports)$/ || $key =~ /^(?:(?:bond-)?slaves|bond-master|vlan-raw-device)$/ || $key =~ /^ovs-(?:ports|bonds|type)$/;
+    return "$key $values\n" =~ s/ #.*//r if $key =~ /^(?:auto|allow-[\w.-]+|iface|address|bridge-ports)$/ || $key =~ /^(?:(?:bond-)?slaves|bond-master|vlan-raw-device)$/ || $key =~ /^ovs-(?:ports|bonds|type)$/;
     my $adds = qr/\bip (?:-[46] )?a\w* (?:add|replace) (?:dev \S+ )?/;
     my ($address) = $key =~ /^(?:pre-|post-)?up$/ ? $values =~ m{$adds([0-9a-fA-F.:/]+)} : ();
     return defined $address ? "address $address\n" : substr($key, 0, 40) . "\n";
