@@ -61,7 +61,7 @@ final class ChangeReport {
      */
     int finish(Run run, int code, Archive archive, List<RunOptions.ReportFile> files, Runnable console) {
         journaled.end(code).ifPresent(journaled.fleet().notices());
-        archive.save(run, Optional.of(run.id()));
+        archive.save(run, journaled.fleet().hosts(), Optional.of(run.id()));
         Function<ReportFormat, ReportModel> report = format -> options.heading.on(
                 ReportData.of(registry, archive, run, Optional.empty(), format).withCheckOptions(typed.checkOptions()));
         options.printed().ifPresentOrElse(format -> RunOptions.print(screen, format, report.apply(format)), console);

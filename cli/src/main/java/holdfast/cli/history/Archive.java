@@ -5,13 +5,17 @@ import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.StoreOptions;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
 import holdfast.model.access.ApiUse;
+import holdfast.model.policy.PolicyText;
 import holdfast.operation.journal.JournalEnd;
 import holdfast.operation.journal.JournalException;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
 import holdfast.remote.cached.ApiUsageHistory;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -126,12 +130,12 @@ public final class Archive implements AutoCloseable {
     }
 
     /**
-     * Stores a run. Errors are reported and do not discard the run's result.
+     * Stores a run with the policy of its hosts. Errors are reported and do not discard the run's result.
      *
      * @param journal the ID of its journal, if any
      */
-    public void save(Run run, Optional<String> journal) {
-        save(journal, (open, end) -> open.add(run, end));
+    public void save(Run run, List<Host> hosts, Optional<String> journal) {
+        save(journal, (open, end) -> open.add(run, end, PolicyText.of(Inventory.policies(hosts))));
     }
 
     /** Stores an operation that has a journal but no findings. */

@@ -10,6 +10,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.ShardAssignment;
+import holdfast.model.policy.PolicyText;
 import holdfast.output.store.IncompleteRound;
 import holdfast.output.store.ShardRound;
 import holdfast.output.store.Shards;
@@ -101,7 +102,7 @@ public final class ShardedRun {
      * Stores a shard's results, and the merged run if this shard finished last. Errors are reported and do not discard
      * the shard's result.
      */
-    public StoreResult storeShard(ShardRound round, Shard shard, Run part, ShardMerge.Checks checks) {
+    public StoreResult storeShard(ShardRound round, Shard shard, Run part, List<Host> allHosts, ShardMerge.Checks checks) {
         if (store.isEmpty()) {
             return StoreResult.NOTHING_YET;
         }
@@ -124,6 +125,7 @@ public final class ShardedRun {
                         mismatch(parts).ifPresent(lacking::add);
                         return merge.run();
                     },
+                    PolicyText.of(Inventory.policies(allHosts)),
                     notices.environment().now());
             if (joined.isEmpty()) {
                 return StoreResult.NOTHING_YET;

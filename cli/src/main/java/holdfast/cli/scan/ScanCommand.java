@@ -212,7 +212,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             Optional<Drift> drift = reference.map(found -> Drift.between(found.run(), run, found.what()));
             // Look up the last run before this one is stored.
             Optional<Drift> compared = drift.or(() -> sinceLastRun(archive, run, files, shard.map(part -> hosts)));
-            ShardedRun.StoreResult stored = store(archive, run, shard, registry);
+            ShardedRun.StoreResult stored = store(archive, run, selected, shard, registry);
             archive.saveApiUsage(scanned.uses());
             Function<ReportFormat, ReportModel> reported = format -> options.heading.on(
                     ReportData.of(registry, archive, run, format == ReportFormat.JSON ? drift : compared, format)
@@ -258,16 +258,17 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         return (!summary.isWanted(run.context().series()) || notifier.summarize(archive, run)) && isSent;
     }
 
-    private ShardedRun.StoreResult store(Archive archive, Run run, Optional<Shard> shard, CheckRegistry registry) {
+    private ShardedRun.StoreResult store(Archive archive, Run run, List<Host> hosts, Optional<Shard> shard, CheckRegistry registry) {
         if (shard.isPresent()) {
             return archive.shards()
                     .storeShard(
                             shards.round(shard.get(), run.context().series()),
                             shard.get(),
                             run,
+                            hosts,
                             ShardOptions.checks(registry));
         }
-        archive.save(run, Optional.empty());
+        archive.save(run, hosts, Optional.empty());
         return new ShardedRun.StoreResult(Optional.of(run), Optional.empty());
     }
 

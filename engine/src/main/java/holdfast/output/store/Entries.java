@@ -31,7 +31,7 @@ final class Entries {
         this.connection = connection;
     }
 
-    ChainEntry insert(Run run, ChainEntry.Kind kind, Optional<JournalEnd> journal) throws SQLException, StoreException {
+    ChainEntry insert(Run run, ChainEntry.Kind kind, Optional<JournalEnd> journal, String policy) throws SQLException, StoreException {
         if (Sql.number(
                         connection,
                         "SELECT count(*) FROM entry WHERE run = ? AND kind IN ('run', 'operation')",
@@ -44,7 +44,7 @@ final class Entries {
         RunWriter.Written written;
         try (RunWriter writer =
                 new RunWriter(connection, database, seq, run.context().series())) {
-            written = kind == ChainEntry.Kind.RUN ? writer.write(run) : new RunWriter.Written("", "", 0);
+            written = kind == ChainEntry.Kind.RUN ? writer.write(run, policy) : new RunWriter.Written("", "", 0);
         }
         ChainEntry link = new ChainEntry(
                         seq,
@@ -53,7 +53,7 @@ final class Entries {
                         run.context().series(),
                         run.command(),
                         run.startedAt().toEpochMilli(),
-                        JsonParts.head(run),
+                        StoredPolicy.linked(JsonParts.head(run), policy),
                         written.roster(),
                         written.contents(),
                         written.findings(),

@@ -61,7 +61,7 @@ final class EntryBodies {
         return all;
     }
 
-    private static JsonNode read(ChainEntry link) throws StoreException {
+    static JsonNode read(ChainEntry link) throws StoreException {
         try {
             return JsonMapper.shared().readTree(link.body());
         } catch (JacksonException e) {

@@ -84,8 +84,11 @@ final class RunWriter implements AutoCloseable {
     /** The summary of a run's findings that goes into its chain entry. */
     record Written(String roster, String contents, long findings) {}
 
-    Written write(Run run) throws SQLException, StoreException {
+    Written write(Run run, String policy) throws SQLException, StoreException {
         load();
+        if (!policy.isEmpty()) {
+            writePolicy(policy.getBytes(StandardCharsets.UTF_8));
+        }
         writeDefaults(Defaults.choose(run.nodes(), this::digest));
         MessageDigest contents = Digest.sha256();
         StringBuilder roster = new StringBuilder();
@@ -102,6 +105,14 @@ final class RunWriter implements AutoCloseable {
         write(some, contents, roster);
         flush(SHARING_THRESHOLD);
         return new Written(roster.toString(), Digest.finished(contents).hex(), findings[0]);
+    }
+
+    private void writePolicy(byte[] text) throws SQLException, StoreException {
+        hold(List.of(StoredPolicy.SUBJECT));
+        Digest digest = Digest.of(text);
+        put(subject(StoredPolicy.SUBJECT), StoredPolicy.ITEM, digest, () -> text, () -> digest);
+        // It is stored in full, because it is looked up by its digest.
+        flush(0);
     }
 
     private void writeDefaults(Map<String, Finding> common) throws SQLException, StoreException {

@@ -124,7 +124,12 @@ public final class Store implements AutoCloseable {
      * @throws StoreException if the run cannot be written or already exists, in which case nothing is stored
      */
     public StoredRun add(Run run, Optional<JournalEnd> journal) throws StoreException {
-        return add(run, ChainEntry.Kind.RUN, journal);
+        return add(run, journal, "");
+    }
+
+    /** The same, with the text of the run's effective policy. */
+    public StoredRun add(Run run, Optional<JournalEnd> journal, String policy) throws StoreException {
+        return add(run, ChainEntry.Kind.RUN, journal, policy);
     }
 
     /**
@@ -143,13 +148,12 @@ public final class Store implements AutoCloseable {
                         run.checks(),
                         List.of(),
                         List.of()),
-                ChainEntry.Kind.OPERATION,
-                journal);
+                ChainEntry.Kind.OPERATION, journal, "");
     }
 
-    private StoredRun add(Run run, ChainEntry.Kind kind, Optional<JournalEnd> journal) throws StoreException {
+    private StoredRun add(Run run, ChainEntry.Kind kind, Optional<JournalEnd> journal, String policy) throws StoreException {
         entries.validateId(run.id());
-        ChainEntry added = transactions.writing("written", () -> entries.insert(run, kind, journal));
+        ChainEntry added = transactions.writing("written", () -> entries.insert(run, kind, journal, policy));
         chainHead.record(added.seq(), added.digest());
         // Build the result from memory, because reading the run back takes longer than writing it.
         return entries.stored(
@@ -239,6 +243,11 @@ public final class Store implements AutoCloseable {
             Collections.reverse(runs);
             return List.copyOf(runs);
         });
+    }
+
+    /** Returns the text of a run's effective policy; empty if it was not stored or is damaged. */
+    public Optional<String> policy(String id) throws StoreException {
+        return transactions.reading("read", () -> StoredPolicy.read(connection, entries.resolved(id)));
     }
 
     public Chronology chronology() throws StoreException {

@@ -766,7 +766,7 @@ abstract class StoreContract {
         try (Store store = open()) {
             assertThat(store.shards().addPart(round, 3, part(3, 1), NOW)).containsExactly(1, 2);
             assertThat(store.shards().addPart(round, 1, part(1, 1), NOW)).containsExactly(2);
-            assertThat(store.shards().join(round, StoreContract::joined, NOW)).isEmpty();
+            assertThat(store.shards().join(round, StoreContract::joined, "policy", NOW)).isEmpty();
             assertThat(store.list(RunFilter.ALL)).isEmpty();
             assertThat(store.shards().addPart(round, 1, part(1, 2), NOW))
                     .as("the shard is rerun after being killed")
@@ -774,7 +774,7 @@ abstract class StoreContract {
             assertThat(store.shards().addPart(round, 2, part(2, 1), NOW)).isEmpty();
 
             Run complete = store.shards()
-                    .join(round, StoreContract::joined, NOW)
+                    .join(round, StoreContract::joined, "policy", NOW)
                     .orElseThrow()
                     .run();
             assertThat(complete.nodes())
@@ -788,8 +788,9 @@ abstract class StoreContract {
                     .contains(tuple(
                             part(1, 2).nodes().getFirst().name(),
                             part(1, 2).nodes().getFirst().durationMillis()));
+            assertThat(store.policy(complete.id())).contains("policy");
             assertThat(JsonReport.render(store.read(complete.id()))).isEqualTo(JsonReport.render(complete));
-            assertThat(store.shards().join(round, StoreContract::joined, NOW)).isEmpty();
+            assertThat(store.shards().join(round, StoreContract::joined, "policy", NOW)).isEmpty();
             assertThat(store.list(RunFilter.ALL)).hasSize(1);
             assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
         }
@@ -804,7 +805,7 @@ abstract class StoreContract {
             shards.add(() -> {
                 try (Store store = open()) {
                     store.shards().addPart(round, shard, part(shard, 1), NOW);
-                    return store.shards().join(round, StoreContract::joined, NOW);
+                    return store.shards().join(round, StoreContract::joined, "policy", NOW);
                 }
             });
         }
@@ -856,7 +857,7 @@ abstract class StoreContract {
             for (int shard = 1; shard <= 3; shard++) {
                 store.shards().addPart(monday, shard, part(shard, 1), NOW);
             }
-            assertThat(store.shards().join(monday, StoreContract::joined, NOW)).isPresent();
+            assertThat(store.shards().join(monday, StoreContract::joined, "policy", NOW)).isPresent();
             assertThat(store.shards().begin(monday, 2, NOW, known -> "second"))
                     .as("a restarted shard gets the same hosts")
                     .isEqualTo("first");
@@ -898,7 +899,7 @@ abstract class StoreContract {
             Files.createFile(state.resolve("history-heads"));
             store.shards().addPart(round, 1, part(1, 1), NOW);
             Shards.Joined joined =
-                    store.shards().join(round, StoreContract::joined, NOW).orElseThrow();
+                    store.shards().join(round, StoreContract::joined, "policy", NOW).orElseThrow();
             assertThat(joined.chainHeadError()).isPresent();
             assertThat(store.read(joined.run().id()).nodes())
                     .hasSameSizeAs(joined.run().nodes());
@@ -1043,5 +1044,36 @@ abstract class StoreContract {
                 .isInstanceOf(StoreException.class)
                 .hasMessageContaining("newer holdfast")
                 .hasMessageContaining("upgrade holdfast");
+    }
+
+    @Test
+    void policyIsStoredOnceAndPrunedWithItsLastRun() throws StoreException, SQLException {
+        List<String> policies = List.of("", "old", "new", "new");
+        String last = SampleRuns.fleet(3, 2, 2).id();
+        try (Store store = open()) {
+            for (int i = 0; i < policies.size(); i++) {
+                StoredRun run = store.add(SampleRuns.fleet(i, 2, 2), Optional.empty(), policies.get(i));
+                assertThat(store.policy(run.id()).orElse("")).isEqualTo(policies.get(i));
+            }
+            assertThat(rows("content WHERE length(body) = 3")).isEqualTo(2);
+
+            store.pruner().prune(new Retention.Last(1), "ops", NOW);
+
+            assertThat(rows("content WHERE length(body) = 3")).isOne();
+            assertThat(store.policy(last)).contains("new");
+        }
+        assertThat(verified().faults()).isEmpty();
+    }
+
+    @Test
+    void modifiedPolicyIsReportedAndNotReturned() throws StoreException, SQLException {
+        try (Store store = open()) {
+            StoredRun run = store.add(SampleRuns.fleet(0, 2, 2), Optional.empty(), "old");
+
+            tamper("UPDATE content SET body = 'new' WHERE length(body) = 3");
+
+            assertThat(store.policy(run.id())).isEmpty();
+        }
+        assertThat(verified().intact()).isFalse();
     }
 }
