@@ -68,7 +68,7 @@ public final class RunOptions {
             names = "--report",
             paramLabel = "FORMAT=FILE",
             description =
-                    "Also write a report, such as html=fleet.html. Formats: json, html, junit, sarif, csv, markdown, prometheus, oscal (repeatable)")
+                    "Also write a report, such as html=fleet.html. Formats: json, html, junit, sarif, csv, csv-bom, markdown, prometheus, oscal (repeatable)")
     List<String> reports = new ArrayList<>();
 
     @Mixin

@@ -60,7 +60,7 @@ final class ReportMergeCommand implements Callable<Integer> {
             names = "--format",
             paramLabel = "FORMAT",
             description =
-                    "Output format: console, json, html, junit, sarif, csv, markdown, prometheus or oscal (default: by file extension, otherwise console)",
+                    "Output format: console, json, html, junit, sarif, csv, csv-bom, markdown, prometheus or oscal (default: by file extension, otherwise console)",
             converter = ReportShowCommand.Formats.class,
             completionCandidates = ReportShowCommand.Formats.class)
     private String requestedFormat = "";

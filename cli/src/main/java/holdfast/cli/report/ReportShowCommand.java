@@ -66,7 +66,7 @@ final class ReportShowCommand implements Callable<Integer> {
             names = "--format",
             paramLabel = "FORMAT",
             description =
-                    "Output format: console, json, html, junit, sarif, csv, markdown, prometheus or oscal (default: by file extension, otherwise console)",
+                    "Output format: console, json, html, junit, sarif, csv, csv-bom, markdown, prometheus or oscal (default: by file extension, otherwise console)",
             converter = Formats.class,
             completionCandidates = Formats.class)
     private String requestedFormat = "";

@@ -22,6 +22,8 @@ public enum ReportFormat {
     SARIF,
     /** One line per finding, for spreadsheets. */
     CSV,
+    /** For Excel. It is separate, because a script would read the mark as a part of the first column's name. */
+    CSV_BOM,
     /** For a merge request comment or a wiki. */
     MARKDOWN,
     /** Gauges for node_exporter's textfile collector. */
@@ -31,7 +33,7 @@ public enum ReportFormat {
 
     /** Returns the name used in options. */
     public String label() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Renders the report with a trailing newline. */
@@ -54,6 +56,7 @@ public enum ReportFormat {
                 case JUNIT -> JunitReport.write(reported, out);
                 case SARIF -> SarifReport.write(reported, out);
                 case CSV -> CsvReport.write(reported, out);
+                case CSV_BOM -> CsvReport.write(reported, out.append('\uFEFF'));
                 case MARKDOWN -> out.write(MarkdownReport.render(reported));
                 case PROMETHEUS -> out.write(PrometheusReport.render(reported));
                 case OSCAL -> OscalReport.write(reported, out);
