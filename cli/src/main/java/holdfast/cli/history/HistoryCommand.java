@@ -96,7 +96,8 @@ public final class HistoryCommand implements Callable<Integer> {
             if (series != null) {
                 throw new UsageError("--series cannot be combined with --from-nodes, because nodes record no series");
             }
-            return nodes.list(Optional.ofNullable(run), Optional.ofNullable(command), last, format.json());
+            boolean isLast = RunLookup.LAST.equals(run);
+            return nodes.list(isLast ? Optional.empty() : Optional.ofNullable(run), Optional.ofNullable(command), isLast ? 1 : last, format.json());
         }
         JournalDirectory runs = environment.runs();
         try (Opened opened = open()) {

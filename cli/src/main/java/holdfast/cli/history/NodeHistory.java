@@ -95,6 +95,11 @@ final class NodeHistory {
                         row.id().startsWith(run.orElse("")) && command.stream().allMatch(row.command()::equals))
                 .sorted(Comparator.comparing(Row::id))
                 .toList();
+        // A node that could not be read may have the run.
+        if (run.isPresent() && all.isEmpty() && found.unread().isEmpty()) {
+            throw new UsageError("run '%s' not found on %s; to list the recorded runs, omit the run ID"
+                    .formatted(Clean.line(run.get(), 100), Plural.count(found.nodes().size(), "node")));
+        }
         List<Row> shown = all.subList(Math.max(0, all.size() - last), all.size());
         PrintStream out = environment.terminal().out();
         if (json) {

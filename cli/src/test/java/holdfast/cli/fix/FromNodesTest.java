@@ -166,6 +166,8 @@ final class FromNodesTest {
         node.file(RECORD + "/holder", HOLDER.replace("command=fix\n", ""));
         assertThat(as("bob", 1, undo).out()).contains(RECORD + "/rollback --anyway");
         assertThat(as("bob", 0, "history --from-nodes").out()).contains(RUN, "ann@desk");
+        assertThat(as("bob", 0, "history last --from-nodes").out()).contains(RUN);
+        assertThat(as("bob", 2, "history 1999 --from-nodes").err()).contains("1999");
         as("bob", 2, "undo 20200101T000000Z-000000 --from-nodes --yes");
         as("bob", 2, "undo ../%s --from-nodes --yes".formatted(RUN));
         assertThat(node.has("/etc/forged")).isFalse();
