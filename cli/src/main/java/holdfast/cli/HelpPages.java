@@ -89,6 +89,7 @@ final class HelpPages {
             "--check",
             "--diff",
             "--yes",
+            "--why",
             "--serial",
             "--notify",
             "--since",

@@ -5,6 +5,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.JournaledRun;
+import holdfast.cli.operation.WhyOption;
 import holdfast.operation.fix.Rollout;
 import holdfast.operation.fix.Serial;
 import holdfast.operation.fix.Share;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The rollout options shared by {@code fix} and {@code undo}. */
@@ -36,6 +38,9 @@ final class FixOptions {
             names = {"-y", "--yes"},
             description = "Skip the confirmation prompt")
     private boolean yes;
+
+    @Mixin
+    private WhyOption why = new WhyOption();
 
     @Option(
             names = "--serial",
@@ -72,6 +77,7 @@ final class FixOptions {
         if (confirmTimeout != null && (confirmTimeout < 15 || confirmTimeout > 3600)) {
             throw new UsageError("--confirm-timeout must be 15 to 3600 seconds, not " + confirmTimeout);
         }
+        why.validate();
         batches();
         allowed();
         confirmation().requireTerminal(terminal, "apply the changes");

@@ -59,6 +59,7 @@ final class HistoryJson {
         json.put("check", false);
         json.put("startedAt", time(run.startedAt()));
         json.put("operator", line(run.operator()));
+        json.putNull("why");
         json.putNull("nodes");
         json.putNull("outcome");
         json.putNull("partlyApplied");
@@ -142,6 +143,7 @@ final class HistoryJson {
         json.put("check", run.started().check());
         json.put("startedAt", time(run.started().at()));
         json.put("operator", line(run.started().operator()));
+        json.put("why", run.started().why().map(HistoryJson::line).orElse(null));
         strings(json.putArray("nodes"), run.started().nodes());
         json.put("outcome", run.outcome().label());
         json.put("partlyApplied", run.partlyApplied());

@@ -17,6 +17,7 @@ import holdfast.operation.maintenance.MaintenanceState;
 import holdfast.operation.maintenance.NodeOutcome;
 import holdfast.operation.maintenance.RecordedMaintenance;
 import holdfast.operation.maintenance.RecordedMaintenance.State;
+import holdfast.output.report.PassRate;
 import holdfast.output.store.StoredRun;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -66,7 +67,8 @@ final class HistoryView {
                                 .flatMap(StoredRun::counts)
                                 .map(HistoryView::counts)
                                 .orElse(""),
-                        run.stored().flatMap(StoredRun::approval).isPresent() ? "approved" : ""))
+                        run.stored().flatMap(StoredRun::approval).isPresent() ? "approved" : "",
+                        run.recorded().flatMap(recorded -> recorded.started().why()).map(why -> "why: " + Clean.line(why, 60)).orElse("")))
                 .toList();
         int[] widths = new int[rows.getFirst().size()];
         rows.forEach(row -> {
@@ -101,7 +103,7 @@ final class HistoryView {
             }
             any = true;
             String name = one.getKey().isEmpty() ? "runs without a series" : "series " + clean(one.getKey());
-            println("%s: %d runs, %s to %s"
+            println("%s: %d scans, %s to %s"
                     .formatted(
                             name,
                             points.size(),
@@ -137,11 +139,11 @@ final class HistoryView {
             }
             println(String.format(
                     Locale.ROOT,
-                    "  pass   %s  %.1f%% %s %.1f%%",
+                    "  pass   %s  %s %s %s",
                     Sparkline.of(shares, Collections.min(shares), 1, terminal.unicode()),
-                    100 * shares.getFirst(),
+                    PassRate.text(shares.getFirst()),
                     arrow(),
-                    100 * shares.getLast()));
+                    PassRate.text(shares.getLast())));
         }
         if (any) {
             println("");
@@ -226,6 +228,7 @@ final class HistoryView {
         if (run.torn()) {
             field("journal", "the last line is incomplete: the controller stopped while writing it");
         }
+        started.why().ifPresent(why -> field("why", why));
         field("command", "holdfast " + command(started.arguments()));
         maintenance.stream()
                 .flatMap(one -> one.parts().stream().skip(1))

@@ -18,6 +18,7 @@ import holdfast.cli.operation.ConfirmOptions;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
+import holdfast.cli.operation.WhyOption;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.ForksOption;
@@ -114,6 +115,9 @@ public final class MaintainCommand implements Callable<Integer> {
     @Mixin
     private ConfirmOptions confirm = new ConfirmOptions();
 
+    @Mixin
+    private WhyOption why = new WhyOption();
+
     @Option(
             names = "--resume",
             paramLabel = "RUN",
@@ -174,6 +178,7 @@ public final class MaintainCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Instant started = environment.now();
         String id = RunOptions.runId(started);
+        why.validate();
         if (resume != null && abort != null) {
             throw new UsageError("--resume and --abort cannot be combined");
         }

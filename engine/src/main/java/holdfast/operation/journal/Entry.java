@@ -63,6 +63,17 @@ public sealed interface Entry {
             nodes = List.copyOf(nodes);
             options = options.map(List::copyOf);
         }
+
+        /** Returns the value of {@code --why}. */
+        public Optional<String> why() {
+            int option = arguments.indexOf("--why");
+            return option >= 0
+                    ? arguments.stream().skip(option + 1L).findFirst()
+                    : arguments.stream()
+                            .filter(word -> word.startsWith("--why="))
+                            .map(word -> word.substring("--why=".length()))
+                            .findFirst();
+        }
     }
 
     /**

@@ -197,10 +197,10 @@ final class TrendChart {
     }
 
     /**
-     * Formats the pass rate, rounded down so that it never shows a false 100%. Returns a dash if nothing was evaluated.
+     * Formats the pass rate, or returns a dash if nothing was evaluated.
      */
     static String percent(Counts counts) {
         OptionalDouble share = counts.passRate();
-        return share.isPresent() ? Html.format("%.1f%%", Math.floor(share.getAsDouble() * 1000) / 10) : "–";
+        return share.isPresent() ? PassRate.text(share.getAsDouble()) : "–";
     }
 }

@@ -1,0 +1,12 @@
+package holdfast.output.report;
+
+/** Formats the share of passed checks. */
+public final class PassRate {
+
+    private PassRate() {}
+
+    /** Rounds down, so that it never shows a false 100%. */
+    public static String text(double share) {
+        return Html.format("%.1f%%", Math.floor(share * 1000) / 10);
+    }
+}
