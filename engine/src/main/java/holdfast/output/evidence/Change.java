@@ -2,6 +2,7 @@ package holdfast.output.evidence;
 
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.RecordedRun;
+import holdfast.operation.maintenance.MaintenanceState;
 import holdfast.output.store.StoredRun;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * A run that changed nodes, or tried to. Command lines and file contents are left out, because they can hold secrets.
  *
- * @param why empty if the command takes no reason
+ * @param why empty if no reason was given
  */
 record Change(Instant at, String run, String command, String who, String why, String outcome, List<Target> targets) {
 
@@ -23,14 +24,19 @@ record Change(Instant at, String run, String command, String who, String why, St
     /** A node, a cluster or an account, with what was planned for it and the outcome. */
     record Target(String name, String what, String state) {}
 
-    static Change of(RecordedRun journal, boolean isStored) {
+    /** A resumed maintenance without a reason of its own has that of its first part, one of the earlier changes. */
+    static Change of(RecordedRun journal, boolean isStored, List<Change> earlier) {
         Entry.Started started = journal.started();
         return new Change(
                 started.at(),
                 journal.id(),
                 started.command(),
                 started.operator() + " on " + started.controller(),
-                reason(started.arguments()),
+                started.why()
+                        .or(() -> MaintenanceState.continuedBy(journal)
+                                .flatMap(origin -> earlier.stream().filter(one -> one.run.equals(origin)).findFirst())
+                                .map(Change::why))
+                        .orElse(""),
                 journal.summary().description() + (isStored ? "" : "; not in the history"),
                 journal.targets().stream()
                         .map(target -> new Target(
@@ -56,7 +62,9 @@ record Change(Instant at, String run, String command, String who, String why, St
     private static String what(RecordedRun journal, String target) {
         Optional<Entry.Planned> plan = Optional.ofNullable(journal.planned().get(target));
         List<Entry.CommandChange> commands = plan.map(Entry.Planned::commands).orElse(List.of());
-        List<String> grants = commands.stream()
+        // The timers on the members are a part of the grant.
+        List<String> grants = journal.planned().values().stream()
+                .flatMap(any -> any.commands().stream())
                 .flatMap(step -> GRANT.matcher(step.command()).results())
                 .map(MatchResult::group)
                 .toList();
@@ -74,17 +82,5 @@ record Change(Instant at, String run, String command, String who, String why, St
                         .stream();
         };
         return parts.distinct().collect(Collectors.joining(", "));
-    }
-
-    private static String reason(List<String> arguments) {
-        for (int i = 0; i < arguments.size(); i++) {
-            if (arguments.get(i).startsWith("--why=")) {
-                return arguments.get(i).substring("--why=".length());
-            }
-            if (arguments.get(i).equals("--why") && i + 1 < arguments.size()) {
-                return arguments.get(i + 1);
-            }
-        }
-        return "";
     }
 }

@@ -3,8 +3,10 @@ package holdfast.output.evidence;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,6 +65,15 @@ final class CheckRecord {
         @Nullable
         Episode unknown;
 
+        /** Whether the latest attempt to read it failed. */
+        boolean isUnread;
+
+        /** Whether the latest complete scan no longer had it. */
+        boolean isGone;
+
+        /** Whether a skip ended a failure, and no other result followed. */
+        boolean isDropped;
+
         Track(Observation latest, String series) {
             this.latest = latest;
             this.series = series;
@@ -111,6 +122,8 @@ final class CheckRecord {
         } else {
             close(track.unknown, seen.at(), Episode.End.KNOWN);
             track.unknown = null;
+            track.isDropped = result == Result.SKIPPED
+                    && (track.isDropped || (track.open != null && track.open.result == Result.FAILED));
             if (track.open != null
                     && (track.open.result != result.ignoringWaiver()
                             || !track.open
@@ -127,6 +140,8 @@ final class CheckRecord {
             }
             track.lastKnown = seen.at();
         }
+        track.isUnread = false;
+        track.isGone = false;
         track.latest = seen;
         track.series = origin.series();
         newest = seen.finding();
@@ -180,10 +195,9 @@ final class CheckRecord {
 
     /** Adds the finding of a node that could not be read. Such days are listed once for all checks. */
     void addUnread(Observation seen, Origin origin) {
-        count(
-                tracks.computeIfAbsent(seen.subject(), subject -> new Track(seen, origin.series())),
-                seen.at(),
-                Result.UNKNOWN);
+        Track track = tracks.computeIfAbsent(seen.subject(), subject -> new Track(seen, origin.series()));
+        track.isUnread = true;
+        count(track, seen.at(), Result.UNKNOWN);
         if (origin.hasAllHosts()) {
             allHosts.set(period.index(Period.day(seen.at())));
         }
@@ -192,7 +206,12 @@ final class CheckRecord {
     /** Ends the episodes that a complete scan of their series no longer has a finding for. */
     void closeMissing(String series, String run, Instant at, Predicate<String> mayBeUnread) {
         tracks.forEach((subject, track) -> {
-            if (track.series.equals(series) && !track.latest.run().equals(run) && !mayBeUnread.test(subject)) {
+            if (!track.series.equals(series) || track.latest.run().equals(run)) {
+                return;
+            }
+            track.isUnread = mayBeUnread.test(subject);
+            if (!track.isUnread) {
+                track.isGone = true;
                 close(track.open, at, Episode.End.UNCHECKED);
                 close(track.unknown, at, Episode.End.UNCHECKED);
                 track.open = null;
@@ -205,7 +224,7 @@ final class CheckRecord {
         return switch (result) {
             case PASSED -> Episode.End.PASSED;
             case EXEMPTED -> Episode.End.EXEMPTED;
-            case SKIPPED -> Episode.End.SKIPPED;
+            case SKIPPED -> Episode.End.UNCHECKED;
             case FAILED, WAIVED, UNKNOWN -> Episode.End.FAILED;
         };
     }
@@ -293,5 +312,39 @@ final class CheckRecord {
 
     String title() {
         return newest.title();
+    }
+
+    /** The worst state of any node or cluster at the end of the period. */
+    EndState state() {
+        return tracks.values().stream()
+                .filter(track -> !track.isGone && (track.lastKnown != null || track.unknown != null || track.isUnread))
+                .map(this::state)
+                .min(Comparator.naturalOrder())
+                .map(worst -> worst.isEvidence() && episodes.stream().anyMatch(Episode::isFixed)
+                        ? EndState.Kind.FIXED.state()
+                        : worst)
+                .orElse(EndState.NO_LONGER_CHECKED);
+    }
+
+    private EndState state(Track track) {
+        Episode open = track.open;
+        if (open != null && open.result == Result.FAILED) {
+            return (open.acceptedOn(period.to()).isPresent() ? EndState.Kind.WAIVED : EndState.Kind.OPEN).state();
+        }
+        if (track.isUnread || track.unknown != null) {
+            return EndState.Kind.UNKNOWN.state();
+        }
+        if (open != null) {
+            return EndState.Kind.EXEMPTED.state();
+        }
+        if (Result.of(track.latest.finding()) == Result.PASSED) {
+            return EndState.Kind.PASSED.state();
+        }
+        return track.isDropped ? EndState.NO_LONGER_CHECKED : EndState.ofSkip(track.latest.finding());
+    }
+
+    /** The last day on which it ran. */
+    LocalDate lastDay() {
+        return period.get(tracks.values().stream().mapToInt(track -> track.day).max().orElse(0));
     }
 }

@@ -166,7 +166,7 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
     private static List<Object> row(CheckRecord.Kind kind, int names, int values) {
         CheckRecord.Observation latest = kind.latest;
         return List.of(
-                Result.of(latest.finding()).label(),
+                Result.label(latest.finding()),
                 Plural.list(kind.subjects, names),
                 Period.day(kind.first),
                 Period.day(latest.at()),
@@ -187,7 +187,7 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                                 seen.subject(),
                                 Period.day(seen.at()),
                                 seen.run(),
-                                Result.of(seen.finding()).label(),
+                                Result.label(seen.finding()),
                                 values(seen.finding(), 100))));
     }
 
@@ -206,7 +206,7 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
     private Table controls() {
         return Table.of(
                 "controls",
-                "Framework, Control, Topic, Coverage, Limit or reason, Check, Why it is evidence, Results in the period",
+                "Framework, Control, Topic, Coverage, Limit or reason, Check, Why it is evidence, Results in the period, State at the end",
                 frameworks.stream()
                         .flatMap(framework -> framework.controls().stream()
                                 .flatMap(control -> (control.checks().isEmpty()
@@ -220,7 +220,8 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                                                 control.reason(),
                                                 check,
                                                 control.relevance().getOrDefault(check, ""),
-                                                check.isEmpty() ? "" : statement(check))))));
+                                                check.isEmpty() ? "" : statement(check),
+ check.isEmpty() ? "" : evidence.fleet.state(check).label())))));
     }
 
     static String coverage(Framework framework, Control control) {
@@ -236,39 +237,66 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
             return "Not run in this period.";
         }
         List<String> parts = new ArrayList<>();
+        List<Episode> failures = check.episodes.stream().filter(episode -> episode.result == Result.FAILED).toList();
+        List<Episode> open = failures.stream().filter(episode -> episode.end.isEmpty()).toList();
+        if (!open.isEmpty()) {
+            parts.add("Still failing on %s.".formatted(subjects(open)));
+        } else if (check.state().kind() == EndState.Kind.FIXED) {
+            failures.stream()
+                    .filter(Episode::isFixed)
+                    .map(episode -> Period.day(episode.ended))
+                    .max(Comparator.naturalOrder())
+                    .ifPresent(day -> parts.add("Fixed on %s.".formatted(day)));
+        }
         long failing = check.days(Result.FAILED, Result.WAIVED);
         if (failing > 0) {
             long waived = failing - check.days(Result.FAILED);
-            List<String> subjects = check.episodes.stream()
-                    .filter(episode -> episode.result == Result.FAILED)
-                    .map(episode -> episode.subject)
-                    .distinct()
-                    .toList();
             parts.add("Failed on %s%s, on %s."
                     .formatted(
                             Plural.count(failing, "day"),
                             waived == 0 ? "" : " (%d of them waived)".formatted(waived),
-                            Plural.list(subjects, 3)));
-        } else {
-            parts.add(check.days(Result.PASSED) > 0 ? "No failure." : "Never passed or failed.");
+                            subjects(failures)));
         }
-        List<String> others = new ArrayList<>();
-        for (Result result : List.of(Result.PASSED, Result.EXEMPTED, Result.UNKNOWN, Result.SKIPPED)) {
-            if (check.daysWithWorst(result) > 0) {
-                others.add(check.daysWithWorst(result) + " " + result.label());
-            }
-        }
-        long unchecked = evidence.period.days() - check.days(Result.values());
-        if (unchecked > 0) {
-            others.add(unchecked + " not run");
-        }
-        if (!others.isEmpty()) {
-            parts.add("%s, by their worst result: %s."
-                    .formatted(failing > 0 ? "Other days" : "Days", String.join(", ", others)));
-        }
+        days("Passed", check.daysWithWorst(Result.PASSED), parts);
+        days("Exempted", check.daysWithWorst(Result.EXEMPTED), parts);
+        days("Unknown", check.daysWithWorst(Result.UNKNOWN), parts);
+        days("Gave no evidence", check.daysWithWorst(Result.SKIPPED), parts);
+        days(
+                "Left out of the scans",
+                IntStream.range(0, evidence.period.days())
+                        .filter(day -> evidence.wasScanned(day) && check.worst(day).isEmpty())
+                        .count(),
+                parts);
         if (check.limitedDays() > 0) {
             parts.add("On %s, it ran on some nodes only.".formatted(Plural.count(check.limitedDays(), "day")));
         }
         return String.join(" ", parts);
+    }
+
+    private static void days(String what, long days, List<String> parts) {
+        if (days > 0) {
+            parts.add("%s on %s.".formatted(what, Plural.count(days, "day")));
+        }
+    }
+
+    private static String subjects(List<Episode> episodes) {
+        return Plural.list(episodes.stream().map(episode -> episode.subject).distinct().toList(), 3);
+    }
+
+    /** The failures that are over, in the order of their ends. */
+    Table ended() {
+        Map<List<String>, List<Episode>> same = evidence.fleet
+                .failures()
+                .filter(failure -> failure.end.isPresent())
+                .sorted(Comparator.comparing(failure -> failure.ended))
+                .collect(Collectors.groupingBy(
+                        one -> List.of(one.latest.check(), one.latest.severity().label(), one.since(evidence.period), end(one)),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        return Table.of(
+                "failures",
+                "Check, Severity, Found, End, Where",
+                same.entrySet().stream()
+                        .map(group -> Stream.concat(group.getKey().stream(), Stream.of(subjects(group.getValue()))).toList()));
     }
 }

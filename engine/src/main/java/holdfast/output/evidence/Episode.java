@@ -4,6 +4,7 @@ import holdfast.audit.result.Finding;
 import holdfast.model.policy.Waiver;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +36,7 @@ final class Episode {
     enum End {
         PASSED("passed"),
         EXEMPTED("exempted"),
-        SKIPPED("skipped"),
+        
         KNOWN("result known"),
         FAILED("failed"),
         UNCHECKED("no longer checked");
@@ -100,9 +101,28 @@ final class Episode {
         return new Period(Period.day(first), Period.day(last));
     }
 
-    /** The time from the first failing scan to the first passing one, if both are in the period. */
+    /** The time from the first failing scan to the first passing one, if an earlier scan shows when it began. */
     Optional<Duration> timeToFix() {
-        return end.filter(why -> why == End.PASSED && (start == Start.FOUND || start == Start.FIRST_SCAN))
+        return end.filter(why -> why == End.PASSED && start == Start.FOUND)
                 .map(why -> Duration.between(first, ended));
+    }
+
+    boolean isFixed() {
+        return result == Result.FAILED && end.equals(Optional.of(End.PASSED));
+    }
+
+    /** The waiver that covered its latest result, unless it has expired by this day. */
+    Optional<Waiver> acceptedOn(LocalDate day) {
+        return latest.waiver().filter(waiver -> latest.status() == Finding.Status.WAIVED && !waiver.expiredOn(day));
+    }
+
+    /** Its first day, as a cell of a table. */
+    String since(Period period) {
+        return switch (start) {
+            case FOUND -> days().from().toString();
+            case FIRST_SCAN -> days().from() + "\nfirst scan";
+            case UNKNOWN -> days().from() + "\nor earlier";
+            case EARLIER -> "before " + period.from();
+        };
     }
 }

@@ -69,6 +69,11 @@ public final class Evidence {
     /** What the history does not contain, as sentences. */
     final List<String> omissions = new ArrayList<>();
 
+    final PolicyPeriods policies = new PolicyPeriods();
+
+    /** The index of the day of the fleet's very first scan; 0 if that may have been before the period. */
+    int firstDay;
+
     private final Day[] days;
 
     private Evidence(Selection selection) {
@@ -81,7 +86,7 @@ public final class Evidence {
 
     /** Reads the period. A corrupt run or journal is an omission, not an error. */
     public static Evidence read(Store store, Chronology history, JournalDirectory journals, Selection selection)
-            throws JournalException {
+            throws JournalException, StoreException {
         Evidence evidence = new Evidence(selection);
         history.pruned().stream().flatMap(id -> started(id).stream()).forEach(evidence.fleet.lost::add);
         evidence.readScans(store, scans(history, selection));
@@ -103,7 +108,12 @@ public final class Evidence {
                 .toList();
     }
 
-    private void readScans(Store store, List<StoredRun> all) {
+    private void readScans(Store store, List<StoredRun> all) throws StoreException {
+        firstDay = Stream.concat(all.stream().map(StoredRun::startedAt), fleet.lost.tailSet(Instant.EPOCH).stream())
+                .min(Comparator.naturalOrder())
+                .filter(period::contains)
+                .map(at -> period.index(Period.day(at)))
+                .orElse(0);
         List<String> corrupt = new ArrayList<>();
         Map<String, StoredRun> earlier = new LinkedHashMap<>();
         all.stream()
@@ -118,13 +128,16 @@ public final class Evidence {
         for (StoredRun stored : all) {
             if (period.contains(stored.startedAt())) {
                 Optional<Run> run = read(store, stored, corrupt);
-                run.ifPresent(
-                        found -> fleet.add(found, selection.completeSeries().apply(stored.series())));
+                if (run.isPresent()) {
+                    fleet.add(run.get(), selection.completeSeries().apply(stored.series()));
+                    policies.add(fleet.scans.getLast(), store.policy(stored.id()));
+                }
                 mark(
                         stored.startedAt(),
                         run.isEmpty() ? Day.LOST : isComplete(fleet.scans.getLast()) ? Day.COMPLETE : Day.PARTIAL);
             }
         }
+        policies.omission().ifPresent(omissions::add);
         if (!corrupt.isEmpty()) {
             omissions.add("%s could not be read: %s."
                     .formatted(Plural.count(corrupt.size(), "run"), Plural.list(corrupt, 10)));
@@ -169,7 +182,7 @@ public final class Evidence {
             // Only a scan and a fix take --series, a token run has no series, and a killed run is not in the history.
             if ((run != null && selection.includes(run.series()))
                     || started.inventory().stream().anyMatch(this::isInventory)) {
-                Optional.of(Change.of(journals.read(summary.id()), run != null))
+                Optional.of(Change.of(journals.read(summary.id()), run != null, changes))
                         .filter(change -> !change.targets().isEmpty())
                         .ifPresent(changes::add);
             } else {
@@ -258,9 +271,11 @@ public final class Evidence {
 
     /** A line for the operator. */
     public String summary() {
-        return "%s of %s on %d of %s, with %s"
+        long fixes = fleet.scans.stream().filter(scan -> scan.command().equals("fix")).count();
+        return "%s%s of %s on %d of %s, with %s"
                 .formatted(
-                        Plural.count(fleet.scans.size(), "scan"),
+                        Plural.count(fleet.scans.size() - fixes, "scan"),
+                        fixes == 0 ? "" : " and " + Plural.count(fixes, "fix run"),
                         Plural.count(fleet.nodes.size(), "node"),
                         count(Day.COMPLETE) + count(Day.PARTIAL),
                         Plural.count(period.days(), "day"),

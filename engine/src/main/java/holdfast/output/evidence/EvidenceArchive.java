@@ -43,6 +43,7 @@ public final class EvidenceArchive {
         add("README.txt", ScriptFile.beside(EvidenceArchive.class, "README.txt"));
         new FleetTables(evidence).all().forEach(table -> add(table.file(), table.csv()));
         checks.all().forEach(table -> add(table.file(), table.csv()));
+        evidence.policies.forEachFile(this::add);
         // sha256sum ignores lines that start with #.
         StringBuilder text = new StringBuilder();
         Stream.of(

@@ -2,7 +2,6 @@ package holdfast.output.evidence;
 
 import holdfast.audit.framework.Control;
 import holdfast.audit.framework.Framework;
-import holdfast.audit.result.Finding;
 import holdfast.base.text.Plural;
 import holdfast.output.report.Html;
 import holdfast.output.store.Verification;
@@ -10,10 +9,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The archive's {@code index.html}. It has no script, and hides nothing when it is printed. */
+/** The archive's {@code index.html}. It has no script, and prints as a summary without the details of each check. */
 final class EvidencePage {
 
     private static final int PASSES = 4;
@@ -23,7 +21,7 @@ final class EvidencePage {
     private final Export export;
     private final FleetTables fleet;
     private final CheckTables checks;
-    private final List<String> ids;
+    
     private final Html page;
     private final Charts charts;
 
@@ -32,7 +30,7 @@ final class EvidencePage {
         this.export = export;
         this.fleet = new FleetTables(evidence);
         this.checks = checks;
-        this.ids = List.copyOf(evidence.fleet.checks.keySet());
+        
         this.page = new Html(title() + ", " + evidence.period, List.of("page.css", "report.css", "evidence.css"), "");
         this.charts = new Charts(page, evidence);
     }
@@ -44,38 +42,59 @@ final class EvidencePage {
     String render() {
         header();
         page.raw("<main>\n");
-        page.section("calendar", "Scans and gaps");
+        page.section("conclusion", "Conclusion");
+        new Conclusion(page, evidence, export).write();
+        next("controls", "State at the end of the period");
+        paragraph("Each row has the worst state of its checks on any node. Fixed means that a check failed in the period and passed at its end. Only passed and fixed checks are evidence.");
+        ControlSummary summary = new ControlSummary(page, evidence);
+        checks.frameworks().forEach(summary::write);
+        if (checks.frameworks().isEmpty()) {
+            summary.writeAreas();
+        }
+        next("calendar", "Scans and gaps");
+        paragraph("The calendar shows on which days the fleet was scanned, not what the scans found.");
         charts.calendar();
-        table("Gaps", "Nothing is known about these days or nodes.", fleet.gaps());
+        table("Gaps", "Nothing is known about these days or nodes.", fleet.gaps(evidence.firstDay));
         next("failures", "Failures over time");
         paragraph(
                 "The failures that were open at the end of each day with a scan, including waived ones and those that were not checked again. One failure is one check on one node or cluster.");
         charts.openFailures();
         table(
                 "Time to fix",
-                "From the first scan that found a failure to the first that passed. Each failure is listed with its check.",
+                "From the first scan that found a failure to the first that passed. A failure that the very first scan found has no known start, and no time.",
                 fleet.timeToFix());
-        for (Framework framework : checks.frameworks()) {
-            next("controls-" + framework.name(), "Evidence for " + framework.name());
-            controls(framework);
-        }
-        next("checks", "Checks");
-        index();
+        table("Failures that ended", "Only a pass fixes a failure.", checks.ended());
         next("decisions", "Waivers, approvals and changes");
         paragraph("Names and reasons are as typed, or are the local login name. holdfast does not authenticate them.");
         table("Waivers", "A waiver accepts a failure until it expires.", fleet.waivers());
         table("Approvals", "An approval makes a scan the baseline for later ones.", fleet.approvals());
         table(
                 "Fixes, maintenance runs and grants",
-                "Only changes that were made with holdfast. Only a grant records a reason.",
+                "Only changes that were made with holdfast. The reason is what the operator gave with --why.",
                 fleet.changes());
         next("scope", "Scope");
+        provenance();
         table(
                 "Policies",
-                "A pass means that the policy of that day was met. The history stores each policy's digest, not its text.",
-                fleet.policies());
+                "A pass means that the policy of that day was met.",
+                evidence.policies.table());
+        page.raw("<p class=\"unprinted\">");
+        evidence.policies.forEachFile((name, text) -> page.raw("<a href=\"" + name + "\">" + name + "</a> "));
+        page.raw("</p>\n");
         table("Nodes", "A node that was in no inventory does not appear here.", fleet.nodes());
-        next("details", "Results of each check");
+        page.raw("</section>\n");
+        for (Framework framework : checks.frameworks()) {
+            // A benchmark has hundreds of controls, which the table of states already lists.
+            page.raw(framework.hasScore() ? "<div class=\"unprinted\">" : "<div>");
+            page.section("controls-" + framework.name(), "Evidence for " + framework.title());
+            controls(framework);
+            page.raw("</section></div>\n");
+        }
+        page.raw(checks.frameworks().isEmpty() ? "<div>" : "<div class=\"unprinted\">");
+        page.section("checks", "Checks");
+        index();
+        page.raw("</section></div>\n");
+        page.section("details", "Results of each check");
         evidence.fleet.checks.values().forEach(this::details);
         page.raw("</section>\n</main>\n");
         return page.finished();
@@ -94,23 +113,27 @@ final class EvidencePage {
             list(history.faults().stream().limit(FAULTS).map(fault -> fault.where() + ": " + fault.what()));
             page.raw("<p>" + Plural.count(history.faults().size(), "problem") + " in total.</p></div>\n");
         }
-        page.raw("<dl class=\"facts\">");
-        fact("Period", "%s (days in UTC)".formatted(evidence.period));
         List<String> members = evidence.fleet.nodes.entrySet().stream()
                 .map(node -> node.getValue().cluster.isEmpty() ? node.getKey() : "cluster " + node.getValue().cluster)
                 .distinct()
                 .toList();
-        fact("Fleet", "%s (series %s)".formatted(Plural.list(members, 10), evidence.selection.series()));
-        fact("Content", evidence.summary());
-        fact(
-                "Still open",
-                "%s at the end, of which %d waived and %d without a result in the last scan"
-                        .formatted(
-                                Plural.count(unresolved().count(), "failure"),
-                                unresolved()
-                                        .filter(failure -> failure.latest.status() == Finding.Status.WAIVED)
-                                        .count(),
-                                unresolved().filter(evidence.fleet::isStale).count()));
+        page.raw("<p>")
+                .text("%s (days in UTC), %s: %s in total.".formatted(evidence.period, Plural.list(members, 10), evidence.summary()))
+                .raw("</p>\n<nav aria-label=\"Sections\"><ul>");
+        link("controls", "State at the end");
+        link("calendar", "Scans and gaps");
+        link("failures", "Failures over time");
+        link("decisions", "Waivers, approvals and changes");
+        link("scope", "Scope");
+        checks.frameworks().forEach(framework -> link("controls-" + framework.name(), framework.title()));
+        link("checks", "Checks");
+        page.raw("</ul></nav>\n</header>\n");
+    }
+
+    private void provenance() {
+        Verification history = export.history();
+        page.raw("<dl class=\"facts\">");
+        fact("Series", evidence.selection.series());
         fact(
                 "Exported",
                 "%s by %s, with holdfast %s"
@@ -121,38 +144,12 @@ final class EvidencePage {
                         .formatted(
                                 history.intact() ? "intact" : "NOT INTACT",
                                 history.head().orElse("none")));
-        page.raw("</dl>\n<div class=\"summary\"><p><strong>What this archive does not show</strong></p>");
-        long unscanned = evidence.count(Evidence.Day.NONE) + evidence.count(Evidence.Day.LOST);
-        list(Stream.of(
-                        Stream.of(
-                                "The state between two scans. A failure can have begun before its first day, and lasted beyond its last."),
-                        Stream.of("Any result for %s without a stored scan.".formatted(Plural.count(unscanned, "day")))
-                                .filter(text -> unscanned > 0),
-                        Stream.of("Results for some nodes or checks on %s."
-                                        .formatted(Plural.count(evidence.count(Evidence.Day.PARTIAL), "day")))
-                                .filter(text -> evidence.count(Evidence.Day.PARTIAL) > 0),
-                        evidence.omissions.stream(),
-                        history.notes().stream().map("Note of the verification: "::concat))
-                .flatMap(Function.identity()));
+        page.raw("</dl>\n<p class=\"printed\">This is a summary. The results and observed values of each check are in index.html and the CSV files.</p>\n");
         page.raw(
-                "<p>The archive contains host names, addresses and account names, but no passwords, private keys or token secrets. <a href=\"README.txt\">README.txt</a> explains how to verify it.</p></div>\n");
-        page.raw("<nav aria-label=\"Sections\"><ul>");
-        link("calendar", "Scans and gaps");
-        link("failures", "Failures over time");
-        checks.frameworks()
-                .forEach(framework -> link("controls-" + framework.name(), "Evidence for " + framework.name()));
-        link("checks", "Checks");
-        link("decisions", "Waivers, approvals and changes");
-        link("scope", "Scope");
-        page.raw("</ul></nav>\n</header>\n");
-    }
-
-    private Stream<Episode> unresolved() {
-        return evidence.fleet.failures().filter(failure -> failure.end.isEmpty());
+                "<p>The archive contains host names, addresses and account names, but no passwords, private keys or token secrets. <a href=\"README.txt\">README.txt</a> explains how to verify it.</p>\n");
     }
 
     private void controls(Framework framework) {
-        page.raw("<p><strong>").text(framework.title()).raw("</strong></p>\n");
         paragraph(framework.notice());
         charts.stripLegend();
         for (Control control : framework.controls(true)) {
@@ -165,7 +162,7 @@ final class EvidencePage {
             paragraph(control.reason());
             overview(control.checks(), control.relevance());
         }
-        page.raw("<h3>Controls without evidence</h3>\n");
+        page.raw("<div class=\"unprinted\"><h3>Controls without evidence</h3>\n");
         Table.of(
                         "controls without evidence",
                         "Control, Coverage, Topic",
@@ -175,11 +172,12 @@ final class EvidencePage {
                                         CheckTables.coverage(framework, control),
                                         Table.items(Stream.of(control.title(), control.reason())))))
                 .write(page);
+        page.raw("</div>\n");
     }
 
     private void index() {
         charts.stripLegend();
-        overview(ids, Map.of());
+        overview(List.copyOf(evidence.fleet.checks.keySet()), Map.of());
     }
 
     private void overview(List<String> listed, Map<String, String> relevance) {
@@ -187,27 +185,29 @@ final class EvidencePage {
         for (String id : listed) {
             Optional<CheckRecord> check = Optional.ofNullable(evidence.fleet.checks.get(id));
             page.raw("<tr><th scope=\"row\">");
-            check.ifPresent(found -> page.raw("<a href=\"#c" + ids.indexOf(id) + "\">")
+            check.ifPresent(found -> page.raw("<a href=\"#" + evidence.fleet.anchor(id) + "\">")
                     .text(found.title())
                     .raw("</a>"));
             page.raw("<small>")
                     .text(id + (relevance.containsKey(id) ? ": " + relevance.get(id) : ""))
                     .raw("</small></th><td>");
             check.ifPresent(charts::strip);
+            evidence.fleet.state(id).write(page);
             page.text(checks.statement(id)).raw("</td></tr>\n");
         }
         page.raw("</tbody></table>\n");
     }
 
     private void details(CheckRecord check) {
-        page.raw("<article id=\"c" + ids.indexOf(check.id) + "\"><h3>")
+        page.raw("<article id=\"" + evidence.fleet.anchor(check.id) + "\"><h3>")
                 .text(check.title())
                 .raw(" <code>")
                 .text(check.id)
                 .raw("</code></h3>\n");
         charts.strip(check);
-        page.raw("<p>")
-                .text(checks.statement(check.id))
+        page.raw("<p>");
+        check.state().write(page);
+        page.text(checks.statement(check.id))
                 .raw(" <a href=\"#calendar\">Days and nodes without a scan</a></p>\n");
         if (!check.episodes.isEmpty()) {
             checks.failures(check).write(page);
@@ -230,7 +230,7 @@ final class EvidencePage {
     private void table(String title, String note, Table table) {
         page.raw("<h3>").text(title).raw("</h3>\n<p class=\"soft\">").text(note);
         page.raw(" <a href=\"" + table.file() + "\">" + table.file() + "</a></p>\n");
-        table.write(page);
+        table.writeAbridged(page);
     }
 
     private void paragraph(String text) {

@@ -11,13 +11,16 @@ import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.output.report.Scope;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,10 +54,14 @@ final class FleetRecord {
     record WaiverUse(Period days, int findings) {}
 
     final Period period;
-    final Map<String, CheckRecord> checks = new TreeMap<>();
+    final NavigableMap<String, CheckRecord> checks = new TreeMap<>();
     final Map<String, Node> nodes = new LinkedHashMap<>();
     final List<Scan> scans = new ArrayList<>();
     final Map<Waiver, WaiverUse> waivers = new LinkedHashMap<>();
+
+    /** The waivers of the last complete scan and of later runs. */
+    final Set<Waiver> lastWaivers = new LinkedHashSet<>();
+
     final Set<String> releases = new HashSet<>();
 
     /** The days of the scans in which a pass has no observed values. */
@@ -106,6 +113,7 @@ final class FleetRecord {
         }
         Scope.of(run).forEach(scope -> add(scope, run, origin));
         if (hasAllChecks) {
+            lastWaivers.clear();
             // A cluster has no findings if none of its members could be read.
             Predicate<String> mayBeUnread =
                     subject -> unread.contains(subject) || (!unread.isEmpty() && !nodes.containsKey(subject));
@@ -113,6 +121,7 @@ final class FleetRecord {
         }
         Period today = new Period(Period.day(at), Period.day(at));
         for (WaiverReview review : run.waivers()) {
+            lastWaivers.add(review.waiver());
             waivers.merge(
                     review.waiver(),
                     new WaiverUse(today, review.state() == WaiverReview.State.USED ? review.findings() : 0),
@@ -201,7 +210,7 @@ final class FleetRecord {
 
     /** Whether an episode's node or check was missing from the scans of the last scanned day. */
     boolean isStale(Episode episode) {
-        return Period.day(episode.last).isBefore(Period.day(scans.getLast().at()));
+        return Period.day(episode.last).isBefore(lastDay());
     }
 
     /** For each day, the failures that had been found and were not yet over at its end. */
@@ -214,5 +223,19 @@ final class FleetRecord {
             }
         });
         return open;
+    }
+
+    /** The day of the last scan. */
+    LocalDate lastDay() {
+        return Period.day(scans.getLast().at());
+    }
+
+    EndState state(String check) {
+        return Optional.ofNullable(checks.get(check)).map(CheckRecord::state).orElse(EndState.Kind.UNCHECKED.state());
+    }
+
+    /** The id of a check's details on the page. */
+    String anchor(String check) {
+        return "c" + checks.headMap(check).size();
     }
 }

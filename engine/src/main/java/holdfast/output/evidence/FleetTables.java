@@ -4,7 +4,6 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
-import holdfast.model.policy.PolicySummary;
 import holdfast.model.policy.Waiver;
 import holdfast.output.report.Html;
 import java.time.Duration;
@@ -15,8 +14,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,7 +25,7 @@ record FleetTables(Evidence evidence) {
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm").withZone(ZoneOffset.UTC);
 
     List<Table> all() {
-        return List.of(nodes(), policies(), scans(), days(), gaps(), timeToFix(), waivers(), approvals(), targets());
+        return List.of(nodes(), evidence.policies.table(), scans(), days(), gaps(0), timeToFix(), waivers(), approvals(), targets());
     }
 
     Table nodes() {
@@ -45,28 +42,6 @@ record FleetTables(Evidence evidence) {
                             node.read.isEmpty() ? "never" : period.get(node.read.nextSetBit(0)),
                             node.read.isEmpty() ? "never" : period.get(node.read.length() - 1),
                             node.read.cardinality());
-                }));
-    }
-
-    /** A limited run has the policies of only some hosts, and thus another digest. */
-    Table policies() {
-        Map<String, List<FleetRecord.Scan>> byDigest = evidence.fleet.scans.stream()
-                .filter(scan -> scan.context().limit().isEmpty())
-                .collect(Collectors.groupingBy(
-                        scan -> scan.context().policyDigest(), LinkedHashMap::new, Collectors.toList()));
-        return Table.of(
-                "policies",
-                "First day, Last day, Scans, Profile, Exemptions, Digest",
-                byDigest.entrySet().stream().map(same -> {
-                    PolicySummary policy = same.getValue().getLast().context().policy();
-                    return List.of(
-                            Period.day(same.getValue().getFirst().at()),
-                            Period.day(same.getValue().getLast().at()),
-                            same.getValue().size(),
-                            policy.profiles().isEmpty() ? "not stored" : String.join(", ", policy.profiles()),
-                            policy.profiles().isEmpty() ? "not stored" : String.join("; ", policy.exemptions()),
-                            same.getKey()
-                                    .substring(0, Math.min(12, same.getKey().length())));
                 }));
     }
 
@@ -105,12 +80,12 @@ record FleetTables(Evidence evidence) {
 
     private record Gap(Period days, String what) {}
 
-    /** Nodes that were missed on the same days share a row. */
-    Table gaps() {
+    /** The gaps from a day on. Nodes that were missed on the same days share a row. */
+    Table gaps(int from) {
         Period period = evidence.period;
         List<Gap> gaps = new ArrayList<>();
         for (Evidence.Day kind : List.of(Evidence.Day.NONE, Evidence.Day.LOST)) {
-            period.ranges(day -> evidence.day(day) == kind).forEach(days -> gaps.add(new Gap(days, kind.label)));
+            period.ranges(day -> day >= from && evidence.day(day) == kind).forEach(days -> gaps.add(new Gap(days, kind.label)));
         }
         Map<Period, List<String>> missed = new LinkedHashMap<>();
         evidence.fleet.nodes.forEach((name, node) -> period.ranges(node::wasMissed)
@@ -143,7 +118,7 @@ record FleetTables(Evidence evidence) {
                             .sorted()
                             .toList();
                     long passed = failures.stream()
-                            .filter(failure -> failure.end.equals(Optional.of(Episode.End.PASSED)))
+                            .filter(Episode::isFixed)
                             .count();
                     long open = failures.stream()
                             .filter(failure -> failure.end.isEmpty())
@@ -171,7 +146,7 @@ record FleetTables(Evidence evidence) {
     Table waivers() {
         return Table.of(
                 "waivers",
-                "Check, Nodes, Who, Why, Expires, First scan with it, Last scan with it, Findings covered",
+                "Check, Nodes, Who, Why, Expires, First scan with it, Last scan with it, Findings covered, Covers",
                 evidence.fleet.waivers.entrySet().stream().map(entry -> {
                     Waiver waiver = entry.getKey();
                     Period days = entry.getValue().days();
@@ -183,7 +158,8 @@ record FleetTables(Evidence evidence) {
                             waiver.expires(),
                             days.from(),
                             days.to(),
-                            entry.getValue().findings());
+                            entry.getValue().findings(),
+                            covers(waiver));
                 }));
     }
 
@@ -206,7 +182,7 @@ record FleetTables(Evidence evidence) {
     Table changes() {
         return Table.of(
                 "changes",
-                "Time (UTC), Run, Command, Who, Why, Outcome, What",
+                "Time (UTC), Command, Who, Why, What",
                 evidence.changes.stream().map(change -> {
                     Map<String, List<String>> same = new LinkedHashMap<>();
                     change.targets()
@@ -214,12 +190,15 @@ record FleetTables(Evidence evidence) {
                                             "%s (%s)".formatted(target.what(), target.state()),
                                             key -> new ArrayList<>())
                                     .add(target.name()));
-                    return row(
-                            change,
+                    return List.of(
+                            MINUTE.format(change.at()) + "\n" + change.run(),
+                            Table.items(Stream.of(change.command(), change.outcome())),
+                            change.who(),
+                            why(change),
                             Table.items(Stream.concat(
                                     same.entrySet().stream()
                                             .limit(SHOWN)
-                                            .map(one -> Plural.list(one.getValue(), SHOWN) + ": " + one.getKey()),
+                                            .map(one -> one.getKey() + " on " + Plural.list(one.getValue(), SHOWN)),
                                     Stream.of(Plural.more(same.size(), SHOWN)))));
                 }));
     }
@@ -241,9 +220,17 @@ record FleetTables(Evidence evidence) {
                                 change.run(),
                                 change.command(),
                                 change.who(),
-                                change.why().isEmpty() ? "not recorded" : change.why(),
+                                why(change),
                                 change.outcome()),
                         Stream.of(more))
                 .toList();
+    }
+
+    private static String why(Change change) {
+        return change.why().isEmpty() ? "not recorded" : change.why();
+    }
+
+    static String covers(Waiver waiver) {
+        return "the entire check";
     }
 }

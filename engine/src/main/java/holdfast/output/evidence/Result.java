@@ -36,4 +36,9 @@ enum Result {
     String label() {
         return name().toLowerCase(Locale.ROOT);
     }
+
+    /** Names the reason of a skip. */
+    static String label(Finding finding) {
+        return of(finding).label();
+    }
 }

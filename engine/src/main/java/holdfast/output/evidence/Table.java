@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  */
 record Table(String name, List<String> columns, List<List<String>> rows) {
 
+    private static final int PRINTED_ROWS = 25;
     private static final Pattern UNBROKEN = Pattern.compile("\\d{4}-\\d\\d-\\d\\d|\\d{8}T\\d{6}Z-\\w+");
 
     /** Creates a table from its column names, separated by commas. */
@@ -45,26 +46,49 @@ record Table(String name, List<String> columns, List<List<String>> rows) {
     }
 
     void write(Html page) {
+        write(page, 0);
+    }
+
+    private void write(Html page, int firstPrinted) {
         if (rows.isEmpty()) {
             page.raw("<p>None.</p>\n");
             return;
         }
-        page.table(name);
+        start(page, name, columns);
+        for (int row = 0; row < rows.size(); row++) {
+            page.raw(row < firstPrinted ? "<tr class=\"unprinted\">" : "<tr>");
+            for (int column = 0; column < columns.size(); column++) {
+                cell(page, columns.get(column), rows.get(row).get(column));
+            }
+            page.raw("</tr>\n");
+        }
+        end(page);
+    }
+
+    /** Writes all rows, of which only the last ones are printed. */
+    void writeAbridged(Html page) {
+        if (rows.size() > PRINTED_ROWS) {
+            page.raw(Html.format("<p class=\"printed\">These are the last %d of %,d rows.</p>\n", PRINTED_ROWS, rows.size()));
+        }
+        write(page, rows.size() - PRINTED_ROWS);
+    }
+
+    static void start(Html page, String name, List<String> columns) {
+        page.raw("<div class=\"cards\">").table(name);
         page.raw("<thead><tr>");
         columns.forEach(column -> page.raw("<th scope=\"col\">").text(column).raw("</th>"));
         page.raw("</tr></thead>\n<tbody>");
-        for (List<String> row : rows) {
-            page.raw("<tr>");
-            row.forEach(cell -> cell(page, cell));
-            page.raw("</tr>\n");
-        }
-        page.raw("</tbody></table></div>\n");
+    }
+
+    static void end(Html page) {
+        page.raw("</tbody></table></div></div>\n");
     }
 
     /** The first item is the main one, and the others are details. */
-    private static void cell(Html page, String cell) {
+    static void cell(Html page, String column, String cell) {
         List<String> items = cell.lines().toList();
-        page.raw(!items.isEmpty() && UNBROKEN.matcher(items.getFirst()).matches() ? "<td class=\"day\">" : "<td>");
+        page.raw("<td data-label=\"").text(column);
+        page.raw(!items.isEmpty() && UNBROKEN.matcher(items.getFirst()).matches() ? "\" class=\"day\">" : "\">");
         for (int i = 0; i < items.size(); i++) {
             page.raw(i == 0 ? "" : UNBROKEN.matcher(items.get(i)).matches() ? "<small class=\"day\">" : "<small>")
                     .text(items.get(i))

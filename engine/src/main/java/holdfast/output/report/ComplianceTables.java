@@ -28,17 +28,21 @@ final class ComplianceTables {
             ControlStatus.DEVIATION);
 
     private final Html page;
+    private final FindingGroups cases;
     private final Map<String, Integer> anchors = new HashMap<>();
 
     ComplianceTables(Html page, FindingGroups cases) {
         this.page = page;
+        this.cases = cases;
         cases.checks().forEach(check -> anchors.put(check.id(), anchors.size()));
     }
 
     /** Writes the score of the fleet and what it lacks. */
     static void score(Html page, Assessment assessment, int names) {
         page.raw("<p><strong>Score for ")
-                .text(assessment.family())
+                .text(assessment.versions().isEmpty()
+                        ? assessment.family()
+                        : assessment.versions().stream().map(version -> version.framework().title()).collect(Collectors.joining(" and ")))
                 .raw(":</strong> ")
                 .text(assessment.summary())
                 .raw(".");
@@ -62,10 +66,8 @@ final class ComplianceTables {
 
     /** Writes the section for a framework without a score. */
     void evidence(Run run, Framework framework) {
-        page.section("evidence-" + framework.name(), "Evidence for " + framework.name());
-        page.raw("<h3>")
-                .text(framework.title())
-                .raw("</h3>\n<p class=\"soft\">")
+        page.section("evidence-" + framework.name(), "Evidence for " + framework.title());
+        page.raw("<p class=\"soft\">")
                 .text(framework.notice())
                 .raw("</p>\n");
         table(framework.name(), List.of("Control", "Topic", "Checks, with their worst result"), false);
@@ -165,9 +167,12 @@ final class ComplianceTables {
 
     private void check(String id) {
         Integer anchor = anchors.get(id);
-        page.raw(anchor == null ? "<div>" : "<div><a href=\"#c" + anchor + "\">")
-                .text(id)
-                .raw(anchor == null ? "</div>" : "</a></div>");
+        if (anchor == null) {
+            page.raw("<div>").text(id).raw("</div>");
+        } else {
+            page.raw("<div><a href=\"#c" + anchor + "\" title=\"").text(id).raw("\">");
+            page.text(cases.checks().get(anchor).title(), 300).raw("</a></div>");
+        }
     }
 
     private static String mark(ControlStatus status) {

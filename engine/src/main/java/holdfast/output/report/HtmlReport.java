@@ -78,10 +78,6 @@ public final class HtmlReport {
         head();
         navigation();
         page.raw("<main>\n");
-        if (!assessments.isEmpty()) {
-            new ComplianceTables(page, cases).write(assessments);
-        }
-        unscored().forEach(framework -> new ComplianceTables(page, cases).evidence(run, framework));
         changes();
         applied();
         HeatMap map = new HeatMap(page, run, cases, reported.checks());
@@ -91,6 +87,10 @@ public final class HtmlReport {
         map.write();
         waivers();
         exemptions();
+        if (!assessments.isEmpty()) {
+            new ComplianceTables(page, cases).write(assessments);
+        }
+        unscored().forEach(framework -> new ComplianceTables(page, cases).evidence(run, framework));
         new ReferenceTables(page, cases, reported.checks()).write();
         TrendChart.write(page, reported.trend(), run.id());
         fleet();
@@ -181,7 +181,7 @@ public final class HtmlReport {
                     .raw(
                             " an expired waiver.</strong> When a waiver expires, the finding counts as a failure again. <a href=\"#waivers\">View waivers</a></p>\n");
         }
-        new HtmlSummary(page, reported).write(assessments);
+        new HtmlSummary(page, reported, cases).write(assessments);
         numbers();
         page.raw("<dl class=\"facts\">");
         fact("Started", () -> timestamp(run.startedAt()));
@@ -276,10 +276,6 @@ public final class HtmlReport {
 
     private void navigation() {
         page.raw("<nav aria-label=\"Sections\"><ul>");
-        if (!assessments.isEmpty()) {
-            link("compliance", "Controls");
-        }
-        unscored().forEach(framework -> link("evidence-" + framework.name(), "Evidence for " + framework.name()));
         link("changes", "Changes");
         link("findings", "Findings");
         link("map", "Heat map");
@@ -287,6 +283,10 @@ public final class HtmlReport {
         if (hasExemptions()) {
             link("exemptions", "Exemptions");
         }
+        if (!assessments.isEmpty()) {
+            link("compliance", "Controls");
+        }
+        unscored().forEach(framework -> link("evidence-" + framework.name(), framework.title()));
         link("references", "References");
         if (reported.trend().size() > 1) {
             link("trend", "Trend");
@@ -296,7 +296,7 @@ public final class HtmlReport {
     }
 
     private void link(String id, String text) {
-        page.raw("<li><a href=\"#" + id + "\">" + text + "</a></li>");
+        page.raw("<li><a href=\"#" + id + "\">").text(text).raw("</a></li>");
     }
 
     // ------------------------------------------------------------------ changes
@@ -649,7 +649,7 @@ public final class HtmlReport {
                 .raw("</time>");
     }
 
-    static void severity(Html page, Severity severity) {
+    public static void severity(Html page, Severity severity) {
         page.raw("<span class=\"severity " + mark(Finding.Status.FAIL, severity) + "\">" + severity.label()
                 + "</span> ");
     }

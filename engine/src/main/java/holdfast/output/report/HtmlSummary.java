@@ -12,43 +12,43 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** The opening of the HTML report, for readers who are not operators: the state, the trend and the next actions. */
+/** The opening of the HTML report, for readers who are not operators: the next actions, the state and the trend. */
 final class HtmlSummary {
 
-    private static final int ACTIONS = 3;
+    private static final int ACTIONS = 8;
 
     private final Html page;
     private final ReportModel report;
     private final Run run;
+    private final List<String> anchors;
 
     /** The failures of one check, with the nodes and clusters that have them. */
-    private record Action(Finding worst, List<String> subjects) {}
+    private record Action(Finding worst, List<String> subjects, Set<Resolution> resolutions) {}
 
-    HtmlSummary(Html page, ReportModel report) {
+    HtmlSummary(Html page, ReportModel report, FindingGroups cases) {
+        this.anchors = cases.checks().stream().map(FindingGroups.CheckFindings::id).toList();
         this.page = page;
         this.report = report;
         this.run = report.run();
     }
 
     void write(List<Assessment> assessments) {
-        page.raw("<div class=\"summary\">\n<p><strong>State.</strong> ")
+        page.raw("<div class=\"summary\">\n");
+        actions();
+        page.raw("<p><strong>State.</strong> ")
                 .text(state())
                 .raw("</p>\n<p><strong>Trend.</strong> ")
                 .text(trend())
                 .raw("</p>\n");
         assessments.forEach(assessment -> ComplianceTables.score(page, assessment, 3));
-        List<String> actions = actions();
-        page.raw("<p><strong>Most important actions.</strong>" + (actions.isEmpty() ? " None." : "") + "</p>\n");
-        if (!actions.isEmpty()) {
-            page.raw("<ol>");
-            actions.forEach(action -> page.raw("<li>").text(action).raw("</li>"));
-            page.raw("</ol>\n");
-        }
         page.raw("</div>\n");
     }
 
@@ -116,25 +116,30 @@ final class HtmlSummary {
                                 " Unknown results: %,d now, and %,d in the previous scan.", unknown, unknownBefore));
     }
 
-    /** Unreadable nodes come first, then failures by severity and by the number of affected nodes. Unknown results always have a place. */
-    private List<String> actions() {
-        List<String> actions = new ArrayList<>();
-        List<String> unread = run.nodes().stream()
-                .filter(node -> node.state() != NodeResult.State.OK)
-                .map(NodeResult::name)
-                .toList();
-        if (!unread.isEmpty()) {
-            actions.add("Restore access to %s, which could not be checked.".formatted(Plural.list(unread, 3)));
-        }
+    /** Unreadable nodes come first, then failures by severity and by the number of affected nodes. */
+    private void actions() {
+        List<Action> failures = failures();
+        List<String> steps = new ArrayList<>();
         int unknown = run.counts().of(Finding.Status.UNKNOWN);
-        boolean investigates = unread.isEmpty() && unknown > 0;
-        failures().stream()
-                .limit((long) ACTIONS - actions.size() - (investigates ? 1 : 0))
-                .forEach(action -> actions.add(sentence(action)));
-        if (investigates) {
-            actions.add("Investigate %s.".formatted(Plural.count(unknown, "unknown result")));
+        if (!run.unread().isEmpty()) {
+            steps.add("Restore access to %s, which could not be checked.".formatted(Plural.list(run.unread(), 3)));
+        } else if (unknown > 0) {
+            steps.add("Investigate %s.".formatted(Plural.count(unknown, "unknown result")));
         }
-        return actions;
+        if (failures.size() > ACTIONS) {
+            steps.add("Start with these %d of %d problems:".formatted(ACTIONS, failures.size()));
+        } else if (!failures.isEmpty()) {
+            steps.add("Resolve %s:".formatted(Plural.count(failures.size(), "problem")));
+        }
+        page.raw("<p><strong>What to do.</strong> ")
+                .text(steps.isEmpty() ? "Nothing." : String.join(" ", steps))
+                .raw("</p>\n");
+        if (!failures.isEmpty()) {
+            page.raw("<table class=\"cards actions\"><thead><tr><th scope=\"col\">Severity</th><th scope=\"col\">Problem</th>"
+                    + "<th scope=\"col\">Where</th><th scope=\"col\">Resolution</th></tr></thead>\n<tbody>");
+            failures.stream().limit(ACTIONS).forEach(this::row);
+            page.raw("</tbody></table>\n");
+        }
     }
 
     private List<Action> failures() {
@@ -145,10 +150,11 @@ final class HtmlSummary {
                 if (finding.status() == Finding.Status.FAIL
                         && Causes.causeOf(finding, subject.findings()).isEmpty()) {
                     Action known =
-                            byCheck.computeIfAbsent(finding.check(), check -> new Action(finding, new ArrayList<>()));
+                            byCheck.computeIfAbsent(finding.check(), check -> new Action(finding, new ArrayList<>(), EnumSet.noneOf(Resolution.class)));
+                    finding.resolution().ifPresent(known.resolutions()::add);
                     known.subjects().add(subject.cluster() ? "cluster " + subject.label() : subject.label());
                     if (finding.severity().compareTo(known.worst().severity()) > 0) {
-                        byCheck.put(finding.check(), new Action(finding, known.subjects()));
+                        byCheck.put(finding.check(), new Action(finding, known.subjects(), known.resolutions()));
                     }
                 }
             }
@@ -160,24 +166,19 @@ final class HtmlSummary {
                 .toList();
     }
 
-    private String sentence(Action action) {
+    private void row(Action action) {
         Finding worst = action.worst();
         String problem = Optional.ofNullable(report.checks().get(worst.check()))
                 .map(CheckPage::problem)
                 .orElse("Requirement not met: " + worst.title());
-        return "Resolve: %s (%s severity, on %s).%s"
-                .formatted(
-                        problem,
-                        worst.severity().label(),
-                        Plural.list(action.subjects(), 3),
-                        worst.resolution().map(HtmlSummary::next).orElse(""));
-    }
-
-    private static String next(Resolution resolution) {
-        return switch (resolution) {
-            case FIXABLE -> " holdfast can fix this.";
-            case DECISION -> " A decision is required before holdfast can fix this.";
-            case MANUAL -> " An administrator must fix this manually.";
-        };
+        page.raw("<tr><td>");
+        HtmlReport.severity(page, worst.severity());
+        page.raw("</td><td><a href=\"#c" + anchors.indexOf(worst.check()) + "\">")
+                .text(problem, 300)
+                .raw("</a></td><td>")
+                .text(Plural.list(action.subjects(), 3), 300)
+                .raw("</td><td>")
+                .text(action.resolutions().stream().map(Resolution::displayName).collect(Collectors.joining(", ")))
+                .raw("</td></tr>\n");
     }
 }

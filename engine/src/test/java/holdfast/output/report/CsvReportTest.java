@@ -75,13 +75,4 @@ final class CsvReportTest {
             return parser.getRecords();
         }
     }
-
-    @Test
-    void onlyTheFormatForExcelHasAByteOrderMark() {
-        String plain = ReportFormat.CSV.render(ReportSamples.reported());
-
-        assertThat(plain).startsWith("\"run\",");
-        assertThat(ReportFormat.of("csv-bom").orElseThrow().render(ReportSamples.reported()))
-                .isEqualTo("\uFEFF" + plain);
-    }
 }

@@ -1,0 +1,74 @@
+package holdfast.output.evidence;
+
+import holdfast.audit.framework.Control;
+import holdfast.audit.result.ControlStatus;
+import holdfast.audit.result.Finding;
+import holdfast.output.report.Html;
+import java.util.Collections;
+import java.util.List;
+
+/** The state of a check or a control at the end of a period. */
+record EndState(Kind kind, String label) implements Comparable<EndState> {
+
+    /** Worst first. Only a fixed or passed check is evidence. */
+    enum Kind {
+        OPEN("open", "f3", "✗"),
+        UNKNOWN("unknown", "u", "?"),
+        WAIVED("waived", "w", "!"),
+        EXEMPTED("exempted", "w", "!"),
+        /** It could apply, but was not evaluated. */
+        UNCHECKED("not run", "s", "–"),
+        FIXED("fixed", "fixed", "✓"),
+        PASSED("passed", "p", "✓"),
+        INAPPLICABLE("not applicable", "s", "–");
+
+        private final String label;
+        private final String style;
+        private final String sign;
+
+        Kind(String label, String style, String sign) {
+            this.label = label;
+            this.style = style;
+            this.sign = sign;
+        }
+
+        EndState state() {
+            return new EndState(this, label);
+        }
+    }
+
+    static final EndState NO_LONGER_CHECKED = new EndState(Kind.UNCHECKED, Episode.End.UNCHECKED.label);
+
+    static EndState ofSkip(Finding finding) {
+        return new EndState(Kind.INAPPLICABLE, Result.label(finding));
+    }
+
+    /** A control is never better than its worst check, or than its coverage. */
+    static EndState of(Control control, boolean hasScore, List<EndState> checks) {
+        EndState worst = Collections.min(checks);
+        if (worst.kind.compareTo(Kind.UNCHECKED) < 0 || checks.stream().noneMatch(EndState::isEvidence)) {
+            return worst;
+        }
+        if (hasScore && control.coverage() == Control.Coverage.DEVIATION) {
+            return new EndState(Kind.EXEMPTED, ControlStatus.DEVIATION.displayName());
+        }
+        return worst.isEvidence() && (!hasScore || control.coverage() == Control.Coverage.COVERED)
+                ? worst
+                : new EndState(Kind.UNCHECKED, ControlStatus.PARTIAL.displayName());
+    }
+
+    boolean isEvidence() {
+        return kind == Kind.PASSED || kind == Kind.FIXED;
+    }
+
+    void write(Html page) {
+        page.raw("<span class=\"mark " + kind.style + "\"><span aria-hidden=\"true\">" + kind.sign + "</span> ")
+                .text(label)
+                .raw("</span> ");
+    }
+
+    @Override
+    public int compareTo(EndState other) {
+        return kind == other.kind ? label.compareTo(other.label) : kind.compareTo(other.kind);
+    }
+}
