@@ -43,7 +43,12 @@ final class CheckRecord {
      * @param series the series of complete scans that the run belongs to
      * @param lastLost the time of the latest earlier run that was pruned or is corrupt
      */
-    record Origin(String series, boolean hasAllChecks, boolean hasAllHosts, Instant lastLost) {}
+    record Origin(String series, boolean hasAllChecks, Run.Context context, Instant lastLost) {
+
+        boolean hasAllHosts() {
+            return context.limit().isEmpty();
+        }
+    }
 
     /** The state of one node or cluster. */
     private static final class Track {
@@ -111,6 +116,7 @@ final class CheckRecord {
         int day = period.index(Period.day(seen.at()));
         // Another series has another baseline, so its skips do not override the results of the regular scans.
         if (result == Result.SKIPPED
+                && seen.finding().status() == Finding.Status.SKIP
                 && track.lastKnown != null
                 && (!origin.hasAllChecks() || (!track.series.equals(origin.series()) && track.day >= day - 1))) {
             return;
@@ -122,7 +128,7 @@ final class CheckRecord {
         } else {
             close(track.unknown, seen.at(), Episode.End.KNOWN);
             track.unknown = null;
-            track.isDropped = result == Result.SKIPPED
+            track.isDropped = seen.finding().unchecked()
                     && (track.isDropped || (track.open != null && track.open.result == Result.FAILED));
             if (track.open != null
                     && (track.open.result != result.ignoringWaiver()
@@ -130,13 +136,14 @@ final class CheckRecord {
                                     .latest
                                     .exemption()
                                     .equals(seen.finding().exemption()))) {
-                close(track.open, seen.at(), end(result));
+                close(track.open, seen.at(), end(track.open, seen.finding(), origin));
                 track.open = null;
             }
             if (result == Result.PASSED || result == Result.SKIPPED) {
-                group(track, seen, result);
+                group(track, seen);
             } else {
                 track.open = extended(track.open, seen, start(track, seen, origin, before));
+                track.open.context = Optional.of(origin.context());
             }
             track.lastKnown = seen.at();
         }
@@ -167,7 +174,11 @@ final class CheckRecord {
      * @param affected the nodes and clusters on which a scan would have reported it
      */
     void addFixed(String subject, List<String> affected, Run fix) {
-        if (affected.stream().map(tracks::get).noneMatch(track -> track != null && track.open != null)) {
+        List<Episode> open = affected.stream()
+                .flatMap(name -> Optional.ofNullable(tracks.get(name)).map(track -> track.open).stream())
+                .toList();
+        open.forEach(episode -> episode.context = Optional.empty());
+        if (open.isEmpty()) {
             String message =
                     "run %s applied the fix for this check; the result before it was not stored".formatted(fix.id());
             Finding failure = new Finding(
@@ -220,11 +231,10 @@ final class CheckRecord {
         });
     }
 
-    private static Episode.End end(Result result) {
-        return switch (result) {
-            case PASSED -> Episode.End.PASSED;
+    private static Episode.End end(Episode episode, Finding finding, Origin origin) {
+        return switch (Result.of(finding)) {
             case EXEMPTED -> Episode.End.EXEMPTED;
-            case SKIPPED -> Episode.End.UNCHECKED;
+            case PASSED, SKIPPED -> finding.unchecked() ? Episode.End.UNCHECKED : episode.passedIn(origin.context());
             case FAILED, WAIVED, UNKNOWN -> Episode.End.FAILED;
         };
     }
@@ -246,13 +256,13 @@ final class CheckRecord {
         return episode;
     }
 
-    private void group(Track track, Observation seen, Result result) {
+    private void group(Track track, Observation seen) {
         Kind kind = track.kind;
         Finding previous = track.latest.finding();
         if (kind == null
                 || previous.status() != seen.finding().status()
                 || !previous.message().equals(seen.finding().message())) {
-            kind = kinds.computeIfAbsent(result + seen.finding().groupingKey(), key -> new Kind(seen));
+            kind = kinds.computeIfAbsent(Result.label(seen.finding()) + seen.finding().groupingKey(), key -> new Kind(seen));
             kind.subjects.add(seen.subject());
             track.kind = kind;
         }
@@ -329,7 +339,7 @@ final class CheckRecord {
     private EndState state(Track track) {
         Episode open = track.open;
         if (open != null && open.result == Result.FAILED) {
-            return (open.acceptedOn(period.to()).isPresent() ? EndState.Kind.WAIVED : EndState.Kind.OPEN).state();
+            return (open.isAcceptedOn(period.to()) ? EndState.Kind.WAIVED : EndState.Kind.OPEN).state();
         }
         if (track.isUnread || track.unknown != null) {
             return EndState.Kind.UNKNOWN.state();

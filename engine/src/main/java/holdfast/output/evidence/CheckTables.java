@@ -118,7 +118,8 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                 : Table.items(episode.waivers.entrySet().stream()
                         .flatMap(use -> Stream.of(
                                 "%s, %s".formatted(use.getKey().owner(), use.getValue()),
-                                use.getKey().reason())));
+                                use.getKey().reason(),
+                                use.getKey().isEntire() ? "" : "covers " + use.getKey().scope())));
     }
 
     private static String values(Episode episode, int limit) {

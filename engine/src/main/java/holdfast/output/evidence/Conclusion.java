@@ -4,6 +4,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.model.policy.Waiver;
 import holdfast.output.report.Html;
 import holdfast.output.report.HtmlReport;
 import java.time.LocalDate;
@@ -63,7 +64,7 @@ record Conclusion(Html page, Evidence evidence, Export export) {
     }
 
     private void verdict(List<Episode> open) {
-        long waived = open.stream().filter(one -> one.acceptedOn(evidence.period.to()).isPresent()).count();
+        long waived = open.stream().filter(one -> one.isAcceptedOn(evidence.period.to())).count();
         long unknown = evidence.fleet.checks.values().stream()
                 .filter(check -> check.state().kind() == EndState.Kind.UNKNOWN)
                 .count();
@@ -88,7 +89,7 @@ record Conclusion(Html page, Evidence evidence, Export export) {
         page.text("In the period, %s fixed%s. One failure is one check on one node or cluster."
                         .formatted(
                                 Plural.count(fixed, "failure was", "failures were"),
-                                dropped == 0 ? "" : ", and %d ended without a pass".formatted(dropped)))
+                                dropped == 0 ? "" : ", and %d ended with a change of the policy or were no longer checked".formatted(dropped)))
                 .raw("</p>\n");
     }
 
@@ -120,20 +121,26 @@ record Conclusion(Html page, Evidence evidence, Export export) {
 
     private String since(Episode episode) {
         return episode.since(evidence.period)
+                + episode.grew.map(day -> "\nnew fault " + day).orElse("")
                 + (evidence.fleet.isStale(episode) ? "\nlast checked " + episode.days().to() : "");
     }
 
     private String accepted(Episode episode) {
         LocalDate end = evidence.period.to();
-        return episode.acceptedOn(end)
-                .map(waiver -> Table.items(Stream.of(waiver.owner(), "until " + waiver.expires())))
-                .orElse("not accepted"
-                        + episode.latest
-                                .waiver()
-                                .filter(waiver -> waiver.expiredOn(end))
-                                .map(waiver -> "\nthe waiver by %s expired on %s"
-                                        .formatted(Clean.line(waiver.owner(), 100), waiver.expires()))
-                                .orElse(""));
+        boolean isAccepted = episode.isAcceptedOn(end);
+        List<String> lines = new ArrayList<>();
+        List<Waiver> waivers = Stream.concat(episode.latest.basis().waivers().stream(), episode.latest.waiver().stream())
+                .distinct()
+                .toList();
+        lines.add(isAccepted ? waivers.stream().map(Waiver::owner).distinct().collect(Collectors.joining(", ")) : "not accepted");
+        for (Waiver waiver : waivers) {
+            if (waiver.expiredOn(end)) {
+                lines.add("waiver by %s expired after %s".formatted(waiver.owner(), waiver.expires()));
+            } else {
+                lines.add(isAccepted ? "until " + waiver.expires() : waiver.owner() + " waived only a part");
+            }
+        }
+        return Table.items(lines.stream().distinct());
     }
 
     private Table waivers() {
@@ -142,13 +149,14 @@ record Conclusion(Html page, Evidence evidence, Export export) {
                 "active waivers",
                 "Check, Nodes, Covers, Owner, Reason, Expires",
                 Stream.concat(
-                                unresolved(Result.FAILED).flatMap(one -> one.acceptedOn(end).stream()),
-                                evidence.fleet.lastWaivers.stream().filter(waiver -> !waiver.expiredOn(end)))
+                                unresolved(Result.FAILED).flatMap(one -> one.latest.basis().waivers().stream()),
+                                evidence.fleet.lastWaivers.stream())
+                        .filter(waiver -> !waiver.expiredOn(end))
                         .distinct()
                         .map(waiver -> List.of(
                                 waiver.check(),
                                 waiver.nodes().equals(List.of("*")) ? "all" : Plural.list(waiver.nodes(), NAMES),
-                                FleetTables.covers(waiver),
+                                waiver.scope(),
                                 waiver.owner(),
                                 Clean.line(waiver.reason(), 200),
                                 waiver.expires())));
@@ -173,7 +181,7 @@ record Conclusion(Html page, Evidence evidence, Export export) {
         evidence.fleet.checks.values().stream()
                 .filter(check -> check.state().kind() == EndState.Kind.UNCHECKED)
                 .collect(Collectors.groupingBy(CheckRecord::state, TreeMap::new, Collectors.toList()))
-                .forEach((state, checks) -> names("Checks that are " + state.label(), checks.stream().map(check -> check.id))
+                .forEach((state, checks) -> names("No evidence (%s)".formatted(state.label()), checks.stream().map(check -> check.id))
                         .ifPresent(gaps::add));
         gaps.addAll(evidence.omissions);
         export.history().notes().forEach(note -> gaps.add("Note of the verification: " + note));

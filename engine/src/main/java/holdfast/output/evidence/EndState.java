@@ -1,5 +1,6 @@
 package holdfast.output.evidence;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.framework.Control;
 import holdfast.audit.result.ControlStatus;
 import holdfast.audit.result.Finding;
@@ -40,7 +41,12 @@ record EndState(Kind kind, String label) implements Comparable<EndState> {
     static final EndState NO_LONGER_CHECKED = new EndState(Kind.UNCHECKED, Episode.End.UNCHECKED.label);
 
     static EndState ofSkip(Finding finding) {
-        return new EndState(Kind.INAPPLICABLE, Result.label(finding));
+        Kind kind = switch (finding.reason().orElse(SkipReason.NOT_APPLICABLE)) {
+            case NOT_APPLICABLE, OTHER_RELEASE, NOTHING_TO_EXAMINE -> Kind.INAPPLICABLE;
+            case DEVIATION -> Kind.EXEMPTED;
+            default -> Kind.UNCHECKED;
+        };
+        return new EndState(kind, Result.label(finding));
     }
 
     /** A control is never better than its worst check, or than its coverage. */

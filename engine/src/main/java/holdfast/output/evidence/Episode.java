@@ -1,6 +1,8 @@
 package holdfast.output.evidence;
 
+import holdfast.audit.result.FaultChange;
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.Run;
 import holdfast.model.policy.Waiver;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +37,8 @@ final class Episode {
     /** Why an episode is over. */
     enum End {
         PASSED("passed"),
+        /** The reason for the pass may be the policy instead of the node. */
+        ALLOWED("passed with a changed policy"),
         EXEMPTED("exempted"),
         
         KNOWN("result known"),
@@ -62,6 +66,12 @@ final class Episode {
     /** The faults that the failure had before its latest one. */
     final List<String> earlier = new ArrayList<>(0);
 
+    /** The last day on which it gained a fault. */
+    Optional<LocalDate> grew = Optional.empty();
+
+    /** The run of its latest result; empty if a fix was applied since. */
+    Optional<Run.Context> context = Optional.empty();
+
     Instant last;
     Finding latest;
     Optional<End> end = Optional.empty();
@@ -82,12 +92,15 @@ final class Episode {
                 && !latest.message().equals(finding.message())) {
             earlier.add("until %s: %s".formatted(Period.day(last), latest.message()));
         }
+        FaultChange faults = new FaultChange(latest.basis(), finding.basis());
+        if (faults.isKnown() && !faults.added().isEmpty()) {
+            grew = Optional.of(Period.day(at));
+        }
         last = at;
         latest = finding;
         if (finding.status() == Finding.Status.WAIVED) {
             Period today = new Period(Period.day(at), Period.day(at));
-            finding.waiver()
-                    .ifPresent(
+            finding.basis().waivers().forEach(
                             waiver -> waivers.merge(waiver, today, (known, now) -> new Period(known.from(), now.to())));
         }
     }
@@ -111,9 +124,10 @@ final class Episode {
         return result == Result.FAILED && end.equals(Optional.of(End.PASSED));
     }
 
-    /** The waiver that covered its latest result, unless it has expired by this day. */
-    Optional<Waiver> acceptedOn(LocalDate day) {
-        return latest.waiver().filter(waiver -> latest.status() == Finding.Status.WAIVED && !waiver.expiredOn(day));
+    /** Whether waivers covered all of its latest result, and none of them has expired by this day. */
+    boolean isAcceptedOn(LocalDate day) {
+        return latest.status() == Finding.Status.WAIVED
+                && latest.basis().waivers().stream().noneMatch(waiver -> waiver.expiredOn(day));
     }
 
     /** Its first day, as a cell of a table. */
@@ -124,5 +138,14 @@ final class Episode {
             case UNKNOWN -> days().from() + "\nor earlier";
             case EARLIER -> "before " + period.from();
         };
+    }
+
+    /** How a pass in this run ends it. A digest covers only the policies of the selected hosts. */
+    End passedIn(Run.Context run) {
+        return context.filter(before -> result == Result.FAILED
+                        && before.limit().equals(run.limit())
+                        && !before.policyDigest().equals(run.policyDigest()))
+                .map(before -> End.ALLOWED)
+                .orElse(End.PASSED);
     }
 }

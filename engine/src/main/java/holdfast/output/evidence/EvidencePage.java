@@ -63,7 +63,7 @@ final class EvidencePage {
                 "Time to fix",
                 "From the first scan that found a failure to the first that passed. A failure that the very first scan found has no known start, and no time.",
                 fleet.timeToFix());
-        table("Failures that ended", "Only a pass fixes a failure.", checks.ended());
+        table("Failures that ended", "After a change of the policy, a pass does not show that the node has changed.", checks.ended());
         next("decisions", "Waivers, approvals and changes");
         paragraph("Names and reasons are as typed, or are the local login name. holdfast does not authenticate them.");
         table("Waivers", "A waiver accepts a failure until it expires.", fleet.waivers());

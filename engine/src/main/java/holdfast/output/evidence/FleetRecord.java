@@ -107,7 +107,7 @@ final class FleetRecord {
         // A fix leaves out some checks, such as config.drift.
         boolean hasAllChecks = !isPartial && run.command().equals("scan");
         CheckRecord.Origin origin = new CheckRecord.Origin(
-                series, hasAllChecks, run.context().limit().isEmpty(), Objects.requireNonNull(lost.lower(at)));
+                series, hasAllChecks, run.context(), Objects.requireNonNull(lost.lower(at)));
         if (run.command().equals("fix")) {
             addFixed(run);
         }

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -107,7 +108,7 @@ record FleetTables(Evidence evidence) {
     Table timeToFix() {
         return Table.of(
                 "time-to-fix",
-                "Severity, Failures, Found and fixed, Median days to fix, Most days to fix, Fixed without a known start, Ended without a pass, Not resolved",
+                "Severity, Failures, Found and fixed, Median days to fix, Most days to fix, Fixed without a known start, Ended without a pass, Not resolved, Passed with a changed policy",
                 List.of(Severity.values()).reversed().stream().map(severity -> {
                     List<Episode> failures = evidence.fleet
                             .failures()
@@ -120,7 +121,8 @@ record FleetTables(Evidence evidence) {
                     long passed = failures.stream()
                             .filter(Episode::isFixed)
                             .count();
-                    long open = failures.stream()
+                    long allowed = failures.stream().filter(failure -> failure.end.equals(Optional.of(Episode.End.ALLOWED))).count();
+ long open = failures.stream()
                             .filter(failure -> failure.end.isEmpty())
                             .count();
                     return List.of(
@@ -134,8 +136,7 @@ record FleetTables(Evidence evidence) {
                                             .dividedBy(2)),
                             times.isEmpty() ? "" : inDays(times.getLast()),
                             passed - times.size(),
-                            failures.size() - passed - open,
-                            open);
+                            failures.size() - passed - allowed - open, open, allowed);
                 }));
     }
 
@@ -159,7 +160,7 @@ record FleetTables(Evidence evidence) {
                             days.from(),
                             days.to(),
                             entry.getValue().findings(),
-                            covers(waiver));
+                            waiver.isEntire() ? waiver.scope() : String.join(", ", waiver.subjects()));
                 }));
     }
 
@@ -228,9 +229,5 @@ record FleetTables(Evidence evidence) {
 
     private static String why(Change change) {
         return change.why().isEmpty() ? "not recorded" : change.why();
-    }
-
-    static String covers(Waiver waiver) {
-        return "the entire check";
     }
 }

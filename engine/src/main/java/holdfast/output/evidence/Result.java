@@ -1,5 +1,6 @@
 package holdfast.output.evidence;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.Finding;
 import java.util.Locale;
 
@@ -11,6 +12,7 @@ enum Result {
     /** It passed or was skipped only because of an exemption in the policy. */
     EXEMPTED,
     PASSED,
+    /** It gave no evidence. That includes a pass with nothing to examine. */
     SKIPPED;
 
     static Result of(Finding finding) {
@@ -24,7 +26,7 @@ enum Result {
             case FAIL -> FAILED;
             case WAIVED -> WAIVED;
             case UNKNOWN -> UNKNOWN;
-            case PASS -> PASSED;
+            case PASS -> finding.reason().isPresent() ? SKIPPED : PASSED;
             case SKIP -> SKIPPED;
         };
     }
@@ -39,6 +41,6 @@ enum Result {
 
     /** Names the reason of a skip. */
     static String label(Finding finding) {
-        return of(finding).label();
+        return finding.reason().filter(reason -> of(finding) == SKIPPED).map(SkipReason::label).orElse(of(finding).label());
     }
 }

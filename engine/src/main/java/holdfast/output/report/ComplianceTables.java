@@ -100,7 +100,7 @@ final class ComplianceTables {
                 .raw("</p>\n");
         Map<String, List<Compliance.ControlResult>> sections = version.sections();
         page.raw(
-                "<p>Controls by section. Each counts once, with its worst result on any node. Other means partly checked, manual, not checked or not applicable.</p>\n");
+                "<p>Controls by section. Each counts once, with its worst result on any node. Other means partly checked, manual, not checked or skipped.</p>\n");
         table(name + " by section", List.of("Section"), true);
         sections.forEach((section, results) -> {
             row(section);

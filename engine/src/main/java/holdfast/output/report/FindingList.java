@@ -71,7 +71,7 @@ final class FindingList {
     private void passing(List<Integer> numbers) {
         page.raw("<details class=\"fold quiet passing\" open><summary>")
                 .text(Html.format(
-                        "%,d %s passed or not applicable",
+                        "%,d %s passed or skipped",
                         numbers.size(), Plural.of(numbers.size(), "check", "checks")))
                 .raw("</summary>\n");
         page.table("Passed checks");
@@ -85,7 +85,7 @@ final class FindingList {
             for (int i = 0; i < check.groups().size(); i++) {
                 FindingGroups.Group group = check.groups().get(i);
                 Finding finding = group.finding();
-                String mark = HtmlReport.mark(finding.status(), finding.severity());
+                String mark = HtmlReport.mark(HtmlReport.appearance(finding), finding.severity());
                 FindingGroups.Case findingCase = group.cases().get(0);
                 page.raw("<tr class=\"group case\" id=\"f" + findingCase.number() + "\" tabindex=\"-1\" data-status=\""
                         + finding.status().label() + "\" data-severity=\""
@@ -98,9 +98,9 @@ final class FindingList {
                             .text(check.id(), 300)
                             .raw("</code></th>");
                 }
-                page.raw("<td><span class=\"mark " + mark + "\" aria-hidden=\"true\">"
-                                + HeatMap.symbol(finding.status()) + "</span> <span class=\"message\">")
-                        .text(finding.message(), limit(1000))
+                page.raw("<td><span class=\"mark " + mark + "\"><span aria-hidden=\"true\">"
+                                + HeatMap.symbol(HtmlReport.appearance(finding)) + "</span>" + finding.reason().map(reason -> " " + reason.label()).orElse("")
+ + "</span> <span class=\"message\">").text(finding.message(), limit(1000))
                         .raw("</span>");
                 observed(group);
                 page.raw("</td><td class=\"where\">");
@@ -207,10 +207,10 @@ final class FindingList {
         int pass = check.count(Finding.Status.PASS);
         int skip = check.count(Finding.Status.SKIP);
         return pass == 0
-                ? Html.format("Not applicable: %,d", skip)
+                ? Html.format("Skipped: %,d", skip)
                 : skip == 0
                         ? Html.format("Passed: %,d", pass)
-                        : Html.format("Passed: %,d; not applicable: %,d", pass, skip);
+                        : Html.format("Passed: %,d; skipped: %,d", pass, skip);
     }
 
     private void about(CheckPage about) {
@@ -229,15 +229,16 @@ final class FindingList {
 
     private void group(FindingGroups.Group group) {
         Finding finding = group.finding();
-        String mark = HtmlReport.mark(finding.status(), finding.severity());
+        String mark = HtmlReport.mark(HtmlReport.appearance(finding), finding.severity());
         page.raw("<div class=\"group " + mark + "\" data-status=\""
                         + finding.status().label() + "\" data-severity=\""
                         + finding.severity().label() + "\">\n<h4><span class=\"mark " + mark + "\">"
-                        + "<span aria-hidden=\"true\">" + HeatMap.symbol(finding.status()) + "</span> "
-                        + finding.status().label() + severity(finding) + "</span> <span class=\"message\">")
+                        + "<span aria-hidden=\"true\">" + HeatMap.symbol(HtmlReport.appearance(finding)) + "</span> "
+                        + HtmlReport.label(finding) + severity(finding) + "</span> <span class=\"message\">")
                 .text(finding.message(), limit(1000))
                 .raw("</span></h4>\n");
-        finding.waiver().ifPresent(waiver -> waiver(finding, waiver));
+        finding.waiver().filter(waiver -> finding.waiverExpired()).ifPresent(waiver -> waiver(waiver, /* expired= */ true));
+        finding.basis().waivers().forEach(waiver -> waiver(waiver, /* expired= */ false));
         for (int i = 0; i < group.cases().size(); i++) {
             if (i == EXPANDED_CASES) {
                 page.raw("<details class=\"fold more\" open><summary>")
@@ -261,8 +262,7 @@ final class FindingList {
         return finding.failing() ? ", " + finding.severity().label() : "";
     }
 
-    private void waiver(Finding finding, Waiver waiver) {
-        boolean expired = finding.waiverExpired();
+    private void waiver(Waiver waiver, boolean expired) {
         page.raw(
                         expired
                                 ? "<p class=\"waiver expired\"><strong>Waiver expired.</strong> It was valid until "
@@ -272,7 +272,9 @@ final class FindingList {
                 .text(waiver.owner(), 300)
                 .raw("</bdi>: <span>")
                 .text(waiver.reason(), 1000)
-                .raw("</span></p>\n");
+                .raw("</span>")
+                .text(waiver.isEntire() ? "" : " (only for %s)".formatted(waiver.scope()), 1000)
+                .raw("</p>\n");
     }
 
     /**

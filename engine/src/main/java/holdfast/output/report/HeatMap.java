@@ -137,7 +137,7 @@ final class HeatMap {
         }
         legend(Finding.Status.UNKNOWN, "u", "unknown");
         legend(Finding.Status.WAIVED, "w", "waived");
-        legend(Finding.Status.SKIP, "s", "not applicable");
+        legend(Finding.Status.SKIP, "s", "skipped, or no evidence");
         page.raw("</p>\n");
         if (areas.isEmpty()) {
             page.raw("<p>This run has no findings.</p>\n</section>\n");
@@ -290,14 +290,14 @@ final class HeatMap {
         }
         if (!links && (finding.status() == Finding.Status.PASS || finding.status() == Finding.Status.SKIP)) {
             page.raw("<td class=")
-                    .raw(HtmlReport.mark(finding.status(), finding.severity()))
+                    .raw(HtmlReport.mark(HtmlReport.appearance(finding), finding.severity()))
                     .raw(">")
                     .raw(finding.status().label());
             return;
         }
         Integer number = cases.numbers().get(finding);
         page.raw("<td><a class=")
-                .raw(HtmlReport.mark(finding.status(), finding.severity()))
+                .raw(HtmlReport.mark(HtmlReport.appearance(finding), finding.severity()))
                 .raw(number == null ? " href=#n" + node : " href=#f" + number)
                 .raw(">")
                 .raw(finding.status().label())

@@ -1,6 +1,7 @@
 package holdfast.output.report;
 
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.drift.Difference;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.framework.Framework;
@@ -242,7 +243,10 @@ public final class HtmlReport {
         }
         number(counts.of(Finding.Status.UNKNOWN), "unknown", counts.of(Finding.Status.UNKNOWN) > 0 ? "u" : "");
         number(counts.of(Finding.Status.WAIVED), "waived", counts.of(Finding.Status.WAIVED) > 0 ? "w" : "");
-        number(counts.of(Finding.Status.SKIP), "not applicable", "");
+        run.findings()
+                .filter(finding -> finding.status() == Finding.Status.SKIP)
+                .collect(Collectors.groupingBy(HtmlReport::label, TreeMap::new, Collectors.counting()))
+                .forEach((reason, skips) -> number(skips, reason, ""));
         page.raw("</ul>\n<p class=\"soft\">")
                 .text(Html.format(
                         "%s before waivers, %,d after; %s.",
@@ -322,26 +326,31 @@ public final class HtmlReport {
             drift.remarks().forEach(remark -> page.raw("<li>").text(remark).raw("</li>"));
             page.raw("</ul>\n");
         }
-        Map<Difference.Kind, List<Difference>> kinds = drift.differences().stream()
-                .collect(Collectors.groupingBy(Difference::kind, TreeMap::new, Collectors.toList()));
-        kinds.forEach(this::differences);
+        drift.differences().stream()
+                .sorted(Comparator.comparing(Difference::improved).thenComparing(Difference::kind))
+                .collect(Collectors.groupingBy(Difference::label, LinkedHashMap::new, Collectors.toList()))
+                .forEach(this::differences);
         page.raw("</section>\n");
     }
 
     /** Groups differences with the same check, severity and message. */
     private record DifferenceKey(Optional<String> check, Optional<Severity> severity, String message) {}
 
-    private void differences(Difference.Kind kind, List<Difference> differences) {
+    private void differences(String label, List<Difference> differences) {
         Map<DifferenceKey, List<Difference>> grouped = differences.stream()
                 .collect(Collectors.groupingBy(
                         difference ->
                                 new DifferenceKey(difference.check(), difference.severity(), difference.message()),
                         LinkedHashMap::new,
                         Collectors.toList()));
-        String title = kind.displayName().substring(0, 1).toUpperCase(Locale.ROOT)
-                + kind.displayName().substring(1);
-        page.raw("<h3 class=\"" + (kind.worse() ? "worse" : "better") + "\">")
-                .text(Html.format("%s %s: %,d", kind.worse() ? "▲" : "▼", title, differences.size()))
+        String title = label.substring(0, 1).toUpperCase(Locale.ROOT) + label.substring(1);
+        Difference first = differences.getFirst();
+        page.raw(
+                        switch (first.kind()) {
+                            case ALLOWED, UNCHECKED -> "<h3>";
+                            default -> first.kind().worse() && !first.improved() ? "<h3 class=\"worse\">▲ " : "<h3 class=\"better\">▼ ";
+                        })
+                .text(Html.format("%s: %,d", title, differences.size()))
                 .raw("</h3>\n<ul class=\"turns\">");
         grouped.entrySet().stream().limit(MAX_DIFFERENCES).forEach(entry -> {
             page.raw("<li>");
@@ -521,7 +530,7 @@ public final class HtmlReport {
                 .raw(".</p>\n");
         page.table("Waivers");
         page.raw(
-                "<thead><tr><th scope=\"col\">State</th><th scope=\"col\">Check</th><th scope=\"col\">Nodes</th><th scope=\"col\">Reason</th><th scope=\"col\">Owner</th><th scope=\"col\">Expires</th><th scope=\"col\">Details</th></tr></thead>\n<tbody>");
+                "<thead><tr><th scope=\"col\">State</th><th scope=\"col\">Check</th><th scope=\"col\">Nodes</th><th scope=\"col\">Covers</th><th scope=\"col\">Reason</th><th scope=\"col\">Owner</th><th scope=\"col\">Expires</th><th scope=\"col\">Details</th></tr></thead>\n<tbody>");
         for (WaiverReview review : run.waivers()) {
             page.raw("<tr" + (review.state() == WaiverReview.State.EXPIRED ? " class=\"expired\"" : "")
                             + "><th scope=\"row\">")
@@ -537,6 +546,8 @@ public final class HtmlReport {
             code(review.waiver().check());
             page.raw("</td><td>")
                     .text(String.join(", ", review.waiver().nodes()))
+                    .raw("</td><td>")
+                    .text(review.waiver().scope())
                     .raw("</td><td>")
                     .text(review.waiver().reason())
                     .raw("</td><td>")
@@ -652,6 +663,16 @@ public final class HtmlReport {
     public static void severity(Html page, Severity severity) {
         page.raw("<span class=\"severity " + mark(Finding.Status.FAIL, severity) + "\">" + severity.label()
                 + "</span> ");
+    }
+
+    /** Returns the status, or the reason why the result is no evidence. */
+    static String label(Finding finding) {
+        return finding.reason().map(SkipReason::label).orElse(finding.status().label());
+    }
+
+    /** A pass that is no evidence looks like a skip. */
+    static Finding.Status appearance(Finding finding) {
+        return finding.reason().isPresent() ? Finding.Status.SKIP : finding.status();
     }
 
     /** Returns the CSS class of a cell, also used for other elements with the same color. */

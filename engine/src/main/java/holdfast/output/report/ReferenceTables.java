@@ -64,7 +64,7 @@ final class ReferenceTables {
                 .text(name)
                 .raw("</h3> <span class=\"soft\">")
                 .text(Html.format(
-                        "%s, %,d of %s passed or not applicable",
+                        "%s, %,d of %s passed or skipped",
                         HtmlReport.count(sections.size(), "section"),
                         all.values().stream()
                                 .filter(ReferenceTables::isPassedOrSkipped)

@@ -86,7 +86,7 @@ final class FleetRecordTest {
             PFUFP    | failed 1-3 passed; unknown 2-2 result known
             PFXXFP   | failed 1-4 passed
             PFU      | failed 1-1 open; unknown 2-2 open
-            PFS      | failed 1-1 skipped
+            PFS      | failed 1-1 no longer checked
             PFEEP    | failed 1-1 exempted; exempted 2-3 passed
             PF-      | failed 1-1 no longer checked
             PXP      | ''

@@ -142,7 +142,7 @@ final class FrameworkReportsTest {
     void htmlShowsScoresControlsAndWhatIsLeftOut() {
         Document page = Jsoup.parse(ReportFormat.HTML.render(report(mixed(unreachable(HOSTILE)))));
         assertThat(page.select(".summary").text())
-                .contains("Score for cis: 71% (partial) on 3 of 4 nodes", "<img src=x>");
+                .contains(": 71% (partial) on 3 of 4 nodes", "<img src=x>");
         assertThat(page.select(".numbers + p").text()).contains("This pass rate counts every check of the scan");
         assertThat(page.select("img, th:not([scope])")).isEmpty();
         assertThat(page.select("#compliance").text())
