@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -102,7 +103,7 @@ final class ReportEvidenceTest {
         scan(2, "--policy", policy.toString());
         replay.restore();
         replay.down("pve3");
-        scan(5);
+        scan(5, "--policy", policy.toString());
         int logins = replay.logins();
 
         export(0, "--from", date(0), "--to", date(5), "--framework", "iso27001");
@@ -210,6 +211,89 @@ final class ReportEvidenceTest {
             Files.write(unpacked.resolve(name), bytes);
             assertThat(shell(unpacked, verify)).as(name).isNotZero();
             Files.writeString(unpacked.resolve(name), files.get(name));
+        }
+    }
+
+    private String section(String id) throws IOException {
+        String page = files().get("index.html");
+        int start = page.indexOf("<section id=\"" + id + "\"");
+        return page.substring(start, page.indexOf("</section>", start)).replaceAll("(<[^>]*>|\\s)+", " ");
+    }
+
+    private String policy(String yaml) throws IOException {
+        return Files.writeString(directory.resolve("other.yml"), yaml).toString();
+    }
+
+    @Test
+    void conclusionSaysWhatIsOpenSinceWhenAndWhoAcceptedIt() throws IOException {
+        scan(0);
+        replay.fault("pve2", "time.");
+        scan(1, "--policy", policy("waivers: [{check: time.synchronized, nodes: [pve2], subjects: [no-daemon], reason: moving, owner: erin, expires: %s}]".formatted(date(2))));
+
+        export(0, "--from", date(-100), "--to", date(2), "--framework", "iso27001");
+        assertThat(section("conclusion"))
+                .contains("pve2 %s erin until %s".formatted(date(1), date(2)), "no-daemon erin moving")
+                .contains("100 days before it", "No stored scan on 1 day");
+        assertThat(section("controls")).contains("ISO/IEC 27001", "Accurate clocks ! waived", "not configured");
+        assertThat(section("calendar")).contains(date(0)).doesNotContain(date(-1), "✓");
+
+        export(0, "--from", date(0), "--to", date(3));
+        assertThat(section("conclusion")).contains("not accepted waiver by erin expired", "Active waivers None.");
+        assertThat(section("controls")).contains("time ✗ open");
+    }
+
+    @Test
+    void weakerPolicyIsInTheArchiveAndFixesNothing() throws IOException {
+        scan(0, "--policy", policy("sshd: {max_auth_tries: 1}"));
+        scan(1, "--policy", policy("sshd: {max_auth_tries: 9}"), "--shard", "1/2");
+        scan(1, "--policy", policy("sshd: {max_auth_tries: 9}"), "--shard", "2/2");
+
+        export(0, "--from", date(0));
+
+        assertThat(files().get("policy-1.txt")).contains("sshd.max_auth_tries: 1\n");
+        assertThat(files().get("policy-2.txt")).contains("sshd.max_auth_tries: 9\n", "[pve1, pve2, pve3]");
+        assertThat(files().get("policies.csv")).contains(row("policy-2.txt", "sshd.max_auth_tries"));
+        assertThat(files().get("failures.csv")).contains("passed with a changed policy");
+        assertThat(section("conclusion")).contains("0 failures were fixed");
+    }
+
+    @Test
+    void missingPolicyIsAGap() throws IOException, SQLException {
+        scan(0);
+        try (Connection history = DriverManager.getConnection("jdbc:sqlite:" + replay.program().state().resolve("history.db"));
+                Statement statement = history.createStatement()) {
+            statement.execute("UPDATE content SET body = 'x' WHERE CAST(body AS TEXT) LIKE 'nodes:%'");
+        }
+
+        export(1, "--from", date(0));
+
+        assertThat(files()).doesNotContainKey("policy-1.txt");
+        assertThat(section("conclusion")).contains("text is missing for 1 scan");
+    }
+
+    @Test
+    void reasonOfAFixIsInTheHistory() {
+        assertThat(replay.run("fix", "--yes", "--checks", "sshd.root-login", "--why=CHG-7").code()).isZero();
+
+        assertThat(on(0).run("history").out()).contains("why: CHG-7");
+        assertThat(on(0).run("history", "last").out()).containsPattern("\nwhy +CHG-7");
+        assertThat(on(0).run("history", "last", "--format", "json").json().path("why").asString()).isEqualTo("CHG-7");
+        assertThat(List.of(
+                        replay.run("fix", "--yes", "--why", " "),
+                        replay.run("fix", "--yes", "--why", "a\nb"),
+                        replay.run("maintain", "--upgrade", "--why", "x".repeat(201))))
+                .allSatisfy(run -> assertThat(run.err()).contains("--why must be one line"));
+    }
+
+    @Test
+    void historyRoundsThePassRateAsTheReportDoes() {
+        for (String node : List.of("pve1", "pve2", "pve3")) {
+            scan(0);
+            replay.fault(node, "time.");
+            String page = replay.run("scan", "--format", "html").out();
+            int end = page.indexOf(" of evaluated checks passed");
+
+            assertThat(on(0).run("history").out()).contains(page.substring(end - 5, end) + "\n");
         }
     }
 }

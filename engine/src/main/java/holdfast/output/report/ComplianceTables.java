@@ -28,12 +28,12 @@ final class ComplianceTables {
             ControlStatus.DEVIATION);
 
     private final Html page;
-    private final FindingGroups cases;
+    private final Map<String, String> titles = new HashMap<>();
     private final Map<String, Integer> anchors = new HashMap<>();
 
     ComplianceTables(Html page, FindingGroups cases) {
         this.page = page;
-        this.cases = cases;
+        cases.checks().forEach(check -> titles.put(check.id(), check.title()));
         cases.checks().forEach(check -> anchors.put(check.id(), anchors.size()));
     }
 
@@ -78,10 +78,12 @@ final class ComplianceTables {
                     .raw("<br><small>")
                     .text(evidence.control().reason())
                     .raw("</small></td><td>");
-            evidence.checks().forEach((status, checks) -> {
-                page.raw("<span class=\"mark " + mark(status) + "\">" + status.displayName() + "</span>");
-                checks.forEach(this::check);
-            });
+            // A title states the wanted state, so it must never appear without its result.
+            evidence.checks().forEach((status, checks) -> checks.forEach(id -> {
+                page.raw("<div><span class=\"mark " + mark(status) + "\">" + status.displayName() + "</span> ");
+                check(id, titles.getOrDefault(id, id));
+                page.raw("</div>");
+            }));
             page.raw("</td></tr>\n");
         }
         page.raw("</tbody></table></div>\n<p>")
@@ -161,18 +163,17 @@ final class ComplianceTables {
             page.raw("</div>");
         }
         page.raw("</td><td>");
-        control.checks().forEach(this::check);
+        for (String id : control.checks()) {
+            page.raw("<div>");
+            check(id, id);
+            page.raw("</div>");
+        }
         page.raw("</td></tr>\n");
     }
 
-    private void check(String id) {
+    private void check(String id, String text) {
         Integer anchor = anchors.get(id);
-        if (anchor == null) {
-            page.raw("<div>").text(id).raw("</div>");
-        } else {
-            page.raw("<div><a href=\"#c" + anchor + "\" title=\"").text(id).raw("\">");
-            page.text(cases.checks().get(anchor).title(), 300).raw("</a></div>");
-        }
+        page.raw(anchor == null ? "" : "<a href=\"#c" + anchor + "\">").text(text, 300).raw(anchor == null ? "" : "</a>");
     }
 
     private static String mark(ControlStatus status) {

@@ -1,12 +1,14 @@
 package holdfast.output.report;
 
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.Resolution;
 import holdfast.base.text.Advice;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Waiver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the findings section of the HTML report, with each check's results, rationale and fix. */
@@ -348,6 +350,9 @@ final class FindingList {
                         .text(finding.check(), 300);
                 page.text(hostOptions, 1000);
                 page.raw("</code></p>");
+            }
+            if (finding.resolution().equals(Optional.of(Resolution.DECISION))) {
+                page.raw("<p>This needs a decision before holdfast can fix it.</p>");
             }
             if (fix) {
                 fix(finding);

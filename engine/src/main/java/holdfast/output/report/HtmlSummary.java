@@ -127,7 +127,7 @@ final class HtmlSummary {
             steps.add("Investigate %s.".formatted(Plural.count(unknown, "unknown result")));
         }
         if (failures.size() > ACTIONS) {
-            steps.add("Start with these %d of %d problems:".formatted(ACTIONS, failures.size()));
+            steps.add("Resolve %d problems, these %d first:".formatted(failures.size(), ACTIONS));
         } else if (!failures.isEmpty()) {
             steps.add("Resolve %s:".formatted(Plural.count(failures.size(), "problem")));
         }

@@ -2,8 +2,10 @@ package holdfast.output.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.result.AppliedChange;
+import holdfast.audit.result.Basis;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
@@ -31,7 +33,7 @@ final class FleetRecordTest {
 
     private final FleetRecord fleet = new FleetRecord(new Period(START, START.plusDays(19)));
 
-    /** P passes, F fails, W is waived, U is unknown, S is skipped, E is exempted, and X is unreachable. */
+    /** P passes, F fails, W is waived, U is unknown, S is skipped, E is exempted, X is unreachable, and N has nothing to examine. */
     private static NodeResult node(String name, char result) {
         Status status = switch (result) {
             case 'F' -> Status.FAIL;
@@ -42,6 +44,9 @@ final class FleetRecordTest {
         };
         Finding finding =
                 FrameworkSamples.finding(CHECK, status, result == 'E' ? Verdict.EXEMPTED + " (key: value)" : "found");
+        if (result == 'N') {
+            finding = FrameworkSamples.with(finding, Basis.of(Optional.of(SkipReason.NOTHING_TO_EXAMINE), Optional.empty()));
+        }
         return result == 'X'
                 ? FrameworkSamples.unreachable(name).withFindings(List.of(finding))
                 : FrameworkSamples.node(name, "13", finding);
@@ -182,5 +187,23 @@ final class FleetRecordTest {
         fleet.add(run(2, "", List.of(node("pve1", 'X'), node("pve2", 'X')), List.of()), "fleet");
         assertThat(episodes()).isEqualTo("failed 0-0 open; failed 0-0 open");
         assertThat(fleet.checks.get(CHECK).limitedDays()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PP, passed", "FP, fixed", "FPF, open", "FW, waived", "WF, open", "FX, open", "PX, unknown", "PXP, passed",
+        "PU, unknown", "FE, exempted", "PN, nothing to examine", "FNN, no longer checked", "FS, no longer checked"
+    })
+    void stateIsThatOfTheEndOfThePeriod(String days, String expected) {
+        scan(days);
+
+        assertThat(fleet.state(CHECK).label()).isEqualTo(expected);
+    }
+
+    @Test
+    void failureOfTheFirstScanHasNoTimeToFix() {
+        scan("FP");
+
+        assertThat(fleet.failures().map(Episode::timeToFix)).containsExactly(Optional.empty());
     }
 }

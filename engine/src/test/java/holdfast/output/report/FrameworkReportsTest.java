@@ -142,7 +142,8 @@ final class FrameworkReportsTest {
     void htmlShowsScoresControlsAndWhatIsLeftOut() {
         Document page = Jsoup.parse(ReportFormat.HTML.render(report(mixed(unreachable(HOSTILE)))));
         assertThat(page.select(".summary").text())
-                .contains(": 71% (partial) on 3 of 4 nodes", "<img src=x>");
+                .contains("Benchmark for Debian 13: 71% (partial) on 3 of 4 nodes", "<img src=x>");
+        assertThat(page.select("section").eachAttr("id")).containsSubsequence("findings", "compliance");
         assertThat(page.select(".numbers + p").text()).contains("This pass rate counts every check of the scan");
         assertThat(page.select("img, th:not([scope])")).isEmpty();
         assertThat(page.select("#compliance").text())

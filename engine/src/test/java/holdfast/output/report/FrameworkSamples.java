@@ -1,10 +1,10 @@
 package holdfast.output.report;
 
 import holdfast.audit.check.Severity;
-import holdfast.audit.check.Verdict;
 import holdfast.audit.framework.Control;
 import holdfast.audit.framework.Control.Coverage;
 import holdfast.audit.framework.Framework;
+import holdfast.audit.result.Basis;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
 import holdfast.audit.result.NodeResult;
@@ -115,5 +115,11 @@ public final class FrameworkSamples {
                                 node("pve2", "13", Status.PASS, Status.FAIL, Status.WAIVED)),
                         Stream.of(more))
                 .toArray(NodeResult[]::new));
+    }
+
+    public static Finding with(Finding finding, Basis basis) {
+        return new Finding(finding.check(), finding.title(), finding.severity(), finding.status(), finding.message(),
+                finding.expected(), finding.actual(), finding.evidence(), finding.advice(), finding.snippet(),
+                finding.remedy(), finding.waiver(), finding.fixable(), finding.fingerprint(), finding.triage(), Optional.of(basis));
     }
 }

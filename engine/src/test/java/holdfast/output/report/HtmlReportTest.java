@@ -2,12 +2,17 @@ package holdfast.output.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.SkipReason;
+import holdfast.audit.drift.Drift;
+import holdfast.audit.result.Basis;
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Property;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -280,5 +285,34 @@ class HtmlReportTest {
     void samplesCoverEveryStatus() {
         assertThat(ReportSamples.run().findings().map(Finding::status).collect(Collectors.toSet()))
                 .containsExactlyInAnyOrder(Finding.Status.values());
+    }
+
+    private static Run withBasis(Finding.Status status, Basis basis) {
+        Finding finding = FrameworkSamples.finding("site.a", status, "found " + basis.subjects());
+        Run sample = ReportSamples.reported().run();
+        return new Run(sample.id(), "scan", sample.startedAt(), sample.finishedAt(), sample.context(), List.of("site.a"),
+                List.of(FrameworkSamples.node("pve1", "13", FrameworkSamples.with(finding, basis))), List.of());
+    }
+
+    @Test
+    void improvementIsNotRed() {
+        Run before = withBasis(Finding.Status.FAIL, Basis.of(List.of("ann", "bob"), List.of(), List.of()));
+        Run after = withBasis(Finding.Status.FAIL, Basis.of(List.of("ann"), List.of(), List.of()));
+
+        Document page = page(new ReportModel(after, Optional.of(Drift.between(before, after, "")), List.of(), Map.of()));
+
+        assertThat(page.select("#changes .better").text()).contains("Improved");
+        assertThat(page.select("#changes").text()).contains("no longer: bob");
+        assertThat(page.select(page.select(".actions a").attr("href")).text()).contains("site.a");
+    }
+
+    @Test
+    void passWithNothingToExamineIsNotGreen() {
+        Run run = withBasis(Finding.Status.PASS, Basis.of(Optional.of(SkipReason.NOTHING_TO_EXAMINE), Optional.empty()));
+
+        Document page = page(new ReportModel(run, Optional.empty(), List.of(), Map.of()));
+
+        assertThat(page.select("#findings .mark.s").text()).contains("nothing to examine");
+        assertThat(page.select("#findings .p, .grid .p")).isEmpty();
     }
 }
