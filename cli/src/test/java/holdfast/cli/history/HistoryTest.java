@@ -166,6 +166,7 @@ final class HistoryTest {
                                 "check",
                                 "startedAt",
                                 "operator",
+                                "why",
                                 "nodes",
                                 "outcome",
                                 "partlyApplied",

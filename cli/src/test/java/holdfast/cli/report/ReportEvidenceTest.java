@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.base.text.Digests;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
+import holdfast.cli.options.RunOptions;
 import holdfast.cli.replay.Replay;
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.Journal;
+import holdfast.operation.journal.JournalException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,11 +20,13 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -295,5 +301,23 @@ final class ReportEvidenceTest {
 
             assertThat(on(0).run("history").out()).contains(page.substring(end - 5, end) + "\n");
         }
+    }
+
+    @Test
+    void undoAfterTheLastScanIsAGapAndHasItsReason() throws IOException, JournalException {
+        scan(0);
+        Instant at = on(1).clock().instant();
+        String id = RunOptions.runId(at);
+        try (Journal journal = on(1).runs().create(id)) {
+            journal.add(new Entry.Started(at, id, "undo", false, "ops", "desk", "1", List.of("undo", "--why", "CHG-8"),
+                    List.of(replay.inventory().toString()), "", List.of(), List.of("pve1"),
+                    Optional.empty(), Optional.empty(), Optional.empty()));
+            journal.add(new Entry.Finished(at, "pve1", Entry.State.APPLIED, ""));
+        }
+
+        export(0, "--from", date(0));
+
+        assertThat(section("conclusion")).contains("undo on " + date(1));
+        assertThat(section("decisions")).contains("CHG-8");
     }
 }

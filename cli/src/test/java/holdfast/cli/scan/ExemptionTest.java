@@ -54,7 +54,7 @@ final class ExemptionTest {
                             format.equals("prometheus")
                                     ? "holdfast_check_exempted{"
                                     : "access.without_second_factor: anna.admin@pve, root@pam");
-            assertThat(format.equals("csv") || report.contains("baseline"))
+            assertThat(format.startsWith("csv") || report.contains("baseline"))
                     .as("%s names the profile", format)
                     .isTrue();
         }
@@ -62,7 +62,7 @@ final class ExemptionTest {
     }
 
     @Test
-    void htmlReportOpensWithStateTrendAndThreeActions(@TempDir Path directory) {
+    void htmlReportOpensWithWhatToDo(@TempDir Path directory) {
         Replay cluster = Replay.of(Replay.PVE9, directory);
         cluster.run("scan");
         cluster.fault("pve1", "sshd.")
@@ -76,9 +76,9 @@ final class ExemptionTest {
                 .contains("1 of 3 nodes complies with the policy", "5 open failures, up from 0 in the previous scan")
                 .contains(
                         "The firewall is disabled",
-                        "holdfast can fix this",
-                        "SSH password authentication is enabled (high severity, on pve1)")
-                .doesNotContain("reachable from untrusted networks", "clock");
-        assertThat(summary.split("<li>", -1)).hasSize(4);
+                        "fixable by holdfast",
+                        "SSH password authentication is enabled</a></td><td>pve1")
+                .doesNotContain("reachable from untrusted networks");
+        assertThat(summary).containsSubsequence("What to do", "firewall", "clock", "State");
     }
 }

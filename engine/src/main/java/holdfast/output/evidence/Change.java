@@ -5,6 +5,7 @@ import holdfast.operation.journal.RecordedRun;
 import holdfast.operation.maintenance.MaintenanceState;
 import holdfast.output.store.StoredRun;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
@@ -39,6 +40,8 @@ record Change(Instant at, String run, String command, String who, String why, St
                         .orElse(""),
                 journal.summary().description() + (isStored ? "" : "; not in the history"),
                 journal.targets().stream()
+                        // The change of the cluster, such as a grant, says more than the timers on its members.
+                        .sorted(Comparator.comparing(started.nodes()::contains))
                         .map(target -> new Target(
                                 target,
                                 what(journal, target),
@@ -62,9 +65,7 @@ record Change(Instant at, String run, String command, String who, String why, St
     private static String what(RecordedRun journal, String target) {
         Optional<Entry.Planned> plan = Optional.ofNullable(journal.planned().get(target));
         List<Entry.CommandChange> commands = plan.map(Entry.Planned::commands).orElse(List.of());
-        // The timers on the members are a part of the grant.
-        List<String> grants = journal.planned().values().stream()
-                .flatMap(any -> any.commands().stream())
+        List<String> grants = commands.stream()
                 .flatMap(step -> GRANT.matcher(step.command()).results())
                 .map(MatchResult::group)
                 .toList();

@@ -7,7 +7,9 @@ import holdfast.base.text.Plural;
 import holdfast.model.policy.Waiver;
 import holdfast.output.report.Html;
 import holdfast.output.report.HtmlReport;
+import java.time.Instant;
 import java.time.LocalDate;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -183,6 +185,11 @@ record Conclusion(Html page, Evidence evidence, Export export) {
                 .collect(Collectors.groupingBy(CheckRecord::state, TreeMap::new, Collectors.toList()))
                 .forEach((state, checks) -> names("No evidence (%s)".formatted(state.label()), checks.stream().map(check -> check.id))
                         .ifPresent(gaps::add));
+        Instant scanned = evidence.fleet.scans.getLast().at();
+        names("Changes after the last scan, whose effect is not shown", evidence.changes.stream()
+                        .filter(change -> change.at().truncatedTo(ChronoUnit.MILLIS).isAfter(scanned))
+                        .map(change -> change.command() + " on " + Period.day(change.at())))
+                .ifPresent(gaps::add);
         gaps.addAll(evidence.omissions);
         export.history().notes().forEach(note -> gaps.add("Note of the verification: " + note));
         gaps.add("The state between two scans is not known.");

@@ -24,7 +24,7 @@ final class ChangeTest {
     }
 
     @Test
-    void grantNamesItsUserRoleAndReasonInsteadOfItsTimer(@TempDir Path state) throws JournalException {
+    void grantNamesItsUserRoleAndReasonBeforeItsTimer(@TempDir Path state) throws JournalException {
         JournalDirectory runs = new JournalDirectory(state.resolve("runs"));
         try (Journal journal = runs.create(ID)) {
             journal.add(new Entry.Started(Instant.EPOCH, ID, "access grant", false, "ops", "desk", "1",
@@ -37,6 +37,6 @@ final class ChangeTest {
         Change change = Change.of(runs.read(ID), /* isStored= */ true, List.of());
 
         assertThat(change.why()).isEqualTo("INC-1");
-        assertThat(change.targets()).extracting(Change.Target::what).containsExactly(GRANT, GRANT);
+        assertThat(change.targets()).extracting(Change.Target::what).containsExactly(GRANT, "a step");
     }
 }
