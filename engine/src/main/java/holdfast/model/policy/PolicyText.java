@@ -23,7 +23,7 @@ public final class PolicyText {
     private PolicyText() {}
 
     public static String of(Map<String, Policy> byNode) {
-        Map<Policy, List<String>> rendered = new IdentityHashMap<>();
+        IdentityHashMap<Policy, List<String>> rendered = new IdentityHashMap<>();
         Map<List<String>, List<String>> nodes = new LinkedHashMap<>();
         new TreeMap<>(byNode).forEach((node, policy) -> nodes.computeIfAbsent(
                         rendered.computeIfAbsent(policy, PolicyText::settings), first -> new ArrayList<>())

@@ -112,6 +112,10 @@ record Charts(Html page, Evidence evidence) {
     /** A check's worst result on each day. */
     void strip(CheckRecord check) {
         Period period = shown();
+        if (period.days() == 1) {
+            // It would be one red bar for a fixed check and an open one alike.
+            return;
+        }
         List<Optional<Result>> worst =
                 IntStream.range(evidence.firstDay, evidence.period.days()).mapToObj(check::worst).toList();
         page.raw(Html.format(
@@ -144,6 +148,9 @@ record Charts(Html page, Evidence evidence) {
     }
 
     void stripLegend() {
+        if (shown().days() == 1) {
+            return;
+        }
         page.raw("<p class=\"legend\"><span>A strip shows each day's worst result, from " + shown()
                 + ". It is empty where the check did not run.</span>");
         for (Result result : Result.values()) {

@@ -66,7 +66,7 @@ final class Episode {
     /** The faults that the failure had before its latest one. */
     final List<String> earlier = new ArrayList<>(0);
 
-    /** The last day on which it gained a fault. */
+    /** The last day after its first on which it gained a fault. */
     Optional<LocalDate> grew = Optional.empty();
 
     /** The run of its latest result; empty if a fix was applied since. */
@@ -94,7 +94,7 @@ final class Episode {
         }
         FaultChange faults = new FaultChange(latest.basis(), finding.basis());
         if (faults.isKnown() && !faults.added().isEmpty()) {
-            grew = Optional.of(Period.day(at));
+            grew = Optional.of(Period.day(at)).filter(Period.day(first)::isBefore);
         }
         last = at;
         latest = finding;

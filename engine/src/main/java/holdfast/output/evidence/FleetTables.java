@@ -188,7 +188,7 @@ record FleetTables(Evidence evidence) {
                     Map<String, List<String>> same = new LinkedHashMap<>();
                     change.targets()
                             .forEach(target -> same.computeIfAbsent(
-                                            "%s (%s)".formatted(target.what(), target.state()),
+                                            (target.what().isEmpty() ? "" : target.what() + ": ") + target.state(),
                                             key -> new ArrayList<>())
                                     .add(target.name()));
                     return List.of(
