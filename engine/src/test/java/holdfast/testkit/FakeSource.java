@@ -146,9 +146,14 @@ public final class FakeSource implements Source {
         return this;
     }
 
+    public FakeSource tunneled() {
+ login = new LoginUsed(login.user(), true, login.key(), login.offered(), List.of(), true);
+ return this;
+ }
+
     /** Sets a password login as root, which refused this key. */
     public FakeSource passwordLoginAfter(String fingerprint) {
-        login = new LoginUsed("root", false, Optional.empty(), Optional.empty(), List.of(fingerprint));
+        login = new LoginUsed("root", false, Optional.empty(), Optional.empty(), List.of(fingerprint), false);
         return this;
     }
 

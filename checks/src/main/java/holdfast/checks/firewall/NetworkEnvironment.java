@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import holdfast.remote.remedy.Remedy;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.model.netfilter.KernelRules;
@@ -283,5 +284,12 @@ record NetworkEnvironment(
      */
     Optional<Cidr> localNetwork(Cidr node) {
         return routes.stream().filter(route -> route.covers(node)).findFirst();
+    }
+
+    /** Adds a warning if this run's connection starts on the node itself, and so passes no firewall rule. */
+    Remedy.Steps notingTunnel(Remedy.Steps steps) {
+        return clientPort.isPresent() && client.map(ownAddresses::contains).orElse(true)
+                ? steps.noting("holdfast's connection ends in a tunnel on the node, so its new login does not test the firewall; test a direct login afterward if you need one")
+                : steps;
     }
 }

@@ -43,6 +43,8 @@ public final class RootLogin implements Check.OfNode<Sshd> {
     /** sshd uses the first value that it reads, so this name must sort before all others. */
     public static final String DROP_IN = "/etc/ssh/sshd_config.d/00-holdfast-root-login.conf";
 
+    private static final String TUNNEL_ADVICE = "run the tunnel on each node with the destination 127.0.0.1, or on a machine that is not a member";
+
     /**
      * The model of the drop-in template.
      *
@@ -74,7 +76,23 @@ public final class RootLogin implements Check.OfNode<Sshd> {
 
     @Override
     public Verdict evaluate(Sshd facts, Policy policy) {
-        return facts.withoutAgents(evaluateFixed(facts, policy));
+        Verdict verdict = evaluateFixed(facts, policy);
+        return verdict instanceof Verdict.Pass && admitsTunnel(facts, policy)
+                ? fail("root can log in through holdfast's tunnel, because its connections come from a member's address")
+                        .comparedOn("tunnel-from-member")
+                        .severity(Severity.MEDIUM)
+                        .expected("root login through the tunnel: " + policy.sshd().rootLogin().label())
+                        .actual(policy.sshd().rootLoginFromPeers().label())
+                        .remedy(Remedy.refused("sshd cannot distinguish the tunnel's users from cluster members", TUNNEL_ADVICE))
+                : facts.withoutAgents(verdict);
+    }
+
+    /** The probe lists an address once, so a client with a member's address appears as that member. */
+    private static boolean admitsTunnel(Sshd facts, Policy policy) {
+        return facts.login().isTunneled()
+                && !members(facts.callers()).isEmpty()
+                && facts.client().map(facts::fromCluster).orElse(true)
+                && policy.sshd().rootLoginFromPeers().compareTo(policy.sshd().rootLogin()) > 0;
     }
 
     @Override
@@ -260,6 +278,9 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                             new Change.WriteFile(DROP_IN, "sshd/root-login.conf", dropIn(facts, policy, override)),
                             List.of("permitrootlogin"));
                     steps = naming(steps, facts, policy, failing);
+if (admitsTunnel(facts, policy)) {
+steps = steps.noting("root can still log in through holdfast's tunnel, which connects from a member's address, so the check will still fail: %s", TUNNEL_ADVICE);
+}
                     if (policy.sshd().rootLogin() == holdfast.model.policy.RootLogin.NO) {
                         steps = steps.noting(
                                 "a node that joins the cluster later cannot log in here as root, which breaks migration, replication and shells: run this fix on all members after every join");

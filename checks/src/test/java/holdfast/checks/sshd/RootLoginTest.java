@@ -547,4 +547,13 @@ final class RootLoginTest {
                 .contains(former)
                 .doesNotContain("SHA256:ann"));
     }
+
+    @Test
+    void tunnelFromAMembersAddressIsNoMember() {
+        SshdNode member = node().clustered().setting("root", SshdNode.PEER, "permitrootlogin", "without-password");
+        bench(new RootLogin(), member.source().tunneled()).passes("only cluster members");
+
+        bench(new RootLogin(), member.reachedFromAMember().source().tunneled()).fails("through holdfast's tunnel");
+        on(member).passes("only cluster members");
+    }
 }

@@ -89,6 +89,12 @@ final class SshdNode {
         return this;
     }
 
+    /** The probe then lists the address only as that of the member. */
+ SshdNode reachedFromAMember() {
+ addresses.remove("CLIENT/" + CLIENT);
+ return this;
+ }
+
     SshdNode peersUnknown() {
         missingPeers = "/etc/pve/.members could not be read";
         return this;

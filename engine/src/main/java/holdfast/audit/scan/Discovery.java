@@ -72,8 +72,7 @@ public final class Discovery {
         List<Discovered.Member> members = Parallel.map(
                 forks,
                 entries,
-                entry -> member(
-                        entry, entry.name().equals(firstMember.roster().self()), first, firstMember.user(), port));
+                entry -> member(entry, firstMember.roster().self(), first, firstMember.user(), port));
         return new Discovered(firstMember.roster(), firstMember.address(), firstMember.user(), members);
     }
 
@@ -124,8 +123,13 @@ public final class Discovery {
         }
     }
 
-    private Discovered.Member member(Roster.Entry entry, boolean self, Target first, String user, OptionalInt port) {
+    private Discovered.Member member(Roster.Entry entry, String firstName, Target first, String user, OptionalInt port) {
+        boolean self = entry.name().equals(firstName);
         try {
+            Optional<Discovered.Member> tunneled = byName(entry, firstName, first, user, port);
+            if (tunneled.isPresent()) {
+                return tunneled.get();
+            }
             return entry.address().isEmpty() && !self && !addresses.containsKey(entry.name())
                     ? new Discovered.Member(
                             entry,
@@ -136,6 +140,21 @@ public final class Discovery {
                     : compared(entry, self, first, user, port);
         } finally {
             progress.reached(entry.name(), Phase.DONE);
+        }
+    }
+
+    /** Tunnels are often configured by name: if pve1.example.com has one and the addresses have none, try pve2.example.com. */
+    private Optional<Discovered.Member> byName(Roster.Entry entry, String firstName, Target first, String user, OptionalInt port) {
+        Target target = target(entry.name(), first.host().replace(firstName, entry.name()), first, user);
+        if (!first.host().contains(firstName) || addresses.containsKey(entry.name()) || !jumps(target)
+                || target(entry, first).filter(this::jumps).isPresent()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new Discovered.Member(entry, target.host(), Optional.of(scanner.endpoint(target, port)), KeyCheck.of(entry, scanKeys(entry, target, port))));
+        } catch (NodeException e) {
+            // The cluster address is tried next, and its error is reported.
+            return Optional.empty();
         }
     }
 
@@ -152,7 +171,7 @@ public final class Discovery {
                 return asGiven(entry, first, user, port, e);
             }
             String hint = endpoint.isPresent() && !endpoint.get().jumps() && jumps(first)
-                    ? "; %s is reached through a jump host: configure one for %s in your SSH configuration too"
+                    ? "; %s is reached through a jump host or ProxyCommand: configure one for %s in your SSH configuration too, or name the member's host with --address"
                             .formatted(first.host(), host)
                     : "";
             return new Discovered.Member(entry, host, endpoint, KeyCheck.unreachable(entry, e.why() + hint));
@@ -198,6 +217,9 @@ public final class Discovery {
     }
 
     private static Target target(String name, String host, Target first, String user) {
-        return new Target(name, host, first.port(), Optional.of(user), first.privateKey(), first.become(), false);
+        // Arguments that name one host cannot reach another.
+        boolean areShared = first.sshArguments().stream().noneMatch(word -> word.matches("(?i)(-o)?(HostName|HostKeyAlias|ProxyCommand(?!.*%[hn])).*"));
+        return new Target(name, host, first.port(), Optional.of(user), first.privateKey(), first.become(), false,
+                areShared ? first.sshArguments() : List.of(), first.secretArguments(), Optional.empty());
     }
 }

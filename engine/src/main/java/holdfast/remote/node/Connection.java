@@ -39,6 +39,11 @@ public interface Connection extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Whether a {@code ProxyCommand} carries the connection. */
+ default boolean isTunneled() {
+ return false;
+ }
+
     /** What the server offered in the key exchange; empty for this machine. */
     default Optional<OfferedAlgorithms> offered() {
         return Optional.empty();

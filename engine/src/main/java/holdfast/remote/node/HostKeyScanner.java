@@ -31,7 +31,7 @@ public interface HostKeyScanner {
      * @param host the name or address
      * @param port the port
      * @param knownAs the name that ssh looks up in {@code known_hosts}, including the port unless it is 22
-     * @param jumps whether the connection uses jump hosts
+     * @param jumps whether the connection uses jump hosts or a {@code ProxyCommand}
      */
     record Endpoint(String host, int port, String knownAs, boolean jumps) {}
 

@@ -13,16 +13,17 @@ import java.util.stream.Stream;
  * @param key the key's fingerprint, such as {@code SHA256:…}; empty if unknown
  * @param offered the algorithms that the server offered in the key exchange; empty for a local connection
  * @param refusedKeys after a password login, the fingerprints of this machine's keys, which identify the operator
+ * @param isTunneled whether a {@code ProxyCommand} carries the connection
  */
 public record LoginUsed(
         String user,
         boolean byKey,
         Optional<String> key,
         Optional<OfferedAlgorithms> offered,
-        List<String> refusedKeys) {
+        List<String> refusedKeys, boolean isTunneled) {
 
     public LoginUsed(String user, boolean byKey, Optional<String> key, Optional<OfferedAlgorithms> offered) {
-        this(user, byKey, key, offered, List.of());
+        this(user, byKey, key, offered, List.of(), false);
     }
 
     public LoginUsed(String user, boolean byKey) {

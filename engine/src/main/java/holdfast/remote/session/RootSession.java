@@ -227,7 +227,7 @@ public final class RootSession implements AutoCloseable {
                 connection.byKey(),
                 connection.key(),
                 connection.offered(),
-                connection.refusedKeys());
+                connection.refusedKeys(), connection.isTunneled());
     }
 
     /** See {@link Connection#publicKey}. */

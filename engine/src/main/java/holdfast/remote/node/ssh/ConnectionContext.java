@@ -1,5 +1,6 @@
 package holdfast.remote.node.ssh;
 
+import java.util.function.Supplier;
 import holdfast.base.text.Clean;
 import holdfast.remote.node.Secret;
 import java.time.Duration;
@@ -29,6 +30,9 @@ final class ConnectionContext {
 
     /** Present if the connection only collects the host key and then closes. */
     final Optional<HostKeyScan> keyScan;
+
+    /** Supplies the end of the error output of a {@code ProxyCommand}; null if none was started. */
+    volatile @Nullable Supplier<String> proxyErrors;
 
     private final List<String> offered = new ArrayList<>();
     private @Nullable String serverMethods;
@@ -73,6 +77,16 @@ final class ConnectionContext {
 
     AttributeRepository attributes() {
         return AttributeRepository.ofKeyValuePair(KEY, this);
+    }
+
+    /** Adds the location and the error output of a {@code ProxyCommand} to the reason for a failed connection. */
+    String explained(String reason) {
+        Supplier<String> errors = proxyErrors;
+        if (errors == null) {
+            return reason;
+        }
+        String printed = errors.get();
+        return "%s (ProxyCommand in %s%s)".formatted(reason, host.proxyCommand().orElseThrow().line().where(), printed.isEmpty() ? ", without error output" : ": " + printed);
     }
 
     synchronized void offers(String description) {

@@ -20,7 +20,7 @@ import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.SshConstants;
 import org.apache.sshd.common.channel.exception.SshChannelOpenException;
 
-/** Opens the transport to a host: resolves its name and tries its addresses, or requests a tunnel from a jump host. */
+/** Opens the transport to a host: resolves its name and tries its addresses, or uses a jump host or a command. */
 final class Dialer {
 
     private final Resolver resolver;
@@ -131,6 +131,18 @@ final class Dialer {
                 "cannot connect to %s: %s",
                 host.alias(),
                 String.join("; ", tried));
+    }
+
+    /** Opens a session through the host's {@code ProxyCommand}, which resolves the name itself. */
+    ClientSession command(ConnectionContext context, ProxyProcesses processes, PausableDeadline deadline) throws NodeException {
+        HostSettings.ProxyCommand command = context.host.proxyCommand().orElseThrow();
+        Transport started = transport.get();
+        deadline.restart();
+        try {
+            return new CommandWire(started, context, processes.start(command.text(context.host.port()))).startSession();
+        } catch (Exception e) {
+            throw new NodeException(e, Phase.CONNECT, "cannot start the ProxyCommand in %s: %s", command.line().where(), Failures.reason(e));
+        }
     }
 
     /** Opens a session through a jump host, which resolves the name itself. */

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param identitiesConfigured whether {@code identityFiles} were configured
  * @param agent the agent's socket
  * @param jumps the jump hosts, nearest first
- * @param proxyCommand the location of a {@code ProxyCommand} that is not equivalent to a jump host; it is never run
+ * @param proxyCommand a {@code ProxyCommand} that is not equivalent to a jump host
  * @param hostKeyAlias in lower case
  * @param hostKeys {@code StrictHostKeyChecking}, if it maps to a supported mode
  * @param kex an algorithm list as written, including {@code + - ^}
@@ -39,7 +39,7 @@ record HostSettings(
         Optional<String> hostKeyAlias,
         boolean hashKnownHosts,
         List<Destination> jumps,
-        Optional<String> proxyCommand,
+        Optional<ProxyCommand> proxyCommand,
         Optional<HostKeys> hostKeys,
         Optional<Duration> connectTimeout,
         Duration aliveInterval,
@@ -53,6 +53,19 @@ record HostSettings(
 
     /** The path that users configure to disable the known_hosts file. */
     static final Path DEV_NULL = Path.of("/dev/null");
+
+    /** A command whose tokens are expanded when it runs, because {@link #withPort} can change one. */
+    record ProxyCommand(SshConfigLine line, Tokens tokens) {
+
+        String text(int port) throws SshConfigException {
+            return tokens.withPort(port).proxy(line.rest(), line);
+        }
+    }
+
+    /** Whether the host is reached through a jump host or a command. */
+    boolean isProxied() {
+        return !jumps.isEmpty() || proxyCommand.isPresent();
+    }
 
     HostSettings withPort(int other) {
         return new HostSettings(

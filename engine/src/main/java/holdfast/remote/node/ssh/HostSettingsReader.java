@@ -76,6 +76,9 @@ final class HostSettingsReader {
         Optional<SshConfigLine> command =
                 Optional.ofNullable(values.line("proxycommand")).filter(line -> !SshConfigValues.isNone(line.rest()));
         List<Destination> jumps = command.isPresent() ? commandJump(command.get()) : jumps();
+        if (command.isPresent() && jumps.isEmpty() && values.flag("proxyusefdpass", false)) {
+            throw command.get().error("cannot pass a socket to holdfast: remove ProxyUseFdpass, and let the command relay the connection");
+        }
         return new HostSettings(
                 destination.host(),
                 host,
@@ -94,7 +97,7 @@ final class HostSettingsReader {
                 keyAlias(),
                 values.flag("hashknownhosts", false),
                 jumps,
-                jumps.isEmpty() ? command.map(SshConfigLine::where) : Optional.empty(),
+                jumps.isEmpty() ? command.map(line -> new HostSettings.ProxyCommand(line, tokens)) : Optional.empty(),
                 hostKeys(),
                 values.time("connecttimeout").filter(limit -> !limit.isZero()),
                 values.time("serveraliveinterval")

@@ -160,7 +160,7 @@ final class SshConnection implements Connection {
 
     private String lost() {
         String reason = context.lost();
-        return reason == null ? "the server closed the channel" : reason;
+        return reason == null ? "the server closed the channel" : context.explained(reason);
     }
 
     @Override
@@ -169,6 +169,11 @@ final class SshConnection implements Connection {
                 ? SshConnector.text(address)
                 : String.valueOf(session.getConnectAddress());
     }
+
+    @Override
+ public boolean isTunneled() {
+ return context.proxyErrors != null;
+ }
 
     @Override
     public String user() {

@@ -57,6 +57,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
     private final JumpHosts jumps;
     private final Resolver resolver;
     private final Dialer dialer;
+ private final ProxyProcesses proxies;
     private final Consumer<String> notices;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -69,7 +70,8 @@ public final class SshConnector implements Connector, HostKeyScanner {
         this.options = options;
         this.resolver = resolver;
         this.dialer = new Dialer(resolver, options.timeouts().resolve(), this::transport);
-        this.configs = configs;
+this.proxies = new ProxyProcesses(options.environment());
+ this.configs = configs;
         this.notices = notices;
         this.trust = new HostKeyVerifier(options.hostKeys(), options.projectKnownHosts());
         this.prompter = new CachingPrompter(options.prompter());
@@ -206,7 +208,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
                     host.host(),
                     host.port(),
                     host.knownHostsName(),
-                    !host.jumps().isEmpty());
+                    host.isProxied());
         });
     }
 
@@ -266,14 +268,15 @@ public final class SshConnector implements Connector, HostKeyScanner {
         Duration limit = limit(host);
         PausableDeadline deadline = new PausableDeadline(limit);
         ClientSession session = null;
+        ConnectionContext context = new ConnectionContext(host, keyScan);
         try {
-            session = reach(host, via, () -> new ConnectionContext(host, keyScan), deadline, limit, progress)
+            session = reach(host, via, () -> context, deadline, limit, progress)
                     .session();
             progress.accept(Phase.HOST_KEY);
             deadline.await(keyScan.key());
             return text((InetSocketAddress) session.getConnectAddress());
         } catch (TimeoutException e) {
-            throw new NodeException(e, Phase.CONNECT, "%s", keyExchangeTimeout(host, limit));
+            throw new NodeException(e, Phase.CONNECT, "%s", keyExchangeTimeout(context, limit));
         } catch (ExecutionException e) {
             if (keyScan.isAbsent() && session != null) {
                 return text((InetSocketAddress) session.getConnectAddress());
@@ -304,11 +307,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
 
     private <T> T through(HostSettings host, boolean isUrgent, Consumer<Phase> progress, Work<T> work)
             throws NodeException, SshConfigException, InterruptedException {
-        refuseCommand(host);
         List<HostSettings> chain = JumpHosts.chain(host, configs);
-        for (HostSettings hop : chain) {
-            refuseCommand(hop);
-        }
         if (chain.isEmpty()) {
             return work.with(null, () -> {}, progress);
         }
@@ -346,16 +345,6 @@ public final class SshConnector implements Connector, HostKeyScanner {
             if (!handedOver) {
                 slot.release();
             }
-        }
-    }
-
-    private static void refuseCommand(HostSettings host) throws NodeException {
-        if (host.proxyCommand().isPresent()) {
-            throw new NodeException(
-                    Phase.CONNECT,
-                    "%s: unsupported ProxyCommand for %s: only 'ssh -W %%h:%%p JUMPHOST' is supported; use ProxyJump instead",
-                    host.proxyCommand().get(),
-                    host.alias());
         }
     }
 
@@ -453,7 +442,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         if (until != null && until - System.nanoTime() > 0) {
             throw blocked(host, new SourceBlockedException());
         }
-        if (via == null) {
+        if (via == null && host.proxyCommand().isEmpty()) {
             progress.accept(Phase.RESOLVE);
             List<InetAddress> addresses = dialer.resolve(host);
             progress.accept(Phase.CONNECT);
@@ -461,7 +450,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         }
         ConnectionContext context = contexts.get();
         progress.accept(Phase.CONNECT);
-        return new JumpHosts.Opened(dialer.tunnel(host, via, context, deadline, limit), context);
+        return new JumpHosts.Opened(via == null ? dialer.command(context, proxies, deadline) : dialer.tunnel(host, via, context, deadline, limit), context);
     }
 
     /** Penalties apply to the source address that the host sees, which is that of the last jump host, if any. */
@@ -517,7 +506,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         try {
             deadline.await(future);
         } catch (TimeoutException e) {
-            throw new NodeException(e, Phase.CONNECT, "%s", keyExchangeTimeout(host, limit));
+            throw new NodeException(e, Phase.CONNECT, "%s", keyExchangeTimeout(context, limit));
         } catch (ExecutionException e) {
             if (e.getCause() instanceof SourceBlockedException problem) {
                 blocked.put(routeKey(host), System.nanoTime() + BLOCKED_BACKOFF.toNanos());
@@ -532,7 +521,11 @@ public final class SshConnector implements Connector, HostKeyScanner {
         }
     }
 
-    private static String keyExchangeTimeout(HostSettings host, Duration limit) {
+    private static String keyExchangeTimeout(ConnectionContext context, Duration limit) {
+        HostSettings host = context.host;
+        if (context.proxyErrors != null) {
+            return context.explained("%s: the SSH key exchange timed out after %s".formatted(host.alias(), seconds(limit))) + "; test it with ssh, or allow more time with --timeout";
+        }
         return "%s port %d accepted the connection, but the SSH key exchange timed out after %s"
                 .formatted(host.alias(), host.port(), seconds(limit));
     }
@@ -661,7 +654,8 @@ public final class SshConnector implements Connector, HostKeyScanner {
         synchronized (this) {
             if (transport != null) {
                 transport.stop();
-            }
-        }
+}
+}
+proxies.close();
     }
 }

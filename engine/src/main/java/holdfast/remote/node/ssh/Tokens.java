@@ -1,5 +1,7 @@
 package holdfast.remote.node.ssh;
 
+import holdfast.base.text.Clean;
+import java.util.regex.Pattern;
 import holdfast.remote.node.local.ThisMachine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -23,6 +25,13 @@ record Tokens(
     /** The tokens allowed in a proxy command or jump host, where nothing else is expanded. */
     private static final String OF_PROXY = "hknpr";
 
+    /** What a host or user name may contain if it becomes part of a command. */
+    private static final Pattern SAFE = Pattern.compile("(?![-=])[\\p{L}\\p{N}_.:@%+=,/-]*");
+
+    Tokens withPort(int other) {
+        return new Tokens(original, host, other, user, keyAlias, jump, environment);
+    }
+
     /** Expands a tilde, percent tokens and environment variables in a path. */
     Path path(String value, SshConfigLine line) throws SshConfigException {
         String text = value;
@@ -33,17 +42,18 @@ record Tokens(
         } else if (text.startsWith("~")) {
             throw line.error("refers to another user's home directory, which is not supported: " + value);
         }
-        return Path.of(home + expand(text, line, ALL, true)).toAbsolutePath();
+        return Path.of(home + expand(text, line, ALL, "", true)).toAbsolutePath();
     }
 
     /** Expands the command of a {@code Match exec}. */
     String command(String value, SshConfigLine line) throws SshConfigException {
-        return expand(value, line, ALL, false);
+        // As with ssh, a user name may contain a backslash here.
+return expand(value, line, ALL, user.contains("$") ? "hjknr" : "hjkn", false);
     }
 
     /** Expands a {@code ProxyCommand}, or a {@code ProxyJump}, which ssh turns into a command. */
     String proxy(String value, SshConfigLine line) throws SshConfigException {
-        return expand(value, line, OF_PROXY, false);
+        return expand(value, line, OF_PROXY, OF_PROXY, false);
     }
 
     /** Expands {@code HostName}, where the only token is the original name. */
@@ -65,7 +75,7 @@ record Tokens(
     }
 
     /** Expands in a single pass, as ssh does: substituted text is not scanned again. */
-    private String expand(String value, SshConfigLine line, String known, boolean variables) throws SshConfigException {
+    private String expand(String value, SshConfigLine line, String known, String checked, boolean variables) throws SshConfigException {
         StringBuilder out = new StringBuilder();
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
@@ -80,6 +90,9 @@ record Tokens(
                 char token = ++i < value.length() ? value.charAt(i) : ' ';
                 if (token != '%' && known.indexOf(token) < 0) {
                     throw line.error("contains the invalid token %%%s".formatted(token == ' ' ? "" : token));
+                }
+                if (checked.indexOf(token) >= 0 && !SAFE.matcher(meaning(token)).matches()) {
+                    throw line.error("cannot use '%s' for %%%s, because it has a shell character, white space or a leading dash: correct the name".formatted(Clean.line(meaning(token), 80), token));
                 }
                 out.append(token == '%' ? "%" : meaning(token));
             } else {

@@ -1,5 +1,6 @@
 package holdfast.remote.node.ssh;
 
+import org.apache.sshd.common.io.IoService;
 import holdfast.base.text.Clean;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -153,6 +154,10 @@ final class Transport extends SshClient {
         return session;
     }
 
+    IoService service() {
+ return connector;
+ }
+
     IoHandler handler() {
         return getSessionFactory();
     }
@@ -239,9 +244,10 @@ final class Transport extends SshClient {
             end(session, "connection closed by remote host");
         }
 
-        private void end(Session session, String reason) {
-            ConnectionContext context = ConnectionContext.of(session);
-            context.lost(reason);
+        private void end(Session session, String latest) {
+ ConnectionContext context = ConnectionContext.of(session);
+ context.lost(latest);
+ String reason = context.explained(String.valueOf(context.lost()));
             context.keyScan.ifPresent(keyScan -> keyScan.lost(reason));
             context.secured.completeExceptionally(new IOException(reason));
         }

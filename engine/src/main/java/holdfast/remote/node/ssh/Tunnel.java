@@ -34,8 +34,6 @@ final class Tunnel extends ChannelDirectTcpip {
 
     private final Transport transport;
     private final ConnectionContext context;
-    private final String host;
-    private final int port;
     private final CompletableFuture<ClientSession> ready = new CompletableFuture<>();
     private @Nullable Wire wire;
 
@@ -43,8 +41,6 @@ final class Tunnel extends ChannelDirectTcpip {
         super(new SshdSocketAddress("127.0.0.1", 0), new SshdSocketAddress(host, port));
         this.transport = transport;
         this.context = context;
-        this.host = host;
-        this.port = port;
     }
 
     /** Requests a channel to the target from the jump host and starts a session over it. */
@@ -85,11 +81,10 @@ final class Tunnel extends ChannelDirectTcpip {
             return;
         }
         // This still runs on the thread that reads from the jump host, so no data from the target can be missed.
-        Wire started = new Wire();
+        Wire started = new ChannelWire();
         wire = started;
         try {
-            transport.handler().sessionCreated(started);
-            ClientSession session = transport.adopt(started, InetSocketAddress.createUnresolved(host, port), context);
+ClientSession session = started.startSession();
             if (!ready.complete(session)) {
                 session.close(true);
             }
@@ -131,37 +126,16 @@ final class Tunnel extends ChannelDirectTcpip {
     }
 
     /** The connection as seen by the tunneled session. */
-    private final class Wire extends AbstractCloseable implements IoSession {
+    private final class ChannelWire extends Wire {
 
-        private static final AtomicLong IDS = new AtomicLong(1L << 32);
+        private final BufferedIoOutputStream out = new BufferedIoOutputStream("tunnel", getChannelId(), getAsyncIn(), getSession());
 
-        private final long id = IDS.incrementAndGet();
-        private final Map<Object, Object> attributes = new HashMap<>();
-        private final BufferedIoOutputStream out;
-
-        Wire() {
-            attributes.put(org.apache.sshd.common.AttributeRepository.class, context.attributes());
-            out = new BufferedIoOutputStream("tunnel", getChannelId(), getAsyncIn(), getSession());
-        }
-
-        void receive(byte[] data) throws IOException {
-            Readable readable = new ByteArrayBuffer(data);
-            IoHandler handler = transport.handler();
-            try {
-                handler.messageReceived(this, readable);
-            } catch (Exception e) {
-                try {
-                    handler.exceptionCaught(this, e);
-                } catch (Exception again) {
-                    close(true);
-                }
-            }
+        ChannelWire() {
+            super(Tunnel.this.transport, Tunnel.this.context);
         }
 
         @Override
-        public IoWriteFuture writeBuffer(Buffer buffer) throws IOException {
-            // Copy the data: the channel wraps its input in place, which would corrupt this session's packet.
-            byte[] bytes = Arrays.copyOfRange(buffer.array(), buffer.rpos(), buffer.wpos());
+        IoWriteFuture send(byte[] bytes) throws IOException {
             return out.writeBuffer(new ByteArrayBuffer(bytes));
         }
 
@@ -171,74 +145,8 @@ final class Tunnel extends ChannelDirectTcpip {
         }
 
         @Override
-        protected void doCloseImmediately() {
-            super.doCloseImmediately();
-            try {
-                transport.handler().sessionClosed(this);
-            } catch (Exception e) {
-                // It was closing anyway.
-            }
+        void release() {
             Tunnel.this.close(false);
-        }
-
-        @Override
-        public long getId() {
-            return id;
-        }
-
-        @Override
-        public synchronized @Nullable Object getAttribute(Object key) {
-            return attributes.get(key);
-        }
-
-        @Override
-        public synchronized @Nullable Object setAttribute(Object key, Object value) {
-            return attributes.put(key, value);
-        }
-
-        @Override
-        public synchronized @Nullable Object setAttributeIfAbsent(Object key, Object value) {
-            return attributes.putIfAbsent(key, value);
-        }
-
-        @Override
-        public synchronized @Nullable Object removeAttribute(Object key) {
-            return attributes.remove(key);
-        }
-
-        @Override
-        public SocketAddress getRemoteAddress() {
-            return InetSocketAddress.createUnresolved(host, port);
-        }
-
-        @Override
-        public SocketAddress getLocalAddress() {
-            return InetSocketAddress.createUnresolved("tunnel", 0);
-        }
-
-        @Override
-        public @Nullable SocketAddress getAcceptanceAddress() {
-            return null;
-        }
-
-        @Override
-        public IoService getService() {
-            return getSession().getIoSession().getService();
-        }
-
-        @Override
-        public void shutdownOutputStream() {
-            out.close(false);
-        }
-
-        @Override
-        public void suspendRead() {
-            // The channel's window bounds what can arrive.
-        }
-
-        @Override
-        public void resumeRead() {
-            // See suspendRead.
         }
     }
 }

@@ -302,15 +302,6 @@ class EmbeddedServerTest {
         }
     }
 
-    @Test
-    void unsupportedProxyCommandIsReported() throws Exception {
-        Files.createDirectories(home.resolve(".ssh"));
-        Files.writeString(home.resolve(".ssh/config"), "Host *\n  ProxyCommand nc %h %p\n");
-        assertThat(failure(options("x"), 22).why())
-                .contains("config:2: unsupported ProxyCommand")
-                .contains("use ProxyJump");
-    }
-
     private void serve(UserAuthFactory... methods) throws IOException {
         server.setUserAuthFactories(List.of(methods));
         server.start();

@@ -593,9 +593,7 @@ class OpenSshTest {
                     .isEqualTo(ssh.user);
             assertThat(gate.log()).contains("Accepted publickey");
             assertThat(ssh.notices).isEmpty();
-            assertThat(failure(with("-i", key, "-o", trusted, "-o", "ProxyCommand=nc %h %p")))
-                    .contains("ssh arguments: -o: unsupported ProxyCommand for 127.0.0.1")
-                    .contains("ssh -W %h:%p JUMPHOST");
+            assertThat(failure(with("-i", key, "-o", trusted, "-o", "ProxyCommand=false %h %p"))).contains("exited with status 1", "ssh arguments: -o");
         }
     }
 

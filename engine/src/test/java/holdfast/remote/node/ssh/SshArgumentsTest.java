@@ -134,7 +134,7 @@ class SshArgumentsTest {
         HostSettings host = configs.resolve(OpenSsh.target("pve1", 0));
         if (jump == null) {
             assertThat(host.jumps()).isEmpty();
-            assertThat(host.proxyCommand()).hasValue(file + ":2");
+            assertThat(host.proxyCommand().map(proxy -> proxy.line().where())).hasValue(file + ":2");
             return;
         }
         assertThat(host.proxyCommand()).isEmpty();
