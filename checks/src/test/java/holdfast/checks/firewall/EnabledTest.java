@@ -1307,4 +1307,13 @@ final class EnabledTest {
             assertThat(out).isEmpty();
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1, true", "::1, true", "10.1.0.11, true", "198.51.100.7, false"})
+    void planSaysThatATunnelOnTheNodeDoesNotTestTheFirewall(String client, boolean isTunnel) {
+        off();
+        context = context(client + " 50122 10.1.0.11 22", SSHD);
+
+        node().fixedBy(steps -> assertThat(steps.notes().toString().contains("does not test the firewall")).isEqualTo(isTunnel));
+    }
 }
