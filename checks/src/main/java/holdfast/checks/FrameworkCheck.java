@@ -1,9 +1,9 @@
 package holdfast.checks;
 
-import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckDefinition;
 import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.framework.Framework;
 import holdfast.model.policy.Policy;
@@ -17,7 +17,8 @@ import java.util.function.Function;
 /** A check that applies only to nodes for which one of its frameworks is selected and matches the Debian release. */
 final class FrameworkCheck<F> implements Check.OfNode<Function<Policy, Verdict>> {
 
-    private static final Verdict NOT_SELECTED = Verdict.skip(SkipReason.NO_FRAMEWORK, "the framework is not selected for this node");
+    private static final Verdict NOT_SELECTED =
+            Verdict.skip(SkipReason.NO_FRAMEWORK, "the framework is not selected for this node");
 
     private final Check.OfNode<F> check;
     private final List<Framework> frameworks;

@@ -1,10 +1,10 @@
 package holdfast.checks;
 
-import holdfast.audit.check.SkipReason;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.framework.Control;
 import holdfast.audit.framework.Framework;

@@ -1,11 +1,11 @@
 package holdfast.checks;
 
-import holdfast.audit.check.SkipReason;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.ProbeCommand;

@@ -147,9 +147,9 @@ public final class FakeSource implements Source {
     }
 
     public FakeSource tunneled() {
- login = new LoginUsed(login.user(), true, login.key(), login.offered(), List.of(), true);
- return this;
- }
+        login = new LoginUsed(login.user(), true, login.key(), login.offered(), List.of(), true);
+        return this;
+    }
 
     /** Sets a password login as root, which refused this key. */
     public FakeSource passwordLoginAfter(String fingerprint) {

@@ -114,7 +114,8 @@ public final class Pem {
     public record Holder(String name, KeyPair key) {
         public String privateKey() {
             return "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n"
-                    .formatted(Base64.getEncoder().encodeToString(key.getPrivate().getEncoded()));
+                    .formatted(
+                            Base64.getEncoder().encodeToString(key.getPrivate().getEncoded()));
         }
 
         public String signs(Holder other, Instant end, String... names) {

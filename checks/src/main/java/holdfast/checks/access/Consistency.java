@@ -1,6 +1,5 @@
 package holdfast.checks.access;
 
-import holdfast.audit.check.SkipReason;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.checks.access.Access.names;
@@ -8,6 +7,7 @@ import static holdfast.checks.access.Access.names;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.policy.Policy;
@@ -85,8 +85,9 @@ public final class Consistency implements AccessCheck {
         }
         return cluster.consistentMembers().size() == 1
                 ? pass(
-                        "%s is the only member that was queried",
-                        cluster.consistentMembers().get(0)).withReason(SkipReason.NOTHING_TO_EXAMINE)
+                                "%s is the only member that was queried",
+                                cluster.consistentMembers().get(0))
+                        .withReason(SkipReason.NOTHING_TO_EXAMINE)
                 : pass(
                         "%d members have the same user.cfg, domains.cfg and datacenter.cfg",
                         cluster.consistentMembers().size());

@@ -59,7 +59,8 @@ public final class ExpiringTokens implements AccessCheck {
                                                         policy.access().tokenMaxDays(), tokenPolicy))))
                 .toList();
         if (tokens.isEmpty()) {
-            return pass("no API token expires within %s", Plural.count(warn, "day")).examining(access.liveTokens());
+            return pass("no API token expires within %s", Plural.count(warn, "day"))
+                    .examining(access.liveTokens());
         }
         return failFor("API tokens that expire soon", tokens)
                 .expected(

@@ -1,6 +1,5 @@
 package holdfast.checks.access;
 
-import holdfast.audit.check.SkipReason;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.failFor;
@@ -10,6 +9,7 @@ import static holdfast.checks.access.Access.violation;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.checks.access.Access.Violation;

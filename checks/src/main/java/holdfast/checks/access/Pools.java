@@ -33,7 +33,8 @@ public final class Pools implements AccessCheck {
         return policy.access().requirePools() || policy.access().requireGroups()
                 ? Access.evaluate(
                         members, List.of(Observed.POOLS, Observed.ACL), access -> evaluate(access, policy.access()))
-                : Verdict.notConfigured("not required: set access.require_pools or access.require_groups in the policy");
+                : Verdict.notConfigured(
+                        "not required: set access.require_pools or access.require_groups in the policy");
     }
 
     private static Verdict evaluate(Access access, Policy.Access policy) {

@@ -1,8 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.notConfigured;
-import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.names;
@@ -52,7 +51,8 @@ public final class RealmSecondFactor implements AccessCheck {
             return notConfigured("the policy does not require any realm to enforce TFA (access.enforced_realms)");
         }
         if (realms.isEmpty()) {
-            return nothingToExamine("the realms in access.enforced_realms do not exist or use OpenID: %s", String.join(", ", wanted));
+            return nothingToExamine(
+                    "the realms in access.enforced_realms do not exist or use OpenID: %s", String.join(", ", wanted));
         }
         List<Realm> unenforced = realms.stream()
                 .filter(realm -> realm.requiredFactor().isEmpty())

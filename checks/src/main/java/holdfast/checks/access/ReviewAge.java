@@ -1,10 +1,10 @@
 package holdfast.checks.access;
 
-import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
@@ -60,7 +60,9 @@ public final class ReviewAge implements Check.OfCluster<ReviewAge.Facts> {
                                         : Stream.of(review.at().plus(Duration.ofDays(days))))
                         .min(Comparator.naturalOrder()));
         if (due.isEmpty() && days == 0) {
-            return Verdict.skip(SkipReason.NO_APPROVAL, "no approved run has an end (approve --for), and the policy does not set access.review_days");
+            return Verdict.skip(
+                    SkipReason.NO_APPROVAL,
+                    "no approved run has an end (approve --for), and the policy does not set access.review_days");
         }
         String last = facts.review()
                 .map(review -> "%s approved a run on %s"

@@ -1,7 +1,6 @@
 package holdfast.checks.access;
 
 import static holdfast.audit.check.Verdict.notConfigured;
-import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.base.text.Plural.count;

@@ -62,8 +62,9 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                 access.liveTokens().stream().filter(token -> !token.separated()).toList();
         if (tokens.isEmpty()) {
             return pass(
-                    "all unexpired API tokens have privilege separation (%s)",
-                    count(access.liveTokens().size(), "token", "tokens")).examining(access.liveTokens());
+                            "all unexpired API tokens have privilege separation (%s)",
+                            count(access.liveTokens().size(), "token", "tokens"))
+                    .examining(access.liveTokens());
         }
         return planFix(access, policy, tokens)
                 .on(failFor(

@@ -82,7 +82,8 @@ public final class TokenSecrets implements AccessCheck {
             }
         }
         if (orphans.isEmpty()) {
-            return pass("%s in both user.cfg and token.cfg", count(secrets.size(), "token", "tokens")).examining(secrets);
+            return pass("%s in both user.cfg and token.cfg", count(secrets.size(), "token", "tokens"))
+                    .examining(secrets);
         }
         return failFor("API tokens that are in only one of user.cfg and token.cfg", orphans)
                 .expected("the same tokens in both files");

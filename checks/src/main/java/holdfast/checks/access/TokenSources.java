@@ -1,7 +1,6 @@
 package holdfast.checks.access;
 
 import static holdfast.audit.check.Verdict.notConfigured;
-import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.checks.access.Access.failFor;
@@ -103,9 +102,11 @@ public final class TokenSources implements AccessCheck {
         return switch (access.log()) {
             case Reading.Unknown<AccessLog>(var why) -> access.unknown(why);
             case Reading.Known<AccessLog> log
-            when withoutHistory.isEmpty() -> pass("no API token was used from an unexpected address").examining(access.liveTokens());
+            when withoutHistory.isEmpty() ->
+                pass("no API token was used from an unexpected address").examining(access.liveTokens());
             case Reading.Known<AccessLog> log ->
-                notConfigured("the access list has no source networks (from:) for %s, and the stored scans do not yet cover %d days",
+                notConfigured(
+                        "the access list has no source networks (from:) for %s, and the stored scans do not yet cover %d days",
                         names(withoutHistory), MIN_HISTORY_DAYS);
         };
     }

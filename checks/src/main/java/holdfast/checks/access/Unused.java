@@ -1,13 +1,12 @@
 package holdfast.checks.access;
 
-import holdfast.audit.check.SkipReason;
-import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.names;
 import static holdfast.checks.access.Access.violation;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
@@ -70,10 +69,13 @@ final class Unused {
                     }
                 });
         if (unused.isEmpty()) {
-            return pass("%s was used or created within the last %s", all, Plural.count(wanted, "day")).examining(accounts);
+            return pass("%s was used or created within the last %s", all, Plural.count(wanted, "day"))
+                    .examining(accounts);
         }
         if (since.isAfter(limit)) {
-            return Verdict.skip(SkipReason.COLLECTING, "%s, day %s of %d: no use of %s recorded so far; each stored scan extends the history",
+            return Verdict.skip(
+                    SkipReason.COLLECTING,
+                    "%s, day %s of %d: no use of %s recorded so far; each stored scan extends the history",
                     SkipReason.COLLECTING.label(),
                     today.toEpochDay() - since.toEpochDay(),
                     wanted,

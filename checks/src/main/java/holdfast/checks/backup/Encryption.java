@@ -1,8 +1,7 @@
 package holdfast.checks.backup;
 
-import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
-import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
@@ -99,11 +98,13 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
             return nothingToExamine("there are no guests");
         }
         if (offSite.isEmpty() && !policy.backup().offsite().isEmpty()) {
-            return nothingToExamine("backup.offsite in the policy lists %s, but no such backup storage exists",
+            return nothingToExamine(
+                    "backup.offsite in the policy lists %s, but no such backup storage exists",
                     String.join(", ", policy.backup().offsite()));
         }
         if (offSite.isEmpty()) {
-            return nothingToExamine("no backup storage has a public address or is listed in backup.offsite in the policy");
+            return nothingToExamine(
+                    "no backup storage has a public address or is listed in backup.offsite in the policy");
         }
         List<Fault> faults = offSite.stream()
                 .flatMap(storage ->

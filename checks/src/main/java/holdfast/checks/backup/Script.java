@@ -1,8 +1,7 @@
 package holdfast.checks.backup;
 
-import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
-import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.remote.remedy.WithdrawnContent.BACKUP_SCRIPT;
 

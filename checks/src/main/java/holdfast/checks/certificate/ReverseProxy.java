@@ -1,21 +1,21 @@
 package holdfast.checks.certificate;
 
-import java.util.stream.Stream;
-import java.security.cert.X509Certificate;
-import holdfast.remote.probe.SourceReader;
-import holdfast.model.proxmox.CertificateChain;
 import holdfast.base.text.Shell;
+import holdfast.model.proxmox.CertificateChain;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A socket of another program that may serve the node's certificate.
@@ -35,7 +35,9 @@ record ReverseProxy(String port, String program, String unit, List<Handshake> ha
                 throw new IllegalArgumentException("a served certificate is not readable");
             }
             return new Handshake(
-                    text.lines().findFirst().orElseThrow(), sent.getFirst(), CertificateChain.parse(parts[0], parts[1]));
+                    text.lines().findFirst().orElseThrow(),
+                    sent.getFirst(),
+                    CertificateChain.parse(parts[0], parts[1]));
         }
     }
 
@@ -44,7 +46,8 @@ record ReverseProxy(String port, String program, String unit, List<Handshake> ha
 
     static final Probe<List<ReverseProxy>> PROBE = Probe.command(
             "proxmox.reverse-proxies",
-            Perl.command(SourceReader.code(SourceReader.ROOT_CAS) + ScriptFile.beside(ReverseProxy.class, "proxies.pl")),
+            Perl.command(
+                    SourceReader.code(SourceReader.ROOT_CAS) + ScriptFile.beside(ReverseProxy.class, "proxies.pl")),
             Duration.ofSeconds(30),
             output -> parse(Sections.parse(output.stdout())));
 
@@ -79,8 +82,9 @@ record ReverseProxy(String port, String program, String unit, List<Handshake> ha
         }
         boolean isRead = status == 0
                 || all.stream()
-                        .anyMatch(other ->
-                                other.port.equals(port) && other.program.equals(program) && !other.handshakes.isEmpty());
+                        .anyMatch(other -> other.port.equals(port)
+                                && other.program.equals(program)
+                                && !other.handshakes.isEmpty());
         return isRead
                 ? Optional.empty()
                 : Optional.of(

@@ -69,17 +69,21 @@ public final class Served implements Check.OfNode<Served.Facts> {
         for (ReverseProxy proxy : facts.proxies().orElse(List.of())) {
             Optional<Certificate> outdated = proxy.outdated(facts.files(), facts.now());
             outdated.ifPresent(old -> faults.add(
-                            FaultId.of("proxy-not-reloaded", proxy.program(), proxy.port(), old.fingerprint()),
-                            "%s on port %s serves %s %s%s"
-                                    .formatted(
-                                            proxy.program(),
-                                            proxy.port(),
-                                            old.notAfter().isBefore(facts.now())
-                                                    ? "a certificate for %s that expired on".formatted(old.names().isEmpty() ? old.subject() : Plural.list(old.names(), 3))
-                                                    : "an earlier certificate of this node, valid until",
-                                            old.notAfter().toString().substring(0, 10),
-                                            manual),
-                            proxy.advice()));
+                    FaultId.of("proxy-not-reloaded", proxy.program(), proxy.port(), old.fingerprint()),
+                    "%s on port %s serves %s %s%s"
+                            .formatted(
+                                    proxy.program(),
+                                    proxy.port(),
+                                    old.notAfter().isBefore(facts.now())
+                                            ? "a certificate for %s that expired on"
+                                                    .formatted(
+                                                            old.names().isEmpty()
+                                                                    ? old.subject()
+                                                                    : Plural.list(old.names(), 3))
+                                            : "an earlier certificate of this node, valid until",
+                                    old.notAfter().toString().substring(0, 10),
+                                    manual),
+                    proxy.advice()));
             proxy.expiredIssuer(policy.certificates().caFile().authorities(), facts.now())
                     .filter(issuer -> !outdated.equals(Optional.of(issuer)))
                     .ifPresent(issuer -> faults.add(

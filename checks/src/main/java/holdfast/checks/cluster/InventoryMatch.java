@@ -1,8 +1,8 @@
 package holdfast.checks.cluster;
 
-import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
@@ -61,7 +61,8 @@ public final class InventoryMatch implements Check.OfInventory<Membership> {
         return missing.isEmpty()
                 ? pass("the inventory has a host for every member")
                         .evidence("members that were read", gap.hosts(), "/etc/corosync/corosync.conf")
-                : nothingToExamine("no selected host is member %s, but this run left out %s",
+                : nothingToExamine(
+                        "no selected host is member %s, but this run left out %s",
                         Plural.list(missing, NAMES), Plural.list(gap.unselected(), NAMES));
     }
 

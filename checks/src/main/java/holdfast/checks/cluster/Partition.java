@@ -1,9 +1,7 @@
 package holdfast.checks.cluster;
 
-import holdfast.audit.check.SkipReason;
-import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
-import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
@@ -12,6 +10,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
@@ -50,7 +49,8 @@ public final class Partition implements Check.OfCluster<MemberState> {
                 .orElseGet(() -> {
                     ClusterState.RespondingMember first = cluster.responding().get(0);
                     return cluster.names().size() == 1
-                            ? pass("%s is the only member", first.node()).withReason(SkipReason.NOTHING_TO_EXAMINE)
+                            ? pass("%s is the only member", first.node())
+                                    .withReason(SkipReason.NOTHING_TO_EXAMINE)
                                     .evidence("members", cluster.names().values(), "pvecm nodes")
                             : pass(
                                             "%s see the same %d members (ring %s)%s",

@@ -1,6 +1,5 @@
 package holdfast.checks.config;
 
-import holdfast.audit.check.SkipReason;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
@@ -10,6 +9,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
@@ -81,7 +81,9 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                 .approved()
                 .filter(approved -> !approved.items().isEmpty())
                 .isEmpty()) {
-            return Verdict.skip(SkipReason.NO_APPROVAL, "no approved run of all checks or of the same selection includes this check; see holdfast approve --help");
+            return Verdict.skip(
+                    SkipReason.NO_APPROVAL,
+                    "no approved run of all checks or of the same selection includes this check; see holdfast approve --help");
         }
         ConfigSnapshot.Approved approved = read.getFirst().approved().orElseThrow();
         // A member that the approved run could not read has nothing to be compared with.

@@ -173,7 +173,7 @@ final class DisableOpenRules {
         steps = withSourceAdvice(
                 subnet.isPresent() ? subnet.get().described(steps) : steps,
                 Stream.concat(inHost.stream(), inCluster.stream()).distinct().toList());
-steps = callers.environment().notingTunnel(steps);
+        steps = callers.environment().notingTunnel(steps);
         steps = additions.isEmpty() && inCluster.isEmpty() ? steps : steps.needing(Remedy.Need.EVERY_MEMBER);
         return steps.given(Change.Precondition.keeps(
                 Observation.QUERY,

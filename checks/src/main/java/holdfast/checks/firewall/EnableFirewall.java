@@ -531,7 +531,7 @@ final class EnableFirewall {
                             ? "only the node's local network has"
                             : "only the node's local network and the added addresses have");
         }
-noted = environment.notingTunnel(noted);
+        noted = environment.notingTunnel(noted);
         Optional<Entry> client = additions.stream()
                 .filter(entry ->
                         environment.client().filter(entry.network()::equals).isPresent())

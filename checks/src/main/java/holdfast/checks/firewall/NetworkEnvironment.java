@@ -1,6 +1,5 @@
 package holdfast.checks.firewall;
 
-import holdfast.remote.remedy.Remedy;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.model.netfilter.KernelRules;
@@ -8,6 +7,7 @@ import holdfast.model.netfilter.ListeningSocket;
 import holdfast.model.proxmox.ServiceState;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -289,7 +289,8 @@ record NetworkEnvironment(
     /** Adds a warning if this run's connection starts on the node itself, and so passes no firewall rule. */
     Remedy.Steps notingTunnel(Remedy.Steps steps) {
         return clientPort.isPresent() && client.map(ownAddresses::contains).orElse(true)
-                ? steps.noting("holdfast's connection ends in a tunnel on the node, so its new login does not test the firewall; test a direct login afterward if you need one")
+                ? steps.noting(
+                        "holdfast's connection ends in a tunnel on the node, so its new login does not test the firewall; test a direct login afterward if you need one")
                 : steps;
     }
 }

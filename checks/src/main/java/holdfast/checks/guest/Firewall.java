@@ -1,11 +1,11 @@
 package holdfast.checks.guest;
 
-import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
@@ -71,7 +71,8 @@ public final class Firewall implements Check.OfNode<GuestFilters> {
         }
         String filter = wanted == GuestFilters.Level.FIREWALL ? "a firewall" : "a firewall and an IP filter";
         Verdict otherwise = (filtered.isEmpty()
-                        ? Verdict.pass("no guest on this node has a network device that needs a firewall").withReason(SkipReason.NOTHING_TO_EXAMINE)
+                        ? Verdict.pass("no guest on this node has a network device that needs a firewall")
+                                .withReason(SkipReason.NOTHING_TO_EXAMINE)
                         : Verdict.pass("%s with %s", Plural.count(filtered.size(), "network device"), filter))
                 .evidence("devices with " + filter, filtered, "qm config ID; pct config ID; /etc/pve/firewall/ID.fw");
         return faults.failure(filter + " on every network device")

@@ -51,7 +51,8 @@ public final class Isolation implements Check.OfNode<List<GuestSettings>> {
             }
             for (GuestSettings.HostAccess access : guest.hostAccess()) {
                 faults.add(
-                        FaultId.of("host-access", guest.name(), access.option()).qualified(access.checksum().isEmpty() ? "" : "#" + access.checksum()),
+                        FaultId.of("host-access", guest.name(), access.option())
+                                .qualified(access.checksum().isEmpty() ? "" : "#" + access.checksum()),
                         guest.name() + " " + describe(access),
                         access.kind() == GuestSettings.HostAccess.Kind.PRIVILEGED
                                 ? "back up %s and restore it with pct restore --unprivileged 1, or list its ID under guests.unconfined in the policy"

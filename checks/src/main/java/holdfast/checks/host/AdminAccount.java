@@ -1,7 +1,6 @@
 package holdfast.checks.host;
 
 import static holdfast.audit.check.Verdict.notConfigured;
-import static holdfast.audit.check.Verdict.notApplicable;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;

@@ -1,8 +1,7 @@
 package holdfast.checks.network;
 
-import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
-import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
@@ -189,7 +188,8 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         List<String> advice = new ArrayList<>();
         switch (path) {
             case UNFILTERED, SHARED_NETWORK -> {
-                advice.add("move the guests to a VLAN or bridge on which the node has no address, not even an IPv6 link-local one");
+                advice.add(
+                        "move the guests to a VLAN or bridge on which the node has no address, not even an IPv6 link-local one");
                 if (path == Path.UNFILTERED) {
                     advice.add(
                             "or enable the firewall and close the ports that it leaves open: see firewall.enabled and firewall.exposure");

@@ -125,7 +125,8 @@ public final class Mtu implements Check.OfCluster<Mtu.Facts> {
 
     private static Verdict passed(int members, Map<String, Map<Integer, List<String>>> networks, Set<String> routed) {
         if (members == 1 || networks.isEmpty()) {
-            return Verdict.nothingToExamine("%s", members == 1 ? "only one member was scanned" : "all networks are routed");
+            return Verdict.nothingToExamine(
+                    "%s", members == 1 ? "only one member was scanned" : "all networks are routed");
         }
         return Verdict.pass(
                         "%d members use the same MTUs%s",

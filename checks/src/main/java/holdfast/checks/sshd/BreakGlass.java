@@ -1,8 +1,7 @@
 package holdfast.checks.sshd;
 
-import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.fail;
-import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 

@@ -63,7 +63,8 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
     public Verdict evaluateWritten(Sshd facts, Policy policy) {
         if (policy.sshd().passwordAuthentication()) {
             return pass("the policy allows SSH password authentication")
-                    .evidence("sshd.password_authentication true", "the policy").exempting("sshd.password_authentication", List.of(true));
+                    .evidence("sshd.password_authentication true", "the policy")
+                    .exempting("sshd.password_authentication", List.of(true));
         }
         // Root can use a password only with PermitRootLogin yes, which sshd.root-login covers.
         List<Sshd.Caller> open = facts.callers().stream()

@@ -43,7 +43,8 @@ public final class RootLogin implements Check.OfNode<Sshd> {
     /** sshd uses the first value that it reads, so this name must sort before all others. */
     public static final String DROP_IN = "/etc/ssh/sshd_config.d/00-holdfast-root-login.conf";
 
-    private static final String TUNNEL_ADVICE = "run the tunnel on each node with the destination 127.0.0.1, or on a machine that is not a member";
+    private static final String TUNNEL_ADVICE =
+            "run the tunnel on each node with the destination 127.0.0.1, or on a machine that is not a member";
 
     /**
      * The model of the drop-in template.
@@ -81,9 +82,11 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                 ? fail("root can log in through holdfast's tunnel, because its connections come from a member's address")
                         .comparedOn("tunnel-from-member")
                         .severity(Severity.MEDIUM)
-                        .expected("root login through the tunnel: " + policy.sshd().rootLogin().label())
+                        .expected("root login through the tunnel: "
+                                + policy.sshd().rootLogin().label())
                         .actual(policy.sshd().rootLoginFromPeers().label())
-                        .remedy(Remedy.refused("sshd cannot distinguish the tunnel's users from cluster members", TUNNEL_ADVICE))
+                        .remedy(Remedy.refused(
+                                "sshd cannot distinguish the tunnel's users from cluster members", TUNNEL_ADVICE))
                 : facts.withoutAgents(verdict);
     }
 
@@ -278,9 +281,11 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                             new Change.WriteFile(DROP_IN, "sshd/root-login.conf", dropIn(facts, policy, override)),
                             List.of("permitrootlogin"));
                     steps = naming(steps, facts, policy, failing);
-if (admitsTunnel(facts, policy)) {
-steps = steps.noting("root can still log in through holdfast's tunnel, which connects from a member's address, so the check will still fail: %s", TUNNEL_ADVICE);
-}
+                    if (admitsTunnel(facts, policy)) {
+                        steps = steps.noting(
+                                "root can still log in through holdfast's tunnel, which connects from a member's address, so the check will still fail: %s",
+                                TUNNEL_ADVICE);
+                    }
                     if (policy.sshd().rootLogin() == holdfast.model.policy.RootLogin.NO) {
                         steps = steps.noting(
                                 "a node that joins the cluster later cannot log in here as root, which breaks migration, replication and shells: run this fix on all members after every join");

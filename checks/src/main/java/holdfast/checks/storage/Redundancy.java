@@ -1,6 +1,5 @@
 package holdfast.checks.storage;
 
-import holdfast.audit.check.SkipReason;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
@@ -9,6 +8,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.checks.storage.Health.Fault;
@@ -77,16 +77,23 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
             case Reading.Known<DiskHealth>(var disks) ->
                 state.isContainer() || pools.keySet().equals(state.pools().keySet())
                         ? passed(state, disks, pools)
-: unknown("zpool status and the kernel report different ZFS pools");
+                        : unknown("zpool status and the kernel report different ZFS pools");
         };
     }
 
     private static Verdict passed(StorageState state, DiskHealth disks, Map<String, ZfsPool> pools) {
-        Verdict.Pass passed = pass("%s; local file systems are less than %d%% full (Ceph is not checked)", summary(state, disks), Health.FULL)
-                .evidence(summary(state, disks), state.isContainer() ? "systemd-detect-virt --container" : "cat /proc/mdstat; zpool status; smartctl -H DISK")
+        Verdict.Pass passed = pass(
+                        "%s; local file systems are less than %d%% full (Ceph is not checked)",
+                        summary(state, disks), Health.FULL)
+                .evidence(
+                        summary(state, disks),
+                        state.isContainer()
+                                ? "systemd-detect-virt --container"
+                                : "cat /proc/mdstat; zpool status; smartctl -H DISK")
                 .evidence("no local file system is %d%% full".formatted(Health.FULL), "df");
         boolean hasRedundancy = state.arrays() > 0
-                || pools.values().stream().flatMap(pool -> pool.devices().stream())
+                || pools.values().stream()
+                        .flatMap(pool -> pool.devices().stream())
                         .anyMatch(device -> !device.isDisk() && device.name().matches("(mirror|raidz|draid).*-\\d+"));
         return hasRedundancy && !state.isContainer() ? passed : passed.withReason(SkipReason.PARTLY_CHECKED);
     }

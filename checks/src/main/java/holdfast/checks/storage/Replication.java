@@ -39,7 +39,8 @@ public final class Replication implements Check.OfNode<List<ReplicationJob>> {
     public Verdict evaluate(List<ReplicationJob> jobs, Policy policy) {
         if (jobs.isEmpty()) {
             // Not a skip, because a migration would then be drift.
-            return Verdict.pass("no guest on this node has an enabled replication job").examining(jobs)
+            return Verdict.pass("no guest on this node has an enabled replication job")
+                    .examining(jobs)
                     .evidence("enabled jobs: none", "pvesr status");
         }
         Duration grace = jobs.stream().anyMatch(ReplicationJob::running) ? GRACE_WHILE_RUNNING : GRACE;

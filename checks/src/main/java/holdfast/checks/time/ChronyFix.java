@@ -172,11 +172,11 @@ public final class ChronyFix {
                             "point them to another server, or install chrony manually and add 'allow NETWORK' to /etc/chrony/chrony.conf"));
         }
         if (!isSynchronized()) {
-            changes.add(
-                    Change.Precondition.unused(
-                            query("obstacle"),
-                            "the clock would not be synchronized within three minutes",
-                            "fix the time source or the route to its UDP port 123 (with NTS, also TCP port 4460) first; for a large offset, start chrony manually and let it slew the clock; " + RETRY_NTS));
+            changes.add(Change.Precondition.unused(
+                    query("obstacle"),
+                    "the clock would not be synchronized within three minutes",
+                    "fix the time source or the route to its UDP port 123 (with NTS, also TCP port 4460) first; for a large offset, start chrony manually and let it slew the clock; "
+                            + RETRY_NTS));
             changes.add(Change.Precondition.ends(
                     "the steady clock of the node and its running containers (neither rollback nor undo reverses a step)",
                     query("step")));
@@ -216,13 +216,12 @@ public final class ChronyFix {
         ServiceUnit chrony = facts.units().getOrDefault("chrony", new ServiceUnit(CHRONY, "", "", "", false));
         boolean runs = facts.active().contains("chrony");
         if (runs && !isSynchronized() && servers.isEmpty()) {
-            return Optional.of(
-                    Remedy.refused(
-                            "chrony is running but cannot reach or trust its sources, and the policy lists no others",
-                            LIST_SERVERS,
-                            "or allow UDP port 123 to the current sources: chronyc -n sources",
-                            "an NTS source also needs TCP port 4460, and blocks all plain sources while it fails: chronyc -N authdata",
-                            RETRY_NTS));
+            return Optional.of(Remedy.refused(
+                    "chrony is running but cannot reach or trust its sources, and the policy lists no others",
+                    LIST_SERVERS,
+                    "or allow UDP port 123 to the current sources: chronyc -n sources",
+                    "an NTS source also needs TCP port 4460, and blocks all plain sources while it fails: chronyc -N authdata",
+                    RETRY_NTS));
         }
         if (!isSynchronized() && !servers.isEmpty()) {
             switch (facts.chrony().readsSources()) {

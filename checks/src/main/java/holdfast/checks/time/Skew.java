@@ -1,8 +1,7 @@
 package holdfast.checks.time;
 
-import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.fail;
-import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
@@ -110,9 +109,10 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
                             Remedy.refused(
                                     "aligning the clocks immediately would make the time jump, which HA and Ceph treat as a fault",
                                     "if time.synchronized fails, fix it first: holdfast fix --checks time.synchronized",
-"compare the time sources of %s and %s: chronyc -n sources".formatted(slow.node(), fast.node()),
-"if they differ, configure the same sources in /etc/chrony, comment out makestep in chrony.conf until the clocks agree, and restart chrony: systemctl restart chrony",
-"wait for chrony to slew the clocks, then scan again; never step the clock of a running member"));
+                                    "compare the time sources of %s and %s: chronyc -n sources"
+                                            .formatted(slow.node(), fast.node()),
+                                    "if they differ, configure the same sources in /etc/chrony, comment out makestep in chrony.conf until the clocks agree, and restart chrony: systemctl restart chrony",
+                                    "wait for chrony to slew the clocks, then scan again; never step the clock of a running member"));
         }
         if (most > limit && uncertainty <= limit) {
             return unknown(

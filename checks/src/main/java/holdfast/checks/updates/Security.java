@@ -1,14 +1,13 @@
 package holdfast.checks.updates;
 
-import holdfast.audit.check.SkipReason;
 import static holdfast.audit.check.Verdict.fail;
-import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -88,7 +87,12 @@ public final class Security implements Check.OfNode<Security.Facts> {
         String names = Plural.list(apt.pending().stream().map(Update::name).toList(), 10);
         // An update that the first scan found can have any age.
         if (apt.pending().stream().anyMatch(update -> update.firstSeen().equals(apt.historyStart()))) {
-            return Verdict.skip(SkipReason.COLLECTING, "%s: %s, and the history does not show since when: %s", SkipReason.COLLECTING.label(), pending, names);
+            return Verdict.skip(
+                    SkipReason.COLLECTING,
+                    "%s: %s, and the history does not show since when: %s",
+                    SkipReason.COLLECTING.label(),
+                    pending,
+                    names);
         }
         return observed(pass("%s, none for more than %s: %s", pending, Plural.count(days, "day"), names), names);
     }

@@ -1,9 +1,9 @@
 package holdfast.checks.updates;
 
-import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
@@ -130,14 +130,19 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
         String advisories = note("exposed", exposed)
                 + note("misspelled or not installed", matched.advisories(Answer.State.NOT_INSTALLED));
         if (data.feeds().isEmpty()) {
-            return Verdict.notConfigured("Debian's data is not configured, and none of your advisories is overdue%s", advisories);
+            return Verdict.notConfigured(
+                    "Debian's data is not configured, and none of your advisories is overdue%s", advisories);
         }
         String names = Plural.list(open.keySet(), SHOWN);
         // A vulnerability that the first scan found can have any age.
         if (open.keySet().stream()
                 .anyMatch(subject ->
                         !node.firstSeen().getOrDefault(subject, Instant.MIN).isAfter(node.historyStart()))) {
-            return Verdict.skip(SkipReason.COLLECTING, "%s: fixes are pending, and the history does not show since when: %s", SkipReason.COLLECTING.label(), names);
+            return Verdict.skip(
+                    SkipReason.COLLECTING,
+                    "%s: fixes are pending, and the history does not show since when: %s",
+                    SkipReason.COLLECTING.label(),
+                    names);
         }
         return (open.isEmpty()
                         ? Verdict.pass(

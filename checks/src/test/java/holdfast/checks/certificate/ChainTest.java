@@ -107,7 +107,10 @@ final class ChainTest {
     private static CheckBench behindProxy(CertificateNode node, String served, int status) {
         return bench(
                 new Served(),
-                node.proxies(section("proxy 127.0.0.1:443 nginx nginx.service", served.isEmpty() ? "" : "name -\n" + served + "roots:\n" + TRUSTED, status))
+                node.proxies(section(
+                                "proxy 127.0.0.1:443 nginx nginx.service",
+                                served.isEmpty() ? "" : "name -\n" + served + "roots:\n" + TRUSTED,
+                                status))
                         .source());
     }
 
@@ -138,7 +141,8 @@ final class ChainTest {
                 + section("tested", "2");
         String probe = "proxmox.reverse-proxies";
 
-        bench(new Served(), new CertificateNode().source().outputs(probe, sockets.replace(":PORT", ":443"))).passes();
+        bench(new Served(), new CertificateNode().source().outputs(probe, sockets.replace(":PORT", ":443")))
+                .passes();
         bench(new Served(), new CertificateNode().source().outputs(probe, sockets.replace(":PORT", ":8443")))
                 .isUnknown("nginx on port 443 completed no TLS handshake");
     }

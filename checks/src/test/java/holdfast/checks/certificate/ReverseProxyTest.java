@@ -1,11 +1,11 @@
 package holdfast.checks.certificate;
 
 import static holdfast.checks.certificate.CertificateNode.in;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static holdfast.testkit.CheckBench.bench;
-import holdfast.testkit.CheckBench;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.remote.probe.ProbeCommand;
+import holdfast.testkit.CheckBench;
 import holdfast.testkit.Pem;
 import holdfast.testkit.ScriptNode;
 import java.io.IOException;
@@ -41,9 +41,13 @@ final class ReverseProxyTest {
 
     /** Returns the address that the server announces. */
     private String start(String... command) throws IOException {
-        Process server = new ProcessBuilder(command).directory(root.toFile()).redirectErrorStream(true).start();
+        Process server = new ProcessBuilder(command)
+                .directory(root.toFile())
+                .redirectErrorStream(true)
+                .start();
         servers.add(server);
-        return server.inputReader(UTF_8).lines()
+        return server.inputReader(UTF_8)
+                .lines()
                 .filter(line -> line.startsWith("ACCEPT "))
                 .findFirst()
                 .orElseThrow()
@@ -54,9 +58,11 @@ final class ReverseProxyTest {
     private String tls(String site, String others, String options) throws IOException {
         String key = SITE.privateKey();
         new ScriptNode(root).file("/certs/site.pem", site + key).file("/others.pem", others + key);
-        return start(("openssl s_server -www -accept 127.0.0.1:0 -cert others.pem -servername ui.example.com -cert2 certs/site.pem " + options)
-                .strip()
-                .split(" ", -1));
+        return start(
+                ("openssl s_server -www -accept 127.0.0.1:0 -cert others.pem -servername ui.example.com -cert2 certs/site.pem "
+                                + options)
+                        .strip()
+                        .split(" ", -1));
     }
 
     private CheckBench scan(String program, String configuration, String address) {
@@ -102,12 +108,14 @@ final class ReverseProxyTest {
 
     @Test
     void serverThatRejectsEveryHandshakeIsUnknown() throws IOException {
-        scan("docker-proxy", "", tls(VALID, VALID, "-tls1_2 -cipher aRSA")).isUnknown("docker-proxy on port 443 completed no TLS handshake");
+        scan("docker-proxy", "", tls(VALID, VALID, "-tls1_2 -cipher aRSA"))
+                .isUnknown("docker-proxy on port 443 completed no TLS handshake");
     }
 
     @Test
     void rootCaOfTheNodeMakesAnExpiredCrossSignatureUnnecessary() throws IOException {
-        ScriptNode node = new ScriptNode(root).file("/cross.pem", Pem.holder("CN=Old").signs(ROOT, in(-9)));
+        ScriptNode node =
+                new ScriptNode(root).file("/cross.pem", Pem.holder("CN=Old").signs(ROOT, in(-9)));
         String server = tls(VALID, VALID, "-cert_chain cross.pem");
         scan("nginx", "", server).fails("CA CN=Root (signed by CN=Old) expired");
 

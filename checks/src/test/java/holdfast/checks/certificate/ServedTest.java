@@ -1,22 +1,22 @@
 package holdfast.checks.certificate;
 
-import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import holdfast.remote.probe.ProbeCommand;
-import holdfast.model.proxmox.Certificates;
-import holdfast.testkit.ScriptNode;
 import static holdfast.checks.certificate.CertificateNode.in;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.proxmox.ApiEndpoint;
+import holdfast.model.proxmox.Certificates;
+import holdfast.remote.probe.ProbeCommand;
 import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Pem;
+import holdfast.testkit.ScriptNode;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class ServedTest {
 

@@ -1314,6 +1314,7 @@ final class EnabledTest {
         off();
         context = context(client + " 50122 10.1.0.11 22", SSHD);
 
-        node().fixedBy(steps -> assertThat(steps.notes().toString().contains("does not test the firewall")).isEqualTo(isTunnel));
+        node().fixedBy(steps -> assertThat(steps.notes().toString().contains("does not test the firewall"))
+                .isEqualTo(isTunnel));
     }
 }

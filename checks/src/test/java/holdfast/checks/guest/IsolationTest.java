@@ -1,26 +1,24 @@
 package holdfast.checks.guest;
 
-import holdfast.model.policy.Policies;
-import holdfast.audit.check.Evaluator;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import holdfast.audit.check.FaultId;
-import java.util.List;
-import holdfast.model.proxmox.GuestSettings;
-import holdfast.testkit.ScriptNode;
-import org.junit.jupiter.api.io.TempDir;
-import holdfast.audit.check.Verdict;
-import java.nio.file.Path;
-import java.io.IOException;
-
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Verdict;
+import holdfast.model.policy.Policies;
+import holdfast.model.proxmox.GuestSettings;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.ScriptNode;
 import holdfast.testkit.Transcripts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -93,7 +91,9 @@ final class IsolationTest {
         List<String> stick = identity(root, "/mnt/stick,mp=/data");
         List<String> host = identity(root, "/,mp=/data");
 
-        assertThat(identity(root, "/mnt/stick,backup=0,mp=/data")).isEqualTo(stick).isNotEqualTo(host);
+        assertThat(identity(root, "/mnt/stick,backup=0,mp=/data"))
+                .isEqualTo(stick)
+                .isNotEqualTo(host);
         assertThat(stick).map(FaultId::unqualified).containsExactly("host-access=ct:200 mp0");
     }
 
@@ -105,6 +105,10 @@ final class IsolationTest {
                 .run(GuestSettings.PROBE.commands().findFirst().orElseThrow())
                 .stdout();
         assertThat(output).doesNotContain("/data");
-        return ((Verdict.Fail) Evaluator.node(new Isolation(), new FakeSource().outputs("guest.settings", output), Policies.builtIn("baseline").base())).identity();
+        return ((Verdict.Fail) Evaluator.node(
+                        new Isolation(),
+                        new FakeSource().outputs("guest.settings", output),
+                        Policies.builtIn("baseline").base()))
+                .identity();
     }
 }

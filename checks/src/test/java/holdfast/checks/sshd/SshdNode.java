@@ -90,10 +90,10 @@ final class SshdNode {
     }
 
     /** The probe then lists the address only as that of the member. */
- SshdNode reachedFromAMember() {
- addresses.remove("CLIENT/" + CLIENT);
- return this;
- }
+    SshdNode reachedFromAMember() {
+        addresses.remove("CLIENT/" + CLIENT);
+        return this;
+    }
 
     SshdNode peersUnknown() {
         missingPeers = "/etc/pve/.members could not be read";

@@ -388,7 +388,9 @@ final class SynchronizedTest {
 
     @Test
     void runningChronyIsNotFixedWithoutPolicyServers() {
-        on(chrony(NOT_SYNCHRONIZED, "")).refusesToFix("the policy lists no others").advising("systemctl restart chrony");
+        on(chrony(NOT_SYNCHRONIZED, ""))
+                .refusesToFix("the policy lists no others")
+                .advising("systemctl restart chrony");
     }
 
     @Test

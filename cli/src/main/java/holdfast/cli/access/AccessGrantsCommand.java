@@ -1,7 +1,5 @@
 package holdfast.cli.access;
 
-import holdfast.operation.journal.JournalException;
-import holdfast.operation.grant.RecordedGrant;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -14,6 +12,8 @@ import holdfast.inventory.Host;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.access.TemporaryRole;
 import holdfast.model.access.UserConfig;
+import holdfast.operation.grant.RecordedGrant;
+import holdfast.operation.journal.JournalException;
 import holdfast.remote.probe.Reading;
 import java.io.PrintStream;
 import java.util.ArrayList;

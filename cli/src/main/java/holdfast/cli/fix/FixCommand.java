@@ -1,9 +1,5 @@
 package holdfast.cli.fix;
 
-import holdfast.base.text.Plural;
-import java.util.function.BiConsumer;
-import java.util.TreeMap;
-import java.util.Map;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Finding;
@@ -12,6 +8,7 @@ import holdfast.audit.result.Run;
 import holdfast.audit.scan.Scan;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
@@ -42,9 +39,12 @@ import holdfast.operation.journal.RecordedRun;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -296,10 +296,15 @@ public final class FixCommand implements Callable<Integer> {
         Map<String, List<String>> places = new TreeMap<>();
         BiConsumer<String, List<Finding>> add = (name, findings) -> findings.stream()
                 .filter(finding -> finding.status() == Finding.Status.UNKNOWN)
-                .forEach(finding -> places.computeIfAbsent(finding.check(), first -> new ArrayList<>()).add(name));
-        scan.nodes().stream().filter(node -> node.state() == NodeResult.State.OK).forEach(node -> add.accept(node.name(), node.findings()));
+                .forEach(finding -> places.computeIfAbsent(finding.check(), first -> new ArrayList<>())
+                        .add(name));
+        scan.nodes().stream()
+                .filter(node -> node.state() == NodeResult.State.OK)
+                .forEach(node -> add.accept(node.name(), node.findings()));
         scan.clusters().forEach(cluster -> add.accept("cluster " + cluster.name(), cluster.findings()));
-        return places.entrySet().stream().map(check -> check.getKey() + " on " + Plural.list(check.getValue(), 3)).toList();
+        return places.entrySet().stream()
+                .map(check -> check.getKey() + " on " + Plural.list(check.getValue(), 3))
+                .toList();
     }
 
     private RecordedOptions resume(String wanted) {

@@ -97,7 +97,11 @@ public final class HistoryCommand implements Callable<Integer> {
                 throw new UsageError("--series cannot be combined with --from-nodes, because nodes record no series");
             }
             boolean isLast = RunLookup.LAST.equals(run);
-            return nodes.list(isLast ? Optional.empty() : Optional.ofNullable(run), Optional.ofNullable(command), isLast ? 1 : last, format.json());
+            return nodes.list(
+                    isLast ? Optional.empty() : Optional.ofNullable(run),
+                    Optional.ofNullable(command),
+                    isLast ? 1 : last,
+                    format.json());
         }
         JournalDirectory runs = environment.runs();
         try (Opened opened = open()) {

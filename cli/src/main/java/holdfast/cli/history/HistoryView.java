@@ -68,7 +68,10 @@ final class HistoryView {
                                 .map(HistoryView::counts)
                                 .orElse(""),
                         run.stored().flatMap(StoredRun::approval).isPresent() ? "approved" : "",
-                        run.recorded().flatMap(recorded -> recorded.started().why()).map(why -> "why: " + Clean.line(why, 60)).orElse("")))
+                        run.recorded()
+                                .flatMap(recorded -> recorded.started().why())
+                                .map(why -> "why: " + Clean.line(why, 60))
+                                .orElse("")))
                 .toList();
         int[] widths = new int[rows.getFirst().size()];
         rows.forEach(row -> {

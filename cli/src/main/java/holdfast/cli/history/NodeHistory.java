@@ -98,7 +98,9 @@ final class NodeHistory {
         // A node that could not be read may have the run.
         if (run.isPresent() && all.isEmpty() && found.unread().isEmpty()) {
             throw new UsageError("run '%s' not found on %s; to list the recorded runs, omit the run ID"
-                    .formatted(Clean.line(run.get(), 100), Plural.count(found.nodes().size(), "node")));
+                    .formatted(
+                            Clean.line(run.get(), 100),
+                            Plural.count(found.nodes().size(), "node")));
         }
         List<Row> shown = all.subList(Math.max(0, all.size() - last), all.size());
         PrintStream out = environment.terminal().out();

@@ -102,7 +102,8 @@ public final class ShardedRun {
      * Stores a shard's results, and the merged run if this shard finished last. Errors are reported and do not discard
      * the shard's result.
      */
-    public StoreResult storeShard(ShardRound round, Shard shard, Run part, List<Host> allHosts, ShardMerge.Checks checks) {
+    public StoreResult storeShard(
+            ShardRound round, Shard shard, Run part, List<Host> allHosts, ShardMerge.Checks checks) {
         if (store.isEmpty()) {
             return StoreResult.NOTHING_YET;
         }

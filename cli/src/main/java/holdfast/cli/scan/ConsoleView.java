@@ -1,6 +1,5 @@
 package holdfast.cli.scan;
 
-import holdfast.model.policy.Waiver;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.check.Severity;
 import holdfast.audit.drift.Drift;
@@ -18,6 +17,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
 import holdfast.inventory.discovery.Comparison;
+import holdfast.model.policy.Waiver;
 import holdfast.output.report.ExemptedCheck;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -151,7 +151,7 @@ public final class ConsoleView {
                                 Clean.line(String.join(", ", review.waiver().nodes()), 200),
                                 Clean.line(review.waiver().owner(), 80),
                                 Clean.line(review.waiver().reason(), 200)));
-wrapped("covers " + Clean.line(review.waiver().scope(), 400));
+                wrapped("covers " + Clean.line(review.waiver().scope(), 400));
             } else if (review.needsAttention()) {
                 boolean expired = review.state() == WaiverReview.State.EXPIRED;
                 out.println("  %s %s  waiver %s"
@@ -316,7 +316,9 @@ wrapped("covers " + Clean.line(review.waiver().scope(), 400));
             if (!finding.actual().isEmpty()) {
                 labelled("actual", finding.actual());
             }
-            finding.waiver().filter(waiver -> finding.waiverExpired()).ifPresent(waiver -> labelled("expired", "waiver was valid " + terms(waiver)));
+            finding.waiver()
+                    .filter(waiver -> finding.waiverExpired())
+                    .ifPresent(waiver -> labelled("expired", "waiver was valid " + terms(waiver)));
             finding.basis().waivers().forEach(waiver -> labelled("waived", terms(waiver)));
             finding.refusal().ifPresent(why -> labelled("refused", why));
             steps(finding);
@@ -540,6 +542,11 @@ wrapped("covers " + Clean.line(review.waiver().scope(), 400));
     }
 
     private static String terms(Waiver waiver) {
-        return "until %s by %s: %s%s".formatted(waiver.expires(), waiver.owner(), waiver.reason(), waiver.isEntire() ? "" : " (" + waiver.scope() + ")");
+        return "until %s by %s: %s%s"
+                .formatted(
+                        waiver.expires(),
+                        waiver.owner(),
+                        waiver.reason(),
+                        waiver.isEntire() ? "" : " (" + waiver.scope() + ")");
     }
 }

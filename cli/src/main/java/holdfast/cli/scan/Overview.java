@@ -1,11 +1,9 @@
 package holdfast.cli.scan;
 
-import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
-import holdfast.audit.check.ChecksVersion;
 import holdfast.audit.check.Severity;
-import holdfast.audit.check.Verdict;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Resolution;
@@ -430,7 +428,8 @@ final class Overview {
 
     private static Optional<String> note(Finding finding) {
         if (finding.has(SkipReason.COLLECTING)) {
-            return Optional.of(finding.check() + ": " + finding.message().replaceFirst(":.*", "") + "; its result needs the scans of more days");
+            return Optional.of(finding.check() + ": " + finding.message().replaceFirst(":.*", "")
+                    + "; its result needs the scans of more days");
         }
         if (finding.undetermined()) {
             return finding.waiver()

@@ -258,7 +258,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         return (!summary.isWanted(run.context().series()) || notifier.summarize(archive, run)) && isSent;
     }
 
-    private ShardedRun.StoreResult store(Archive archive, Run run, List<Host> hosts, Optional<Shard> shard, CheckRegistry registry) {
+    private ShardedRun.StoreResult store(
+            Archive archive, Run run, List<Host> hosts, Optional<Shard> shard, CheckRegistry registry) {
         if (shard.isPresent()) {
             return archive.shards()
                     .storeShard(

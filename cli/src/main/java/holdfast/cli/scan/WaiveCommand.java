@@ -1,7 +1,5 @@
 package holdfast.cli.scan;
 
-import holdfast.model.policy.WaiverRequest.Place;
-import holdfast.model.policy.WaiverRequest;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.ClusterResult;
@@ -29,6 +27,8 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.model.policy.Waiver;
 import holdfast.model.policy.WaiverEditor;
+import holdfast.model.policy.WaiverRequest;
+import holdfast.model.policy.WaiverRequest.Place;
 import holdfast.remote.session.Sessions;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -58,7 +58,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  holdfast waive backup.guests --until 2027-03-31 --why 'new backup server in March'",
-"  holdfast waive guest.isolation --subject vm:101 --until 90d --why 'license dongle'",
+            "  holdfast waive guest.isolation --subject vm:101 --until 90d --why 'license dongle'",
             "  holdfast waive certificate.served --on pve3 --until 30d --why 'ticket 4711' --who ops@example.com"
         })
 public final class WaiveCommand implements Callable<Integer> {
@@ -86,13 +86,20 @@ public final class WaiveCommand implements Callable<Integer> {
     @Option(names = "--who", paramLabel = "NAME", description = "Owner of the waiver (default: the local user)")
     private @Nullable String who;
 
-    @Option(names = "--subject", paramLabel = "NAME", description = "Accept only the faults of this guest, user, token, port or other subject (repeatable)")
+    @Option(
+            names = "--subject",
+            paramLabel = "NAME",
+            description = "Accept only the faults of this guest, user, token, port or other subject (repeatable)")
     private List<String> subjects = new ArrayList<>();
 
-    @Option(names = "--widen", description = "Accept the faults that the existing waivers do not cover, instead of renewing them")
+    @Option(
+            names = "--widen",
+            description = "Accept the faults that the existing waivers do not cover, instead of renewing them")
     private boolean widen;
 
-    @Option(names = "--entire-check", description = "Also accept future faults (default where they change by themselves, as pending updates do)")
+    @Option(
+            names = "--entire-check",
+            description = "Also accept future faults (default where they change by themselves, as pending updates do)")
     private boolean entire;
 
     @Mixin
@@ -134,7 +141,9 @@ public final class WaiveCommand implements Callable<Integer> {
         policyFile();
         boolean namesNodes = !on.isEmpty() && check instanceof Check.OfNode<?>;
         WaiverRequest request = new WaiverRequest(id, on, subjects, why.strip(), owner, expires);
-        List<Host> scanned = hosts.stream().filter(host -> !namesNodes || request.waiver(on, List.of()).names(List.of(host.name()))).toList();
+        List<Host> scanned = hosts.stream()
+                .filter(host -> !namesNodes || request.waiver(on, List.of()).names(List.of(host.name())))
+                .toList();
         if (namesNodes) {
             requireNames(loaded.hosts().stream().map(Host::name).toList());
         }
@@ -143,13 +152,21 @@ public final class WaiveCommand implements Callable<Integer> {
         List<Waiver> inFile = WaiverEditor.waivers(file.text());
         List<Place> places = places(result);
         // A cluster's name is known only after its members were read.
-        if (!namesNodes && (!on.isEmpty() || widen || request.existing(inFile, places).isEmpty())) {
+        if (!namesNodes
+                && (!on.isEmpty() || widen || request.existing(inFile, places).isEmpty())) {
             requireTargets(result);
         }
-        WaiverChanges changes = WaiverChanges.of(request, inFile, places, widen, entire, LocalDate.ofInstant(environment.now(), ZoneOffset.UTC));
-        write(changes, file, hosts.stream().filter(host -> check instanceof Check.OfCluster<?>
-                || changes.written().stream().anyMatch(waiver -> waiver.names(List.of(host.name())))).toList());
-        changes.lines(file.path().toString()).forEach(line -> environment.terminal().out().println(Clean.line(line, 2000)));
+        WaiverChanges changes = WaiverChanges.of(
+                request, inFile, places, widen, entire, LocalDate.ofInstant(environment.now(), ZoneOffset.UTC));
+        write(
+                changes,
+                file,
+                hosts.stream()
+                        .filter(host -> check instanceof Check.OfCluster<?>
+                                || changes.written().stream().anyMatch(waiver -> waiver.names(List.of(host.name()))))
+                        .toList());
+        changes.lines(file.path().toString())
+                .forEach(line -> environment.terminal().out().println(Clean.line(line, 2000)));
         if (expires.isAfter(
                 LocalDate.ofInstant(environment.now(), ZoneOffset.UTC).plusYears(1))) {
             new Notices(environment, false)
@@ -159,22 +176,31 @@ public final class WaiveCommand implements Callable<Integer> {
     }
 
     private void write(WaiverChanges changes, PolicyFile file, List<Host> affected) {
-        if (!affected.isEmpty() && affected.stream().allMatch(host -> host.policy().waivers().containsAll(changes.written()))) {
+        if (!affected.isEmpty()
+                && affected.stream().allMatch(host -> host.policy().waivers().containsAll(changes.written()))) {
             return;
         }
         List<Waiver> inFile = WaiverEditor.waivers(file.text());
         for (Host host : affected) {
             if (!host.policy().waivers().equals(inFile)) {
-                throw manually(changes, "the inventory sets 'waivers' for %s, which overrides the policy file; add the lines above to its 'holdfast:' variable".formatted(host.name()));
+                throw manually(
+                        changes,
+                        "the inventory sets 'waivers' for %s, which overrides the policy file; add the lines above to its 'holdfast:' variable"
+                                .formatted(host.name()));
             }
         }
-        file.write(changes.applyTo(file.text()).orElseThrow(() -> manually(changes,
-                "cannot edit %s safely, because it uses JSON, inline YAML or anchors, or the reason or owner is not valid; write the lines above manually".formatted(file.path()))));
+        file.write(changes.applyTo(file.text())
+                .orElseThrow(() -> manually(
+                        changes,
+                        "cannot edit %s safely, because it uses JSON, inline YAML or anchors, or the reason or owner is not valid; write the lines above manually"
+                                .formatted(file.path()))));
     }
 
     private UsageError manually(WaiverChanges changes, String reason) {
         environment.terminal().err().println("waivers:");
-changes.written().stream().flatMap(waiver -> WaiverEditor.yaml(waiver).lines().skip(1)).forEach(environment.terminal().err()::println);
+        changes.written().stream()
+                .flatMap(waiver -> WaiverEditor.yaml(waiver).lines().skip(1))
+                .forEach(environment.terminal().err()::println);
         return new UsageError(reason);
     }
 
@@ -264,14 +290,20 @@ changes.written().stream().flatMap(waiver -> WaiverEditor.yaml(waiver).lines().s
 
     private static List<Place> places(Scan.Result result) {
         return Stream.concat(
-                        result.nodes().stream().filter(node -> node.error().isEmpty())
-                                .flatMap(node -> node.findings().stream().map(finding -> new Place(node.name(), List.of(), faults(finding)))),
-                        result.clusters().stream().flatMap(cluster -> cluster.findings().stream().map(finding -> new Place(cluster.name(), cluster.members(), faults(finding)))))
+                        result.nodes().stream()
+                                .filter(node -> node.error().isEmpty())
+                                .flatMap(node -> node.findings().stream()
+                                        .map(finding -> new Place(node.name(), List.of(), faults(finding)))),
+                        result.clusters().stream()
+                                .flatMap(cluster -> cluster.findings().stream()
+                                        .map(finding -> new Place(cluster.name(), cluster.members(), faults(finding)))))
                 .toList();
     }
 
     private static List<String> faults(Finding finding) {
-        return finding.undetermined() ? List.of(Waiver.UNKNOWN) : finding.basis().subjects();
+        return finding.undetermined()
+                ? List.of(Waiver.UNKNOWN)
+                : finding.basis().subjects();
     }
 
     private void requireNames(List<String> known) {

@@ -20,51 +20,90 @@ import java.util.stream.Stream;
  * @param renewed the existing waivers that get the reason, owner and date of the request
  * @param valid the waivers of the check that are valid before the change
  */
-record WaiverChanges(WaiverRequest request, List<Waiver> renewed, List<Waiver> added, List<Waiver> valid, List<Place> places) {
+record WaiverChanges(
+        WaiverRequest request, List<Waiver> renewed, List<Waiver> added, List<Waiver> valid, List<Place> places) {
 
-    static WaiverChanges of(WaiverRequest request, List<Waiver> all, List<Place> places, boolean widen, boolean entire, LocalDate today) {
-        List<Waiver> valid = all.stream().filter(waiver -> waiver.isAbout(request.check()) && !waiver.expiredOn(today)).toList();
-        List<Waiver> renewed = request.existing(all, places).stream().filter(waiver -> !widen && (!entire || waiver.isEntire())).toList();
+    static WaiverChanges of(
+            WaiverRequest request,
+            List<Waiver> all,
+            List<Place> places,
+            boolean widen,
+            boolean entire,
+            LocalDate today) {
+        List<Waiver> valid = all.stream()
+                .filter(waiver -> waiver.isAbout(request.check()) && !waiver.expiredOn(today))
+                .toList();
+        List<Waiver> renewed = request.existing(all, places).stream()
+                .filter(waiver -> !widen && (!entire || waiver.isEntire()))
+                .toList();
         requireOneReason(renewed);
         requireSubjects(request, renewed, places);
         List<Waiver> added = new ArrayList<>();
         boolean isDefaultEntire = request.selectors().isEmpty() && Subjects.changeByThemselves(request.check());
         // A renewal extends only to the nodes and subjects that the request names.
         List<Place> further = places.stream()
-                .filter(place -> renewed.isEmpty() || !request.selectors().isEmpty()
+                .filter(place -> renewed.isEmpty()
+                        || !request.selectors().isEmpty()
                         || (!request.on().isEmpty() && renewed.stream().noneMatch(place::isNamedBy)))
                 .toList();
-        List<Waiver> covering = Stream.concat(renewed.stream(), valid.stream().filter(waiver -> widen && (!entire || waiver.isEntire()))).toList();
-        request.without(renewed).ifPresent(rest -> rest.additions(covering, further, entire || isDefaultEntire)
-                .forEach(waiver -> added.add(entire ? request.waiver(waiver.nodes(), Waiver.ALL) : waiver)));
-        List<String> faultless = widen || !request.selectors().isEmpty() ? List.of() : request.faultless(renewed, places);
+        List<Waiver> covering = Stream.concat(
+                        renewed.stream(), valid.stream().filter(waiver -> widen && (!entire || waiver.isEntire())))
+                .toList();
+        request.without(renewed)
+                .ifPresent(rest -> rest.additions(covering, further, entire || isDefaultEntire)
+                        .forEach(waiver -> added.add(entire ? request.waiver(waiver.nodes(), Waiver.ALL) : waiver)));
+        List<String> faultless =
+                widen || !request.selectors().isEmpty() ? List.of() : request.faultless(renewed, places);
         if (!faultless.isEmpty()) {
             added.add(request.waiver(faultless, Waiver.ALL));
         }
         if (renewed.isEmpty() && added.isEmpty()) {
-            throw new UsageError(widen
-                    ? "%s has no fault that its waivers do not cover; to renew them, omit --widen".formatted(request.check())
-                    : "%s does not fail on any node that was read; to waive it anyway, use --on".formatted(request.check()));
+            throw new UsageError(
+                    widen
+                            ? "%s has no fault that its waivers do not cover; to renew them, omit --widen"
+                                    .formatted(request.check())
+                            : "%s does not fail on any node that was read; to waive it anyway, use --on"
+                                    .formatted(request.check()));
         }
         return new WaiverChanges(request, renewed, added, valid, places);
     }
 
     /** One reason must not replace the reasons for unrelated faults. */
     private static void requireOneReason(List<Waiver> renewed) {
-        if (renewed.stream().map(Waiver::reason).distinct().count() > 1 && !renewed.stream().allMatch(Waiver::isEntire)) {
-            throw new UsageError("waivers with different reasons match: %s; select the one to renew with --subject or --on, or accept further faults with --widen"
-                    .formatted(Clean.line(Plural.list(renewed.stream()
-                            .map(one -> "'%s' (%s on %s)".formatted(one.reason(), one.scope(), String.join(", ", one.nodes()))).toList(), 5), 2000)));
+        if (renewed.stream().map(Waiver::reason).distinct().count() > 1
+                && !renewed.stream().allMatch(Waiver::isEntire)) {
+            throw new UsageError(
+                    "waivers with different reasons match: %s; select the one to renew with --subject or --on, or accept further faults with --widen"
+                            .formatted(Clean.line(
+                                    Plural.list(
+                                            renewed.stream()
+                                                    .map(one -> "'%s' (%s on %s)"
+                                                            .formatted(
+                                                                    one.reason(),
+                                                                    one.scope(),
+                                                                    String.join(", ", one.nodes())))
+                                                    .toList(),
+                                            5),
+                                    2000)));
         }
     }
 
     private static void requireSubjects(WaiverRequest request, List<Waiver> renewed, List<Place> places) {
-        List<String> known = Stream.concat(request.requested(places).map(Place::faults), renewed.stream().map(Waiver::subjects))
-                .flatMap(List::stream).distinct().toList();
+        List<String> known = Stream.concat(
+                        request.requested(places).map(Place::faults),
+                        renewed.stream().map(Waiver::subjects))
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
         for (String selector : request.selectors()) {
             if (known.stream().noneMatch(fault -> WaiverRequest.matches(selector, fault))) {
-                throw new UsageError("--subject: no fault of %s names '%s'; %s".formatted(request.check(), Clean.line(selector, 80),
-                        known.isEmpty() ? "it fails on no node that was read" : "use one or more words of: " + Plural.list(known, 10)));
+                throw new UsageError("--subject: no fault of %s names '%s'; %s"
+                        .formatted(
+                                request.check(),
+                                Clean.line(selector, 80),
+                                known.isEmpty()
+                                        ? "it fails on no node that was read"
+                                        : "use one or more words of: " + Plural.list(known, 10)));
             }
         }
     }
@@ -74,7 +113,8 @@ record WaiverChanges(WaiverRequest request, List<Waiver> renewed, List<Waiver> a
     }
 
     List<Waiver> written() {
-        return Stream.concat(renewed.stream().map(this::renewal), added.stream()).toList();
+        return Stream.concat(renewed.stream().map(this::renewal), added.stream())
+                .toList();
     }
 
     /** Returns the edited policy, or empty if its layout is not supported. */
@@ -99,10 +139,12 @@ record WaiverChanges(WaiverRequest request, List<Waiver> renewed, List<Waiver> a
                 lines.add("  before: " + Waiver.describe(List.of(old)));
             }
         }
-        added.forEach(waiver -> describe(valid.isEmpty() && renewed.isEmpty() ? "waived" : "also waived", waiver, file, lines));
+        added.forEach(waiver ->
+                describe(valid.isEmpty() && renewed.isEmpty() ? "waived" : "also waived", waiver, file, lines));
         List<Waiver> after = Stream.concat(valid.stream(), written().stream()).toList();
         List<String> open = request.requested(places)
-                .flatMap(place -> place.outside(after).stream().map(fault -> "  %s: %s".formatted(place.name(), fault))).toList();
+                .flatMap(place -> place.outside(after).stream().map(fault -> "  %s: %s".formatted(place.name(), fault)))
+                .toList();
         if (!open.isEmpty()) {
             lines.add("not waived; to accept these too, use --widen with their own reason:");
             lines.addAll(open);
@@ -111,7 +153,15 @@ record WaiverChanges(WaiverRequest request, List<Waiver> renewed, List<Waiver> a
     }
 
     private static void describe(String action, Waiver waiver, String file, List<String> lines) {
-        lines.add("%s %s on %s until %s (owner: %s) in %s".formatted(action, waiver.check(), String.join(", ", waiver.nodes()), waiver.expires(), waiver.owner(), file));
-        (waiver.isEntire() ? List.of("the entire check, including future faults") : waiver.subjects()).forEach(subject -> lines.add("  covers: " + subject));
+        lines.add("%s %s on %s until %s (owner: %s) in %s"
+                .formatted(
+                        action,
+                        waiver.check(),
+                        String.join(", ", waiver.nodes()),
+                        waiver.expires(),
+                        waiver.owner(),
+                        file));
+        (waiver.isEntire() ? List.of("the entire check, including future faults") : waiver.subjects())
+                .forEach(subject -> lines.add("  covers: " + subject));
     }
 }

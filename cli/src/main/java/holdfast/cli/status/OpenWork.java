@@ -1,11 +1,10 @@
 package holdfast.cli.status;
 
-import holdfast.operation.grant.RecordedGrant;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.history.MaintenanceLock;
-import holdfast.model.access.TemporaryRole;
+import holdfast.operation.grant.RecordedGrant;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.JournalException;
@@ -22,9 +21,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -32,7 +28,6 @@ import java.util.stream.Collectors;
 
 /** What the journals on this machine show as not yet ended, and the runs that have changed the fleet. */
 record OpenWork(List<Unfinished> unfinished, List<RecordedGrant> grants, List<RecordedRun.Summary> changes) {
-
 
     private static final Pattern USER = Pattern.compile("[^-].*@[\\w.-]+");
 
@@ -62,7 +57,11 @@ record OpenWork(List<Unfinished> unfinished, List<RecordedGrant> grants, List<Re
         return new OpenWork(
                 unfinished,
                 RecordedGrant.notRevoked(runs, changes).stream()
-                        .filter(grant -> grant.role().end().isAfter(now)).toList(), changes.stream().filter(run -> run.changedNodes().stream().anyMatch(isInFleet)).toList());
+                        .filter(grant -> grant.role().end().isAfter(now))
+                        .toList(),
+                changes.stream()
+                        .filter(run -> run.changedNodes().stream().anyMatch(isInFleet))
+                        .toList());
     }
 
     /** Finds the latest run of each task that began to change nodes, and left some that no later run has covered. */
@@ -128,5 +127,4 @@ record OpenWork(List<Unfinished> unfinished, List<RecordedGrant> grants, List<Re
                 run.state(),
                 (run.state() == State.RUNNING ? "history " : next) + run.id());
     }
-
 }

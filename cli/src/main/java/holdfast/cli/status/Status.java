@@ -1,7 +1,5 @@
 package holdfast.cli.status;
 
-import holdfast.operation.journal.RecordedRun;
-import holdfast.output.store.StoredRun;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
@@ -10,6 +8,8 @@ import holdfast.audit.result.TrendPoint;
 import holdfast.audit.result.WaiverReview;
 import holdfast.cli.schedule.TimerState;
 import holdfast.model.policy.Waiver;
+import holdfast.operation.journal.RecordedRun;
+import holdfast.output.store.StoredRun;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 record Status(
         Instant now,
         String series,
-        Optional<Run> run, Optional<StoredRun> newer,
+        Optional<Run> run,
+        Optional<StoredRun> newer,
         List<TrendPoint> trend,
         OpenWork work,
         List<TimerState> timers,
@@ -121,7 +122,9 @@ record Status(
     /** The runs that have changed a node since the shown scan began. */
     List<RecordedRun.Summary> changedSince() {
         return run.stream()
-                .flatMap(last -> work.changes().stream().filter(change -> !change.id().equals(last.id()) && change.lastAt().isAfter(last.startedAt())))
+                .flatMap(last -> work.changes().stream()
+                        .filter(change -> !change.id().equals(last.id())
+                                && change.lastAt().isAfter(last.startedAt())))
                 .toList();
     }
 
@@ -157,8 +160,8 @@ record Status(
             return timer.or(() -> Optional.of("scan"));
         }
         if (!changedSince().isEmpty()) {
- return Optional.of("scan");
- }
+            return Optional.of("scan");
+        }
         if (groups().stream().anyMatch(group -> group.failed().contains("cluster.inventory"))) {
             return Optional.of("inventory sync");
         }

@@ -1,7 +1,5 @@
 package holdfast.cli.status;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.TrendPoint;
@@ -27,6 +25,8 @@ import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
 import holdfast.output.store.StoredRun;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -85,7 +85,9 @@ public final class StatusCommand implements Callable<Integer> {
                 status = new Status(
                         environment.now(),
                         fleet.wanted().orElse(""),
-                        Optional.empty(), Optional.empty(), List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
                         work(Optional.empty()),
                         timers,
                         policyErrors());
@@ -97,7 +99,9 @@ public final class StatusCommand implements Callable<Integer> {
         }
         for (String source : fleet.sources) {
             if (status.run().isEmpty() && !source.matches(".*[,@].*") && !Files.exists(Path.of(source))) {
-                throw new UsageError("-i: %s does not exist, and the history has no scan of it; list the series with 'holdfast history'".formatted(Clean.line(source, 200)));
+                throw new UsageError(
+                        "-i: %s does not exist, and the history has no scan of it; list the series with 'holdfast history'"
+                                .formatted(Clean.line(source, 200)));
             }
         }
         Optional<String> next = next(status);
@@ -133,8 +137,10 @@ public final class StatusCommand implements Callable<Integer> {
         return new Status(
                 environment.now(),
                 name,
-last, history.list(RunFilter.ALL.ofCommand("scan").newest(1)).stream()
-                        .filter(other -> scans.stream().allMatch(own -> own.sequence() < other.sequence())).findFirst(),
+                last,
+                history.list(RunFilter.ALL.ofCommand("scan").newest(1)).stream()
+                        .filter(other -> scans.stream().allMatch(own -> own.sequence() < other.sequence()))
+                        .findFirst(),
                 trend.subList(Math.max(0, trend.size() - TREND), trend.size()),
                 work(last),
                 timers,

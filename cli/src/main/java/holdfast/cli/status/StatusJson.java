@@ -27,9 +27,18 @@ final class StatusJson {
                         .put("finishedAt", run.finishedAt().toString())
                         .put("ageSeconds", status.age().orElseThrow().toSeconds())
                         .put("outdated", status.isStale()));
-        list(root, "changedSince", status.changedSince(), (json, run) -> run.changedNodes().forEach(json.put("run", run.id()).put("command", run.started().command()).putArray("nodes")::add));
+        list(
+                root,
+                "changedSince",
+                status.changedSince(),
+                (json, run) -> run.changedNodes()
+                        .forEach(json.put("run", run.id())
+                                .put("command", run.started().command())
+                                .putArray("nodes")::add));
         root.putNull("newerScan");
-        status.newer().ifPresent(run -> root.putObject("newerScan").put("run", run.id()).put("series", run.series()));
+        status.newer()
+                .ifPresent(
+                        run -> root.putObject("newerScan").put("run", run.id()).put("series", run.series()));
         list(root, "groups", status.groups(), (json, group) -> {
             json.put("name", group.name())
                     .put("cluster", group.isCluster())
@@ -61,7 +70,9 @@ final class StatusJson {
                 root,
                 "grants",
                 status.work().grants(),
-                (json, grant) -> json.put("id", grant.role().id()).put("description", grant.description()).put("reason", grant.reason())
+                (json, grant) -> json.put("id", grant.role().id())
+                        .put("description", grant.description())
+                        .put("reason", grant.reason())
                         .put("role", grant.role().name())
                         .put("endsAt", grant.role().end().toString()));
         list(

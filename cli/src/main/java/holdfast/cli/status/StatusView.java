@@ -1,9 +1,9 @@
 package holdfast.cli.status;
 
-import holdfast.base.text.Shell;
 import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.cli.console.Sparkline;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
@@ -35,10 +35,21 @@ record StatusView(Terminal terminal, Status status) {
                                         run.command() + " " + run.id(),
                                         Plural.count(run.nodes().size(), "node")))
                         .orElse("none" + (status.series().isEmpty() ? "" : " in series " + status.series()))));
-        rows("changed", status.changedSince().reversed().stream()
-                .map(run -> "%s %s changed %s after this scan, so its results may be outdated".formatted(run.started().command(), run.id(), Plural.list(run.changedNodes(), NAMES))).toList());
-        rows("newer scan", status.newer().stream()
-                .map(run -> "%s, %s ago, is in another series; use --series %s".formatted(run.id(), Plural.duration(Duration.between(run.finishedAt(), status.now())), Shell.word(Clean.line(run.series())))).toList());
+        rows(
+                "changed",
+                status.changedSince().reversed().stream()
+                        .map(run -> "%s %s changed %s after this scan, so its results may be outdated"
+                                .formatted(run.started().command(), run.id(), Plural.list(run.changedNodes(), NAMES)))
+                        .toList());
+        rows(
+                "newer scan",
+                status.newer().stream()
+                        .map(run -> "%s, %s ago, is in another series; use --series %s"
+                                .formatted(
+                                        run.id(),
+                                        Plural.duration(Duration.between(run.finishedAt(), status.now())),
+                                        Shell.word(Clean.line(run.series()))))
+                        .toList());
         rows(
                 "policy",
                 status.policyErrors().stream().map("CANNOT BE LOADED: "::concat).toList());
@@ -58,7 +69,13 @@ record StatusView(Terminal terminal, Status status) {
         rows(
                 "grants",
                 status.work().grants().stream()
-                        .map(grant -> "%s ends in %s: %s%s".formatted(grant.role().id(), Plural.duration(Duration.between(status.now(), grant.role().end())), grant.description(), grant.reason().isEmpty() ? "" : " (" + grant.reason() + ")"))
+                        .map(grant -> "%s ends in %s: %s%s"
+                                .formatted(
+                                        grant.role().id(),
+                                        Plural.duration(Duration.between(
+                                                status.now(), grant.role().end())),
+                                        grant.description(),
+                                        grant.reason().isEmpty() ? "" : " (" + grant.reason() + ")"))
                         .toList());
         work();
         rows(

@@ -1,6 +1,5 @@
 package holdfast.cli.vulnerabilities;
 
-import holdfast.output.download.FeedDownload;
 import holdfast.audit.scan.NodeReader;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -19,6 +18,7 @@ import holdfast.model.vulnerability.AdvisoryFile;
 import holdfast.model.vulnerability.InstalledPackages;
 import holdfast.model.vulnerability.KernelChangelogs;
 import holdfast.model.vulnerability.VulnerabilityData;
+import holdfast.output.download.FeedDownload;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
@@ -49,7 +49,8 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Without a network, use --data with a copy of " + FeedDownload.DEBIAN + ". A kernel's CVE id also needs this data, because it can affect other packages.",
+            "Without a network, use --data with a copy of " + FeedDownload.DEBIAN
+                    + ". A kernel's CVE id also needs this data, because it can affect other packages.",
             "",
             "Debian's data does not cover the packages that Proxmox builds; add your own advisories for those. A CVE id is also looked up in the changelogs of the installed Proxmox kernels. To include the check updates.vulnerabilities in scans, set vulnerability_download or vulnerability_data. See docs/guides/vulnerabilities.md.",
             "",
@@ -117,8 +118,7 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
         VulnerabilityData data = sources.vulnerabilityData(
                 options.location().or(() -> Optional.of(options.downloaded()).filter(Files::isDirectory)));
         boolean hasCve = ids.stream().anyMatch(id -> id.matches("(?i)CVE-.*"));
-        if (data.advisories().isEmpty()
-                && data.feeds().values().stream().noneMatch(Reading::isKnown)) {
+        if (data.advisories().isEmpty() && data.feeds().values().stream().noneMatch(Reading::isKnown)) {
             throw new UsageError(new TreeMap<>(data.feeds())
                             .descendingMap().values().stream()
                                     .flatMap(feed -> feed instanceof Reading.Unknown<?>(var why)
@@ -126,7 +126,8 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
                                             : Stream.<String>empty())
                                     .findFirst()
                                     .orElse("there is no vulnerability data")
-                    + "; get it with --download, or without a network, use --data with a copy of " + FeedDownload.DEBIAN);
+                    + "; get it with --download, or without a network, use --data with a copy of "
+                    + FeedDownload.DEBIAN);
         }
         FleetExposure fleet = new FleetExposure(data, ids.stream().distinct().toList(), environment.now());
         Probe<InstalledPackages> probe = InstalledPackages.probe("", InstalledPackages::parse);

@@ -198,7 +198,11 @@ final class FromNodesTest {
         JsonNode grant = as("bob", 0, "access grants --format json").json().at("/grants/0");
         assertThat(grant.at("/users/0").asString()).isEqualTo("olga.operator@pve");
         Program ann = Program.in(directory.resolve("ann"));
-        assertThat(ann.run("status", "--format", "json").json().at("/grants/0/description").asString()).contains("@", " on /");
+        assertThat(ann.run("status", "--format", "json")
+                        .json()
+                        .at("/grants/0/description")
+                        .asString())
+                .contains("@", " on /");
         assertThat(ann.run("status", "--format", "json").json().at("/grants/0/id"))
                 .isEqualTo(grant.get("id"));
         as("ann", 0, "scan --checks time.skew");

@@ -1,12 +1,10 @@
 package holdfast.cli.history;
 
-import java.time.ZoneOffset;
-import java.time.Clock;
-import holdfast.cli.replay.Replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
+import holdfast.cli.replay.Replay;
 import holdfast.cli.token.TokenNodes;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.operation.journal.Entry;
@@ -15,7 +13,9 @@ import holdfast.operation.journal.JournalException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -288,7 +288,11 @@ final class MaintenanceHistoryTest {
     @Test
     void statusNamesTheNodesThatWereChangedAfterItsScan() throws JournalException {
         Replay replay = Replay.of(Replay.PVE9, state);
-        new Program(Program.in(state).state(), ssh -> replay, Clock.fixed(Instant.parse("2026-11-22T01:30:00Z"), ZoneOffset.UTC)).run(replay.words("scan"));
+        new Program(
+                        Program.in(state).state(),
+                        ssh -> replay,
+                        Clock.fixed(Instant.parse("2026-11-22T01:30:00Z"), ZoneOffset.UTC))
+                .run(replay.words("scan"));
         start(0, "pve1 done");
         assertThat(run("status", "--format", "json").json().get("changedSince")).isEmpty();
 

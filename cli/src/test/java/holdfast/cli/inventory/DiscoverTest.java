@@ -430,11 +430,15 @@ final class DiscoverTest {
     @Test
     void membersAreFoundByNameIfOnlyTheNamesHaveATunnel() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
-            Path relay = Files.writeString(directory.resolve("relay"), "exec 3<>/dev/tcp/127.0.0.1/$1; cat <&3 & exec cat >&3\n");
-            Path config = Files.writeString(directory.resolve("config"),
-                    "Host pve1 pve2\n  ProxyCommand bash " + relay + " %p\nHost *\n" + Files.readString(cluster.sshConfig()));
+            Path relay = Files.writeString(
+                    directory.resolve("relay"), "exec 3<>/dev/tcp/127.0.0.1/$1; cat <&3 & exec cat >&3\n");
+            Path config = Files.writeString(
+                    directory.resolve("config"),
+                    "Host pve1 pve2\n  ProxyCommand bash " + relay + " %p\nHost *\n"
+                            + Files.readString(cluster.sshConfig()));
 
-            Invocation run = Invocation.of("inventory", "discover", "pve1", "-F", config.toString(), "-o", yaml().toString());
+            Invocation run =
+                    Invocation.of("inventory", "discover", "pve1", "-F", config.toString(), "-o", yaml().toString());
 
             assertThat(run.code()).as(run.out() + run.err()).isZero();
             assertThat(run.out()).contains("pve2  pve2  verified");

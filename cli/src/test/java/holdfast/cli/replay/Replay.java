@@ -166,10 +166,10 @@ public final class Replay implements Connector {
     }
 
     /** Replaces the user of the recorded logins. */
- public Replay loggedInAs(String name) {
- user = name;
- return this;
- }
+    public Replay loggedInAs(String name) {
+        user = name;
+        return this;
+    }
 
     /** Makes the node refuse connections. */
     public Replay down(String node) {

@@ -234,7 +234,12 @@ final class ReportEvidenceTest {
     void conclusionSaysWhatIsOpenSinceWhenAndWhoAcceptedIt() throws IOException {
         scan(0);
         replay.fault("pve2", "time.");
-        scan(1, "--policy", policy("waivers: [{check: time.synchronized, nodes: [pve2], subjects: [no-daemon], reason: moving, owner: erin, expires: %s}]".formatted(date(2))));
+        scan(
+                1,
+                "--policy",
+                policy(
+                        "waivers: [{check: time.synchronized, nodes: [pve2], subjects: [no-daemon], reason: moving, owner: erin, expires: %s}]"
+                                .formatted(date(2))));
 
         export(0, "--from", date(-100), "--to", date(2), "--framework", "iso27001");
         assertThat(section("conclusion"))
@@ -266,7 +271,8 @@ final class ReportEvidenceTest {
     @Test
     void missingPolicyIsAGap() throws IOException, SQLException {
         scan(0);
-        try (Connection history = DriverManager.getConnection("jdbc:sqlite:" + replay.program().state().resolve("history.db"));
+        try (Connection history = DriverManager.getConnection(
+                        "jdbc:sqlite:" + replay.program().state().resolve("history.db"));
                 Statement statement = history.createStatement()) {
             statement.execute("UPDATE content SET body = 'x' WHERE CAST(body AS TEXT) LIKE 'nodes:%'");
         }
@@ -279,11 +285,17 @@ final class ReportEvidenceTest {
 
     @Test
     void reasonOfAFixIsInTheHistory() {
-        assertThat(replay.run("fix", "--yes", "--checks", "sshd.root-login", "--why=CHG-7").code()).isZero();
+        assertThat(replay.run("fix", "--yes", "--checks", "sshd.root-login", "--why=CHG-7")
+                        .code())
+                .isZero();
 
         assertThat(on(0).run("history").out()).contains("why: CHG-7");
         assertThat(on(0).run("history", "last").out()).containsPattern("\nwhy +CHG-7");
-        assertThat(on(0).run("history", "last", "--format", "json").json().path("why").asString()).isEqualTo("CHG-7");
+        assertThat(on(0).run("history", "last", "--format", "json")
+                        .json()
+                        .path("why")
+                        .asString())
+                .isEqualTo("CHG-7");
         assertThat(List.of(
                         replay.run("fix", "--yes", "--why", " "),
                         replay.run("fix", "--yes", "--why", "a\nb"),
@@ -309,9 +321,22 @@ final class ReportEvidenceTest {
         Instant at = on(1).clock().instant();
         String id = RunOptions.runId(at);
         try (Journal journal = on(1).runs().create(id)) {
-            journal.add(new Entry.Started(at, id, "undo", false, "ops", "desk", "1", List.of("undo", "--why", "CHG-8"),
-                    List.of(replay.inventory().toString()), "", List.of(), List.of("pve1"),
-                    Optional.empty(), Optional.empty(), Optional.empty()));
+            journal.add(new Entry.Started(
+                    at,
+                    id,
+                    "undo",
+                    false,
+                    "ops",
+                    "desk",
+                    "1",
+                    List.of("undo", "--why", "CHG-8"),
+                    List.of(replay.inventory().toString()),
+                    "",
+                    List.of(),
+                    List.of("pve1"),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty()));
             journal.add(new Entry.Finished(at, "pve1", Entry.State.APPLIED, ""));
         }
 

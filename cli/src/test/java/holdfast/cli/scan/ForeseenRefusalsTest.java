@@ -1,14 +1,15 @@
 package holdfast.cli.scan;
 
-import tools.jackson.databind.JsonNode;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.replay.Replay;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.io.IOException;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.Stream;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import holdfast.cli.replay.Replay;
+import tools.jackson.databind.JsonNode;
 
 final class ForeseenRefusalsTest {
 
@@ -17,17 +18,24 @@ final class ForeseenRefusalsTest {
 
     private JsonNode failure(Replay cluster, String check, String policy) throws IOException {
         Path file = Files.writeString(directory.resolve("policy.yml"), policy);
-        return cluster.run("scan", "--checks", check, "--policy", file.toString(), "--format", "json").json().findParent("resolution");
+        return cluster.run("scan", "--checks", check, "--policy", file.toString(), "--format", "json")
+                .json()
+                .findParent("resolution");
     }
 
     private Replay withPasswords() {
-        return Replay.of(Replay.PVE9, directory).fault("pve2", "sshd.").edit("pve2", "sshd.effective", text -> text.replace("00-0-faults", "50-faults"));
+        return Replay.of(Replay.PVE9, directory)
+                .fault("pve2", "sshd.")
+                .edit("pve2", "sshd.effective", text -> text.replace("00-0-faults", "50-faults"));
     }
 
     @Test
     void sshdFixWithoutABreakGlassUserNeedsADecision() throws IOException {
         Replay cluster = withPasswords();
-        assertThat(failure(cluster, "sshd.password-authentication", "{}").get("fixable").asBoolean()).isTrue();
+        assertThat(failure(cluster, "sshd.password-authentication", "{}")
+                        .get("fixable")
+                        .asBoolean())
+                .isTrue();
 
         JsonNode refused = failure(cluster.loggedInAs("root"), "sshd.password-authentication", "{}");
 
@@ -39,19 +47,28 @@ final class ForeseenRefusalsTest {
     @Test
     void clusterWideFixNeedsEveryMember() throws IOException {
         Replay cluster = Replay.of(Replay.PVE9, directory);
-        Stream.of("pve1", "pve2", "pve3").forEach(node -> cluster.edit(node, "firewall.state", text -> text.replace("enable: 1", "enable: 0")));
-        assertThat(failure(cluster, "firewall.enabled", "{}").get("fixable").asBoolean()).isTrue();
+        Stream.of("pve1", "pve2", "pve3")
+                .forEach(node -> cluster.edit(node, "firewall.state", text -> text.replace("enable: 1", "enable: 0")));
+        assertThat(failure(cluster, "firewall.enabled", "{}").get("fixable").asBoolean())
+                .isTrue();
 
-        assertThat(failure(cluster.down("pve3"), "firewall.enabled", "{}").get("refusal").asString()).contains("pve3");
+        assertThat(failure(cluster.down("pve3"), "firewall.enabled", "{}")
+                        .get("refusal")
+                        .asString())
+                .contains("pve3");
     }
 
     @Test
     void fixLeavesAPartlyWaivedCheckAlone() throws IOException {
         Replay cluster = withPasswords();
-        JsonNode subject = failure(cluster, "sshd.password-authentication", "{}").at("/subjects/0");
+        JsonNode subject =
+                failure(cluster, "sshd.password-authentication", "{}").at("/subjects/0");
 
-        JsonNode partly = failure(cluster, "sshd.password-authentication",
-                "waivers: [{check: 'sshd.*', nodes: ['*'], subjects: [%s], reason: r, owner: o, expires: 2099-01-01}]".formatted(subject));
+        JsonNode partly = failure(
+                cluster,
+                "sshd.password-authentication",
+                "waivers: [{check: 'sshd.*', nodes: ['*'], subjects: [%s], reason: r, owner: o, expires: 2099-01-01}]"
+                        .formatted(subject));
 
         assertThat(partly.get("fixable").asBoolean()).isFalse();
         assertThat(partly.get("refusal").asString()).contains("waived");
@@ -59,9 +76,15 @@ final class ForeseenRefusalsTest {
 
     @Test
     void fixThatWouldRiskTheQuorumNeedsADecision() throws IOException {
-        Replay cluster = Replay.of(Replay.PVE9_FAULTY, directory).only("pve2").edit("pve2", "sshd.effective", text -> text.replace("00-0-faults", "50-faults"));
+        Replay cluster = Replay.of(Replay.PVE9_FAULTY, directory)
+                .only("pve2")
+                .edit("pve2", "sshd.effective", text -> text.replace("00-0-faults", "50-faults"));
 
-        assertThat(failure(cluster, "sshd.password-authentication", "{}").has("refusal")).isFalse();
-assertThat(failure(cluster, "sshd.password-authentication,cluster.*", "{}").get("refusal").asString()).contains("would lose quorum");
+        assertThat(failure(cluster, "sshd.password-authentication", "{}").has("refusal"))
+                .isFalse();
+        assertThat(failure(cluster, "sshd.password-authentication,cluster.*", "{}")
+                        .get("refusal")
+                        .asString())
+                .contains("would lose quorum");
     }
 }

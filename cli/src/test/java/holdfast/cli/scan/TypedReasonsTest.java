@@ -1,33 +1,34 @@
 package holdfast.cli.scan;
 
-import java.util.Optional;
-import java.util.List;
-import holdfast.checks.Catalogue;
-import java.nio.file.Files;
-import tools.jackson.databind.JsonNode;
-import java.util.HashMap;
-import java.util.EnumSet;
-import java.util.Map;
-import java.util.function.Consumer;
-import holdfast.cli.replay.Replay;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.provider.ValueSource;
-import holdfast.checks.Library;
-import holdfast.output.notify.Topic;
-import tools.jackson.databind.node.ObjectNode;
+
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.drift.Difference;
+import holdfast.audit.drift.Drift;
+import holdfast.audit.result.ControlEvidence;
+import holdfast.audit.result.ControlStatus;
 import holdfast.audit.result.Run;
+import holdfast.checks.Catalogue;
+import holdfast.checks.Library;
+import holdfast.cli.replay.Replay;
+import holdfast.output.notify.Notification;
+import holdfast.output.notify.Topic;
+import holdfast.output.report.json.JsonReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import java.io.IOException;
-import holdfast.audit.result.ControlStatus;
-import holdfast.output.notify.Notification;
-import holdfast.audit.check.CheckRegistry;
-import java.nio.file.Path;
-import holdfast.output.report.json.JsonReader;
-import holdfast.audit.result.ControlEvidence;
-import holdfast.audit.drift.Drift;
-import holdfast.audit.drift.Difference;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 final class TypedReasonsTest {
 
@@ -36,7 +37,9 @@ final class TypedReasonsTest {
 
     private JsonNode scan(String recording, String policy) throws IOException {
         Path file = Files.writeString(directory.resolve("policy.yml"), policy);
-        return Replay.of(recording, directory).run("scan", "--policy", file.toString(), "--format", "json").json();
+        return Replay.of(recording, directory)
+                .run("scan", "--policy", file.toString(), "--format", "json")
+                .json();
     }
 
     private static Run read(JsonNode report, Consumer<ObjectNode> edit) throws Exception {
@@ -51,25 +54,39 @@ final class TypedReasonsTest {
 
     private static List<ControlEvidence> controls(Run run) {
         CheckRegistry registry = Catalogue.registry();
-        return ControlEvidence.of(run, Library.read(List.of("iso27001"), registry).addTo(registry, List.of("iso27001")).frameworks().getFirst());
+        return ControlEvidence.of(
+                run,
+                Library.read(List.of("iso27001"), registry)
+                        .addTo(registry, List.of("iso27001"))
+                        .frameworks()
+                        .getFirst());
     }
 
     private static List<Notification.Event> events(Run before, Run after) {
-        return Notification.of(after, Map.of(), Optional.of(before), Optional::empty, EnumSet.allOf(Topic.class)).events();
+        return Notification.of(after, Map.of(), Optional.of(before), Optional::empty, EnumSet.allOf(Topic.class))
+                .events();
     }
 
     private static List<?> decisions(Run before, Run after) {
         return List.of(
                 controls(after),
-                after.findings().map(one -> List.of(one.reason(), one.exemption(), one.undetermined(), one.uncounted())).toList(),
-                Drift.between(before, after, "").differences().stream().map(one -> List.of(one.label(), one.subject(), one.check())).toList(),
-                events(before, after).stream().map(one -> List.of(one.description(), one.subject(), one.check())).toList());
+                after.findings()
+                        .map(one -> List.of(one.reason(), one.exemption(), one.undetermined(), one.uncounted()))
+                        .toList(),
+                Drift.between(before, after, "").differences().stream()
+                        .map(one -> List.of(one.label(), one.subject(), one.check()))
+                        .toList(),
+                events(before, after).stream()
+                        .map(one -> List.of(one.description(), one.subject(), one.check()))
+                        .toList());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"reworded", "unknown: exempted by policy (a: b)", "collecting data", "new and not counted"})
     void messagesDecideNeitherStatusesNorDriftNorNotifications(String text) throws Exception {
-        JsonNode one = scan(Replay.PVE9_FAULTY, "waivers: [{check: 'sshd.*', nodes: ['*'], reason: r, owner: o, expires: 2099-01-01}]");
+        JsonNode one = scan(
+                Replay.PVE9_FAULTY,
+                "waivers: [{check: 'sshd.*', nodes: ['*'], reason: r, owner: o, expires: 2099-01-01}]");
         JsonNode other = scan(Replay.PVE9, "checks_version: 2\ncluster: {require_quorum: false}");
         Consumer<ObjectNode> reword = finding -> finding.put("message", text);
 
@@ -80,8 +97,11 @@ final class TypedReasonsTest {
 
     @Test
     void runWithoutTheTypedFieldsCausesNoDriftAndNoNotification() throws Exception {
-        JsonNode report = scan(Replay.PVE9_FAULTY, "waivers: [{check: 'sshd.*', nodes: ['*'], reason: r, owner: o, expires: 2099-01-01}]");
-        Run older = read(report, finding -> finding.remove(List.of("reason", "exemption", "subjects", "details", "waivedBy")));
+        JsonNode report = scan(
+                Replay.PVE9_FAULTY,
+                "waivers: [{check: 'sshd.*', nodes: ['*'], reason: r, owner: o, expires: 2099-01-01}]");
+        Run older = read(
+                report, finding -> finding.remove(List.of("reason", "exemption", "subjects", "details", "waivedBy")));
 
         assertThat(Drift.between(older, read(report), "").differences()).isEmpty();
         assertThat(events(older, read(report))).isEmpty();
@@ -91,7 +111,9 @@ final class TypedReasonsTest {
     @Test
     void absentReplicationAndUnconfiguredChecksAreNoEvidence() throws Exception {
         Map<String, ControlStatus> statuses = new HashMap<>();
-        controls(read(scan(Replay.PVE9, "profile: baseline"))).forEach(control -> control.checks().forEach((status, ids) -> ids.forEach(id -> statuses.put(id, status))));
+        controls(read(scan(Replay.PVE9, "profile: baseline")))
+                .forEach(control ->
+                        control.checks().forEach((status, ids) -> ids.forEach(id -> statuses.put(id, status))));
 
         assertThat(statuses)
                 .containsEntry("storage.replication", ControlStatus.NOTHING_TO_EXAMINE)
@@ -106,15 +128,23 @@ final class TypedReasonsTest {
 
         Drift drift = Drift.between(strict, read(scan(Replay.PVE9, "profile: baseline")), "");
 
-        assertThat(drift.differences()).extracting(Difference::label).contains("no longer checked", "passing with the changed policy").doesNotContain("newly fixed");
-        assertThat(drift.counts().get("fixed")).isEqualTo(drift.count(Difference.Kind.ALLOWED) + drift.count(Difference.Kind.UNCHECKED));
+        assertThat(drift.differences())
+                .extracting(Difference::label)
+                .contains("no longer checked", "passing with the changed policy")
+                .doesNotContain("newly fixed");
+        assertThat(drift.counts().get("fixed"))
+                .isEqualTo(drift.count(Difference.Kind.ALLOWED) + drift.count(Difference.Kind.UNCHECKED));
     }
 
     @Test
     void fixBesideANewWaiverIsAFix() throws Exception {
         Run faulty = read(scan(Replay.PVE9_FAULTY, "profile: baseline"));
-        Run fixed = read(scan(Replay.PVE9, "waivers: [{check: time.skew, nodes: ['*'], reason: r, owner: o, expires: 2099-01-01}]"));
+        Run fixed = read(scan(
+                Replay.PVE9, "waivers: [{check: time.skew, nodes: ['*'], reason: r, owner: o, expires: 2099-01-01}]"));
 
-        assertThat(Drift.between(faulty, fixed, "").differences()).extracting(Difference::kind).contains(Difference.Kind.FIXED).doesNotContain(Difference.Kind.ALLOWED);
+        assertThat(Drift.between(faulty, fixed, "").differences())
+                .extracting(Difference::kind)
+                .contains(Difference.Kind.FIXED)
+                .doesNotContain(Difference.Kind.ALLOWED);
     }
 }

@@ -1,29 +1,31 @@
 package holdfast.cli.scan;
 
-import org.junit.jupiter.api.BeforeEach;
-import java.util.List;
-import java.nio.file.Files;
-import java.time.LocalDate;
-import holdfast.cli.Invocation;
-import tools.jackson.databind.json.JsonMapper;
-import holdfast.cli.replay.Replay;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.replay.Replay;
+import holdfast.model.policy.Waiver;
+import holdfast.model.policy.WaiverEditor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import java.io.IOException;
-import holdfast.model.policy.Waiver;
-import java.nio.file.Path;
-import holdfast.model.policy.WaiverEditor;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Follows waivers and their notifications through several scans. */
 final class WaiverSubjectsTest {
 
     private static final String STICK = "vm:101\t512\t1\t8\thost=device usb0 b4e2";
     private static final String MOUNT = "ct:200\t512\t1\t8\thost=directory mp0 b443";
-    private static final String OLDER = "waivers:\n  - {check: guest.isolation, nodes: [pve1], reason: stick, owner: ann, expires: 2099-01-01}\n";
+    private static final String OLDER =
+            "waivers:\n  - {check: guest.isolation, nodes: [pve1], reason: stick, owner: ann, expires: 2099-01-01}\n";
 
     private Replay node;
     private Path policy;
@@ -46,7 +48,17 @@ final class WaiverSubjectsTest {
     }
 
     private Invocation scan(String... more) {
-        return node.run(Stream.concat(Stream.of("scan", "--checks", "guest.isolation", "--policy", policy.toString(), "--format", "json"), Stream.of(more)).toArray(String[]::new));
+        return node.run(Stream.concat(
+                        Stream.of(
+                                "scan",
+                                "--checks",
+                                "guest.isolation",
+                                "--policy",
+                                policy.toString(),
+                                "--format",
+                                "json"),
+                        Stream.of(more))
+                .toArray(String[]::new));
     }
 
     private Invocation notifying(boolean isDelivered) throws IOException {
@@ -56,7 +68,10 @@ final class WaiverSubjectsTest {
 
     private String mail() throws IOException {
         notifying(true);
-        return JsonMapper.shared().readTree(Files.readString(notice)).path("text").asString("");
+        return JsonMapper.shared()
+                .readTree(Files.readString(notice))
+                .path("text")
+                .asString("");
     }
 
     private List<Waiver> waivers() throws IOException {
@@ -64,7 +79,12 @@ final class WaiverSubjectsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {STICK + "\n" + MOUNT, STICK + "\thost=arguments args 0001", "vm:101\t512\t1\t8\thost=device usb0 ffff"})
+    @ValueSource(
+            strings = {
+                STICK + "\n" + MOUNT,
+                STICK + "\thost=arguments args 0001",
+                "vm:101\t512\t1\t8\thost=device usb0 ffff"
+            })
     void otherSubjectFurtherFaultOrOtherValueFailsAndIsNotified(String later) throws IOException {
         waive("--until 90d --why stick");
         assertThat(mail()).isEmpty();
@@ -84,7 +104,14 @@ final class WaiverSubjectsTest {
 
         Invocation renewed = waive("--until 2099-02-03 --why again --who bea");
 
-        assertThat(waivers()).containsExactly(new Waiver("guest.isolation", List.of("pve1"), "again", "bea", LocalDate.of(2099, 2, 3), List.of("host-access vm:101 usb0 #b4e2")));
+        assertThat(waivers())
+                .containsExactly(new Waiver(
+                        "guest.isolation",
+                        List.of("pve1"),
+                        "again",
+                        "bea",
+                        LocalDate.of(2099, 2, 3),
+                        List.of("host-access vm:101 usb0 #b4e2")));
         assertThat(renewed.out()).contains("--widen", "pve1: host-access ct:200", "pve2: host-access vm:101");
     }
 
@@ -103,9 +130,12 @@ final class WaiverSubjectsTest {
         waive("--until 90d --why stick --who ann --subject vm:101");
         assertThat(scan().code()).isEqualTo(1);
 
-        assertThat(waive("--until 9d --why mount --who bea --widen").out()).contains("ct:200").doesNotContain("vm:101");
+        assertThat(waive("--until 9d --why mount --who bea --widen").out())
+                .contains("ct:200")
+                .doesNotContain("vm:101");
 
-        assertThat(scan().json().at("/nodes/0/findings/0/waivedBy").findValuesAsString("owner")).containsExactly("bea", "ann");
+        assertThat(scan().json().at("/nodes/0/findings/0/waivedBy").findValuesAsString("owner"))
+                .containsExactly("bea", "ann");
         assertThat(waive("--until 9d --why both").code()).isEqualTo(2);
         assertThat(waive("--until 9d --why typo --subject vm:10").code()).isEqualTo(2);
         waive("--until 9d --why dongle --subject vm:101");
@@ -142,7 +172,9 @@ final class WaiverSubjectsTest {
         guests("garbled");
         mail();
         waive("--until 9d --why unreadable");
-        assertThat(mail()).contains("waived: guest.isolation", "the result is unknown").doesNotContain("no longer");
+        assertThat(mail())
+                .contains("waived: guest.isolation", "the result is unknown")
+                .doesNotContain("no longer");
 
         guests(STICK);
 

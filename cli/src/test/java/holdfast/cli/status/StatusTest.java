@@ -103,7 +103,11 @@ final class StatusTest {
     void newerScanOfAnotherSeriesIsNamed() {
         Replay replay = Replay.of(Replay.PVE9, directory);
         replay.run("scan");
-        assertThat(replay.run("status", "--format", "json").json().get("newerScan").isNull()).isTrue();
+        assertThat(replay.run("status", "--format", "json")
+                        .json()
+                        .get("newerScan")
+                        .isNull())
+                .isTrue();
 
         replay.run("scan", "--series", "other");
 
@@ -112,6 +116,7 @@ final class StatusTest {
 
     @Test
     void missingInventoryIsAUsageError() {
-        assertThat(Program.in(directory).run("status", "-i", "nosuch.yml").code()).isEqualTo(2);
+        assertThat(Program.in(directory).run("status", "-i", "nosuch.yml").code())
+                .isEqualTo(2);
     }
 }

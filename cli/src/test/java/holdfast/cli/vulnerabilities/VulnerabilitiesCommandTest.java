@@ -1,6 +1,5 @@
 package holdfast.cli.vulnerabilities;
 
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
@@ -9,6 +8,7 @@ import holdfast.cli.token.TokenNodes;
 import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

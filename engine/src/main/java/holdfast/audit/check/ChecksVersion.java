@@ -18,7 +18,8 @@ public final class ChecksVersion {
         return switch (verdict) {
             case Verdict.Fail fail -> Verdict.skip(SkipReason.NEW_FAILURE, message, "fail", fail.because());
             case Verdict.Pass pass -> Verdict.skip(SkipReason.NEW, message, "pass", pass.because());
-            case Verdict.Unknown unknown -> Verdict.skip(SkipReason.NEW_UNKNOWN, message, "be unknown", unknown.because());
+            case Verdict.Unknown unknown ->
+                Verdict.skip(SkipReason.NEW_UNKNOWN, message, "be unknown", unknown.because());
             case Verdict.NotApplicable skip -> Verdict.skip(SkipReason.NEW, message, "be skipped", skip.because());
         };
     }

@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum SkipReason {
     /** The check does not apply to this kind of node, such as a quorum check to a standalone one. */
     NOT_APPLICABLE("not applicable"),
-    /** The policy does not ask for the check, or lacks a value for it. */
+    /** The policy does not require the check, or lacks a value for it. */
     NOT_CONFIGURED("not configured"),
     /** The node has none of the objects that the check examines. */
     NOTHING_TO_EXAMINE("nothing to examine"),

@@ -28,7 +28,8 @@ public sealed interface Verdict {
         if (values.isEmpty()) {
             return this;
         }
-        String exemption = key + ": " + Plural.list(values.stream().map(Object::toString).toList(), 10);
+        String exemption =
+                key + ": " + Plural.list(values.stream().map(Object::toString).toList(), 10);
         String message = "%s; %s (%s)".formatted(because(), EXEMPTED, exemption);
         return switch (this) {
             case Pass pass -> new Pass(message, pass.evidence(), pass.reason(), Optional.of(exemption));
@@ -44,7 +45,8 @@ public sealed interface Verdict {
      * @param reason why the pass is no evidence for a control
      * @param exemption see {@link #exempting}
      */
-    record Pass(String because, List<String> evidence, Optional<SkipReason> reason, Optional<String> exemption) implements Verdict {
+    record Pass(String because, List<String> evidence, Optional<SkipReason> reason, Optional<String> exemption)
+            implements Verdict {
 
         /** The longest observed value that is shown. */
         private static final int VALUE = 200;
@@ -85,7 +87,9 @@ public sealed interface Verdict {
             String line = "%s (%s)".formatted(Clean.line(observed, VALUE), source);
             return new Pass(
                     because,
-                    Stream.concat(evidence.stream(), Stream.of(line)).distinct().toList(), reason, exemption);
+                    Stream.concat(evidence.stream(), Stream.of(line)).distinct().toList(),
+                    reason,
+                    exemption);
         }
 
         /** Like {@link #evidence(String, String)}, for a list such as {@code tokens: a, b and 3 more}. */

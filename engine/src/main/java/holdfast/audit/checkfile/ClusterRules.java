@@ -1,7 +1,7 @@
 package holdfast.audit.checkfile;
 
-import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -43,7 +43,12 @@ final class ClusterRules {
             Result result = Rule.Group.combine(false, results);
             return result.status() == Result.Status.UNKNOWN
                     ? new Verdict.Unknown(result.messages().getFirst())
-                    : Verdict.skip(others.values().iterator().next() instanceof Verdict.NotApplicable first ? first.reason() : SkipReason.NOT_APPLICABLE, "%s", result.messages().getFirst());
+                    : Verdict.skip(
+                            others.values().iterator().next() instanceof Verdict.NotApplicable first
+                                    ? first.reason()
+                                    : SkipReason.NOT_APPLICABLE,
+                            "%s",
+                            result.messages().getFirst());
         }
         members.forEach(member -> results.add(named(member)));
         Map<String, Map<String, Reading<String>>> compared = new LinkedHashMap<>();
@@ -63,7 +68,8 @@ final class ClusterRules {
         if (!compared.isEmpty() && members.size() == 1) {
             Result alone = Rule.Group.combine(false, results);
             return alone.status() == Result.Status.PASS
-                    ? Verdict.nothingToExamine("only %s was evaluated, so there is nothing to compare",
+                    ? Verdict.nothingToExamine(
+                            "only %s was evaluated, so there is nothing to compare",
                             members.getFirst().name())
                     : members.getFirst().rules().verdict(alone);
         }

@@ -1,7 +1,7 @@
 package holdfast.audit.checkfile;
 
-import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -112,7 +112,8 @@ record Rules(
     /** Returns the result if the check does not apply, or if it is unknown whether it does. */
     Optional<Verdict> inapplicable(Observer observer) {
         if (!unset.isEmpty()) {
-            return Optional.of(Verdict.notConfigured("not configured: set %s in the policy",
+            return Optional.of(Verdict.notConfigured(
+                    "not configured: set %s in the policy",
                     unset.stream().sorted().map("vars."::concat).collect(Collectors.joining(", "))));
         }
         return when.map(rules -> rules.evaluate(observer)).flatMap(result -> switch (result.status()) {
@@ -139,7 +140,8 @@ record Rules(
         Result needed = exception.get().when().evaluate(observer);
         return switch (needed.status()) {
             case PASS ->
-                Verdict.skip(SkipReason.DEVIATION, "deviation: %s", exception.get().reason());
+                Verdict.skip(
+                        SkipReason.DEVIATION, "deviation: %s", exception.get().reason());
             case UNKNOWN -> unknown(needed);
             case FAIL, SKIP -> verdict(result);
         };

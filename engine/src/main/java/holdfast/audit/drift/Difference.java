@@ -1,7 +1,7 @@
 package holdfast.audit.drift;
 
-import holdfast.audit.result.FaultChange;
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.FaultChange;
 import holdfast.audit.result.Finding;
 import java.util.Locale;
 import java.util.Optional;
@@ -35,7 +35,9 @@ public record Difference(
 
     /** Whether a changed failure has only lost faults. It still counts as drift. */
     public boolean improved() {
-        return kind == Kind.CHANGED && before.isPresent() && after.isPresent()
+        return kind == Kind.CHANGED
+                && before.isPresent()
+                && after.isPresent()
                 && after.get().severity().compareTo(before.get().severity()) <= 0
                 && new FaultChange(before.get().basis(), after.get().basis()).isImprovement();
     }

@@ -1,18 +1,17 @@
 package holdfast.audit.drift;
 
-import holdfast.audit.result.WaiverReview;
-import holdfast.model.policy.Waiver;
-import holdfast.audit.result.FaultChange;
-import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Severity;
-import holdfast.audit.check.Verdict;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.FaultChange;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.NodeFacts;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -91,7 +90,7 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
         private final boolean sameHosts;
         private final List<Difference> found = new ArrayList<>();
         private final List<String> notCompared = new ArrayList<>();
-private final boolean otherRequirements;
+        private final boolean otherRequirements;
         private boolean acrossVersions;
 
         Comparer(Run before, Run after) {
@@ -100,7 +99,7 @@ private final boolean otherRequirements;
             this.checks = new LinkedHashSet<>(after.checks());
             this.checks.retainAll(new LinkedHashSet<>(before.checks()));
             this.sameHosts = before.context().limit().equals(after.context().limit());
-this.otherRequirements = hasOtherRequirements();
+            this.otherRequirements = hasOtherRequirements();
         }
 
         Drift compare(Baseline since) {
@@ -325,9 +324,7 @@ this.otherRequirements = hasOtherRequirements();
                     former.status() != Finding.Status.UNKNOWN ? Optional.of(Difference.Kind.UNTOLD) : Optional.empty();
                 case PASS, SKIP ->
                     switch (former.undetermined() ? Finding.Status.UNKNOWN : former.status()) {
-                        case FAIL, WAIVED ->
-                            Optional.of(
-                                    ended(finding));
+                        case FAIL, WAIVED -> Optional.of(ended(finding));
                         case UNKNOWN -> wasReadable ? Optional.of(Difference.Kind.TOLD) : Optional.empty();
                         case PASS, SKIP ->
                             former.status() == finding.status() || isWaiting(former)
@@ -358,18 +355,21 @@ this.otherRequirements = hasOtherRequirements();
         }
 
         private static List<?> waiversAndNodes(Run run) {
-            return List.of(run.context().limit(), run.waivers().stream().map(WaiverReview::waiver).toList(), run.nodes().stream().map(NodeResult::name).toList());
+            return List.of(
+                    run.context().limit(),
+                    run.waivers().stream().map(WaiverReview::waiver).toList(),
+                    run.nodes().stream().map(NodeResult::name).toList());
         }
 
         /** The digest covers only the selected hosts' policies. */
         private boolean hasOtherPolicy() {
-            return sameHosts && !before.context().policyDigest().equals(after.context().policyDigest());
+            return sameHosts
+                    && !before.context().policyDigest().equals(after.context().policyDigest());
         }
 
         /** A check that lacked data or an approval starts to pass without any change on the node. */
         private static boolean isWaiting(Finding skipped) {
-            return skipped.has(SkipReason.COLLECTING)
-                    || skipped.has(SkipReason.NO_APPROVAL);
+            return skipped.has(SkipReason.COLLECTING) || skipped.has(SkipReason.NO_APPROVAL);
         }
 
         private Optional<Difference.Kind> changed(Finding former, Finding finding) {
@@ -378,7 +378,9 @@ this.otherRequirements = hasOtherRequirements();
             boolean same = comparable
                     ? former.fingerprint().equals(finding.fingerprint())
                     : former.severity() == finding.severity();
-            return same && !(comparable && new FaultChange(former.basis(), finding.basis()).hasNewFault()) ? Optional.empty() : Optional.of(Difference.Kind.CHANGED);
+            return same && !(comparable && new FaultChange(former.basis(), finding.basis()).hasNewFault())
+                    ? Optional.empty()
+                    : Optional.of(Difference.Kind.CHANGED);
         }
 
         private static String message(Difference.Kind kind, Finding former, Finding finding) {
@@ -391,10 +393,15 @@ this.otherRequirements = hasOtherRequirements();
                                     .formatted(finding.message(), waiver.owner(), waiver.expires()))
                             .orElse(
                                     former.status() == Finding.Status.WAIVED && !faults.hasNewFault()
-? finding.message() + " (the waiver was removed)"
+                                            ? finding.message() + " (the waiver was removed)"
                                             : finding.message());
-                case ACCEPTED -> finding.status() == Finding.Status.WAIVED
-                        ? "%s (waived %s)".formatted(finding.message(), Waiver.describe(finding.basis().waivers())) : finding.message();
+                case ACCEPTED ->
+                    finding.status() == Finding.Status.WAIVED
+                            ? "%s (waived %s)"
+                                    .formatted(
+                                            finding.message(),
+                                            Waiver.describe(finding.basis().waivers()))
+                            : finding.message();
                 case FIXED, ALLOWED, UNCHECKED -> "%s (before: %s)".formatted(finding.explained(), former.message());
                 case LOST, UNTOLD, NEW, GONE, BACK, TOLD -> finding.explained();
             };
@@ -402,16 +409,20 @@ this.otherRequirements = hasOtherRequirements();
 
         private static String change(Finding former, Finding finding, String values) {
             if (former.status() != finding.status()) {
-                return "changed from %s to %s: %s".formatted(former.status().label(), finding.status().label(), finding.explained());
+                return "changed from %s to %s: %s"
+                        .formatted(former.status().label(), finding.status().label(), finding.explained());
             }
             String message = finding.message() + (values.isEmpty() ? "" : " (" + values + ")");
             if (former.severity() != finding.severity()) {
-                return "changed from %s to %s: %s".formatted(former.severity().label(), finding.severity().label(), message);
+                return "changed from %s to %s: %s"
+                        .formatted(former.severity().label(), finding.severity().label(), message);
             }
             if (!values.isEmpty()) {
                 return message;
             }
-            return former.message().equals(message) ? message + " (the evidence has changed)" : "%s (before: %s)".formatted(message, former.message());
+            return former.message().equals(message)
+                    ? message + " (the evidence has changed)"
+                    : "%s (before: %s)".formatted(message, former.message());
         }
 
         private void appeared(String name, boolean cluster, List<Finding> findings) {
@@ -453,7 +464,7 @@ this.otherRequirements = hasOtherRequirements();
 
         private List<String> remarks() {
             List<String> remarks = new ArrayList<>();
-if (hasOtherPolicy()) {
+            if (hasOtherPolicy()) {
                 remarks.add("the policy, a built-in profile or a check file has changed since the earlier run");
             }
             if (!before.context().limit().equals(after.context().limit())) {

@@ -1,7 +1,6 @@
 package holdfast.audit.result;
 
 import holdfast.audit.check.SkipReason;
-import holdfast.audit.check.Verdict;
 import holdfast.audit.framework.Control;
 import holdfast.audit.framework.Framework;
 import holdfast.model.proxmox.NodeFacts;
@@ -112,7 +111,7 @@ public record Compliance(Framework framework, List<NodeControls> nodes) {
         return node.findings().stream()
                 .filter(finding -> finding.status() == Finding.Status.SKIP
                         && finding.check().startsWith(family + "."))
-.filter(finding -> Stream.of(reasons).anyMatch(finding::has))
+                .filter(finding -> Stream.of(reasons).anyMatch(finding::has))
                 .map(Finding::check);
     }
 

@@ -40,7 +40,10 @@ public enum ControlStatus {
 
     /** The name in machine-readable reports, which is the same for all kinds of skipped controls. */
     public String label() {
-        return (isSkipped() ? NOT_APPLICABLE : this).name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return (isSkipped() ? NOT_APPLICABLE : this)
+                .name()
+                .toLowerCase(Locale.ROOT)
+                .replace('_', '-');
     }
 
     public String displayName() {
@@ -110,10 +113,14 @@ public enum ControlStatus {
 
     private static String reason(Finding finding) {
         if (finding.status() == Finding.Status.WAIVED) {
-            return finding.check() + " is waived " + Waiver.describe(finding.basis().waivers());
+            return finding.check() + " is waived "
+                    + Waiver.describe(finding.basis().waivers());
         }
         return finding.exemption()
                 .map(exemption -> "%s is %s (%s)".formatted(finding.check(), Verdict.EXEMPTED, exemption))
-                .orElse(finding.has(SkipReason.DEVIATION) ? finding.explained().split(": ", 2)[1] : finding.explained());
+                .orElse(
+                        finding.has(SkipReason.DEVIATION)
+                                ? finding.explained().split(": ", 2)[1]
+                                : finding.explained());
     }
 }

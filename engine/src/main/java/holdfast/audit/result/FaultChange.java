@@ -25,8 +25,8 @@ public record FaultChange(Basis before, Basis after) {
     }
 
     public boolean hasNewFault() {
- return isKnown() && !added().isEmpty();
- }
+        return isKnown() && !added().isEmpty();
+    }
 
     /** Whether faults have ended, and none has begun. */
     public boolean isImprovement() {
@@ -52,7 +52,8 @@ public record FaultChange(Basis before, Basis after) {
 
     private static List<String> only(Basis one, Basis other) {
         // The details of a fault that has begun or ended add nothing to it.
-        boolean hasOtherValues = one.subjects().equals(other.subjects()) || !without(other.details(), one.details()).isEmpty();
+        boolean hasOtherValues = one.subjects().equals(other.subjects())
+                || !without(other.details(), one.details()).isEmpty();
         return Stream.concat(
                         without(one.subjects(), other.subjects()).stream(),
                         without(one.details(), other.details()).stream().filter(detail -> hasOtherValues))

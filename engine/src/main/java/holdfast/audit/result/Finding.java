@@ -1,9 +1,7 @@
 package holdfast.audit.result;
 
-import holdfast.audit.check.SkipReason;
-import holdfast.audit.check.ChecksVersion;
 import holdfast.audit.check.Severity;
-import holdfast.audit.check.Verdict;
+import holdfast.audit.check.SkipReason;
 import holdfast.model.policy.Waiver;
 import holdfast.remote.remedy.Remedy;
 import java.util.List;
@@ -48,11 +46,9 @@ public record Finding(
         boolean fixable,
         String fingerprint,
         Optional<Triage> triage,
- Optional<Basis> recorded) {
+        Optional<Basis> recorded) {
 
     private static final Pattern MEASUREMENT = Pattern.compile(" \\([^()]*as of [^)]*\\)|[-+]?\\b\\d[\\d.]*");
-
-
 
     public Finding {
         evidence = List.copyOf(evidence);
@@ -89,7 +85,9 @@ public record Finding(
                 remedy,
                 waiver,
                 fixable,
-                fingerprint, Optional.empty(), Optional.empty());
+                fingerprint,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /**
@@ -132,15 +130,35 @@ public record Finding(
                 waiver,
                 false,
                 fingerprint,
-                Optional.of(new Triage(Resolution.DECISION, causes(), why)), recorded);
+                Optional.of(new Triage(Resolution.DECISION, causes(), why)),
+                recorded);
     }
 
     /** Returns a copy for a fix that a plan would refuse. The manual steps follow the advice that lets it proceed. */
     public Finding refusedInAdvance(String why, List<String> instead) {
-        List<String> steps = Stream.of(instead.stream(), advice.stream().limit(1).map("or manually: "::concat), advice.stream().skip(1))
-                .flatMap(part -> part).toList();
-        return new Finding(check, title, severity, status, message, expected, actual, evidence, steps, snippet, Optional.empty(), waiver, false, fingerprint,
-                Optional.of(new Triage(Resolution.DECISION, causes(), why)), recorded);
+        List<String> steps = Stream.of(
+                        instead.stream(),
+                        advice.stream().limit(1).map("or manually: "::concat),
+                        advice.stream().skip(1))
+                .flatMap(part -> part)
+                .toList();
+        return new Finding(
+                check,
+                title,
+                severity,
+                status,
+                message,
+                expected,
+                actual,
+                evidence,
+                steps,
+                snippet,
+                Optional.empty(),
+                waiver,
+                false,
+                fingerprint,
+                Optional.of(new Triage(Resolution.DECISION, causes(), why)),
+                recorded);
     }
 
     /** Why {@code fix} refuses this failure. */
@@ -164,7 +182,9 @@ public record Finding(
                 Optional.of(other),
                 waiver,
                 other instanceof Remedy.Steps,
-                fingerprint, triage, recorded);
+                fingerprint,
+                triage,
+                recorded);
     }
 
     /** Whether the status is fail or waived. */
@@ -200,12 +220,14 @@ public record Finding(
 
     /** Whether the check's own result is unknown, waived or not. */
     public boolean undetermined() {
-        return status == Status.UNKNOWN || (status == Status.WAIVED && basis().subjects().contains(Waiver.UNKNOWN));
+        return status == Status.UNKNOWN
+                || (status == Status.WAIVED && basis().subjects().contains(Waiver.UNKNOWN));
     }
 
     /** Whether the check is later than the policy's {@code checks_version}. */
     public boolean uncounted() {
-        return status == Status.SKIP && (has(SkipReason.NEW) || has(SkipReason.NEW_FAILURE) || has(SkipReason.NEW_UNKNOWN));
+        return status == Status.SKIP
+                && (has(SkipReason.NEW) || has(SkipReason.NEW_FAILURE) || has(SkipReason.NEW_UNKNOWN));
     }
 
     /** Whether the check was skipped or had nothing to examine, so that it cannot show that a failure has ended. */

@@ -36,7 +36,9 @@ public record Score(Map<ControlStatus, Long> counts) {
         return count(ControlStatus.NOT_CHECKED)
                 + count(ControlStatus.PARTIAL)
                 + count(ControlStatus.MANUAL)
-                + count(ControlStatus.NOT_CONFIGURED) + count(ControlStatus.NOTHING_TO_EXAMINE) + count(ControlStatus.NOT_APPLICABLE);
+                + count(ControlStatus.NOT_CONFIGURED)
+                + count(ControlStatus.NOTHING_TO_EXAMINE)
+                + count(ControlStatus.NOT_APPLICABLE);
     }
 
     /** Returns "58%", "58% (partial)" or "none". */

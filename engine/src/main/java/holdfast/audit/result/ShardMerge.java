@@ -349,12 +349,20 @@ public record ShardMerge(Run run, List<String> split) {
                                 worst.status(),
                                 worst.severity(),
                                 failing.stream().map(Finding::fingerprint).toList()),
-                        worst.triage().map(triage -> new Finding.Triage(triage.resolution(), List.of(), triage.refusal())),
-                worst.recorded().map(present -> Basis.of(union(failing, Basis::subjects), union(failing, Basis::details), union(failing, Basis::waivers))));
+                        worst.triage()
+                                .map(triage -> new Finding.Triage(triage.resolution(), List.of(), triage.refusal())),
+                        worst.recorded()
+                                .map(present -> Basis.of(
+                                        union(failing, Basis::subjects),
+                                        union(failing, Basis::details),
+                                        union(failing, Basis::waivers))));
     }
 
     private static <T> List<T> union(List<Finding> findings, Function<Basis, List<T>> of) {
-        return findings.stream().flatMap(finding -> of.apply(finding.basis()).stream()).distinct().toList();
+        return findings.stream()
+                .flatMap(finding -> of.apply(finding.basis()).stream())
+                .distinct()
+                .toList();
     }
 
     private static List<String> some(List<Finding> findings, Function<Finding, List<String>> of) {

@@ -1,6 +1,5 @@
 package holdfast.audit.result;
 
-import java.util.regex.Pattern;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.model.policy.Waiver;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -35,17 +35,37 @@ public record Subjects(List<String> faults, List<String> details) {
 
     /** The attributes of a user or token that are no fault: by name, or by name and harmless value. */
     private static final Set<String> ATTRIBUTES = Set.of(
-            "expire", "until", "since", "last-use", "comment", "before", "from", "without-totp",
-            "privsep=true", "owner=true", "purpose=true", "administrator=false", "enable=false", "expired=true",
-            "effective=false", "generic-name=false", "many-addresses=false");
+            "expire",
+            "until",
+            "since",
+            "last-use",
+            "comment",
+            "before",
+            "from",
+            "without-totp",
+            "privsep=true",
+            "owner=true",
+            "purpose=true",
+            "administrator=false",
+            "enable=false",
+            "expired=true",
+            "effective=false",
+            "generic-name=false",
+            "many-addresses=false");
 
     /** The entries that are a fault only with another value. */
     private static final Pattern HARMLESS = Pattern.compile(
             "setting=.* (?:password|kbdinteractive)authentication no|(?:last-run-failed|issuer-missing)=false|(?:can-log-in|has-sudo)=true");
 
     private static final Set<String> CHANGING = Set.of(
-            "updates.security", "updates.vulnerabilities", "updates.running", "logging.auth-failures",
-            "host.brute-force", "access.root-daily-use", "cluster.latency", "time.skew");
+            "updates.security",
+            "updates.vulnerabilities",
+            "updates.running",
+            "logging.auth-failures",
+            "host.brute-force",
+            "access.root-daily-use",
+            "cluster.latency",
+            "time.skew");
 
     /** Whether the subjects of a check change without an action of an administrator, as pending updates do. */
     public static boolean changeByThemselves(String check) {
@@ -122,6 +142,8 @@ public record Subjects(List<String> faults, List<String> details) {
     private static String line(String text) {
         String words = text.strip().replaceAll("\\s+", " ");
         String shown = Clean.line(words, LENGTH);
-        return shown.equals(words) ? words : shown + " #" + Digests.sha256(words).substring(0, 16);
+        return shown.equals(words)
+                ? words
+                : shown + " #" + Digests.sha256(words).substring(0, 16);
     }
 }

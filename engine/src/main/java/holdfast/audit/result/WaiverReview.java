@@ -110,13 +110,17 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
             LocalDate today) {
         List<Finding> findings = covered(waiver, holders, nodes, clusters);
         List<Finding> covered = findings.stream()
-                .filter(finding -> finding.failing() && (waiver.isEntire() || finding.basis().subjects().stream().anyMatch(waiver::covers)))
+                .filter(finding -> finding.failing()
+                        && (waiver.isEntire()
+                                || finding.basis().subjects().stream().anyMatch(waiver::covers)))
                 .toList();
         int failing = covered.size();
-        boolean unknown =
-                findings.isEmpty() || findings.stream().anyMatch(Finding::undetermined);
-        boolean replaced = failing > 0 && covered.stream().allMatch(finding -> waiver.isEntire()
-                ? finding.status() == Finding.Status.WAIVED : finding.basis().open().stream().noneMatch(waiver::covers));
+        boolean unknown = findings.isEmpty() || findings.stream().anyMatch(Finding::undetermined);
+        boolean replaced = failing > 0
+                && covered.stream()
+                        .allMatch(finding -> waiver.isEntire()
+                                ? finding.status() == Finding.Status.WAIVED
+                                : finding.basis().open().stream().noneMatch(waiver::covers));
         if (waiver.expiredOn(today) && replaced) {
             return new WaiverReview(
                     waiver,
@@ -169,7 +173,13 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
         }
         return unknown
                 ? new WaiverReview(waiver, State.UNTOLD, 0, "the waived check was not run, or its result is unknown")
-                : new WaiverReview(waiver, State.UNNEEDED, 0, waiver.isEntire() ? "not needed: the waived check does not fail" : "not needed: none of its subjects fails");
+                : new WaiverReview(
+                        waiver,
+                        State.UNNEEDED,
+                        0,
+                        waiver.isEntire()
+                                ? "not needed: the waived check does not fail"
+                                : "not needed: none of its subjects fails");
     }
 
     /** Returns the findings that the waiver is about. */
@@ -237,7 +247,10 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                                                         waiver.owner())
                                         : unknown
                                                 ? "the result of the waived check is unknown"
-                                                : (waiver.isEntire() ? "the waived check no longer fails" : "none of its subjects fails") + ": remove the waiver"));
+                                                : (waiver.isEntire()
+                                                                ? "the waived check no longer fails"
+                                                                : "none of its subjects fails")
+                                                        + ": remove the waiver"));
     }
 
     private static boolean isAboutAny(Waiver waiver, List<Finding> findings) {

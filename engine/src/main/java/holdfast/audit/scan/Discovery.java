@@ -70,9 +70,7 @@ public final class Discovery {
                 OptionalInt.of(scanner.endpoint(first, OptionalInt.empty()).port());
         List<Roster.Entry> entries = firstMember.roster().entries();
         List<Discovered.Member> members = Parallel.map(
-                forks,
-                entries,
-                entry -> member(entry, firstMember.roster().self(), first, firstMember.user(), port));
+                forks, entries, entry -> member(entry, firstMember.roster().self(), first, firstMember.user(), port));
         return new Discovered(firstMember.roster(), firstMember.address(), firstMember.user(), members);
     }
 
@@ -123,7 +121,8 @@ public final class Discovery {
         }
     }
 
-    private Discovered.Member member(Roster.Entry entry, String firstName, Target first, String user, OptionalInt port) {
+    private Discovered.Member member(
+            Roster.Entry entry, String firstName, Target first, String user, OptionalInt port) {
         boolean self = entry.name().equals(firstName);
         try {
             Optional<Discovered.Member> tunneled = byName(entry, firstName, first, user, port);
@@ -144,14 +143,21 @@ public final class Discovery {
     }
 
     /** Tunnels are often configured by name: if pve1.example.com has one and the addresses have none, try pve2.example.com. */
-    private Optional<Discovered.Member> byName(Roster.Entry entry, String firstName, Target first, String user, OptionalInt port) {
+    private Optional<Discovered.Member> byName(
+            Roster.Entry entry, String firstName, Target first, String user, OptionalInt port) {
         Target target = target(entry.name(), first.host().replace(firstName, entry.name()), first, user);
-        if (!first.host().contains(firstName) || addresses.containsKey(entry.name()) || !jumps(target)
+        if (!first.host().contains(firstName)
+                || addresses.containsKey(entry.name())
+                || !jumps(target)
                 || target(entry, first).filter(this::jumps).isPresent()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(new Discovered.Member(entry, target.host(), Optional.of(scanner.endpoint(target, port)), KeyCheck.of(entry, scanKeys(entry, target, port))));
+            return Optional.of(new Discovered.Member(
+                    entry,
+                    target.host(),
+                    Optional.of(scanner.endpoint(target, port)),
+                    KeyCheck.of(entry, scanKeys(entry, target, port))));
         } catch (NodeException e) {
             // The cluster address is tried next, and its error is reported.
             return Optional.empty();
@@ -218,8 +224,18 @@ public final class Discovery {
 
     private static Target target(String name, String host, Target first, String user) {
         // Arguments that name one host cannot reach another.
-        boolean areShared = first.sshArguments().stream().noneMatch(word -> word.matches("(?i)(-o)?(HostName|HostKeyAlias|ProxyCommand(?!.*%[hn])).*"));
-        return new Target(name, host, first.port(), Optional.of(user), first.privateKey(), first.become(), false,
-                areShared ? first.sshArguments() : List.of(), first.secretArguments(), Optional.empty());
+        boolean areShared = first.sshArguments().stream()
+                .noneMatch(word -> word.matches("(?i)(-o)?(HostName|HostKeyAlias|ProxyCommand(?!.*%[hn])).*"));
+        return new Target(
+                name,
+                host,
+                first.port(),
+                Optional.of(user),
+                first.privateKey(),
+                first.become(),
+                false,
+                areShared ? first.sshArguments() : List.of(),
+                first.secretArguments(),
+                Optional.empty());
     }
 }

@@ -1,22 +1,20 @@
 package holdfast.audit.scan;
 
-import holdfast.audit.check.FaultId;
-import java.util.TreeSet;
-import java.util.Set;
-import holdfast.base.text.Plural;
-import holdfast.audit.result.Subjects;
-import holdfast.audit.result.Basis;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckDefinition;
 import holdfast.audit.check.ChecksVersion;
+import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.audit.result.Basis;
 import holdfast.audit.result.Causes;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.Resolution;
+import holdfast.audit.result.Subjects;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.Waiver;
 import holdfast.remote.remedy.Remedy;
@@ -52,7 +50,7 @@ final class Findings {
     private final Clock time;
     private final boolean isForFix;
     private final Interner interner;
- private final RefusalForecast forecast;
+    private final RefusalForecast forecast;
     private final Map<FindingKey, Finding> plain = new ConcurrentHashMap<>();
 
     /** Everything that determines a finding other than a failure. */
@@ -64,7 +62,7 @@ final class Findings {
      * @param isForFix whether findings retain their remedies and faults
      */
     Findings(Templates templates, Clock time, boolean isForFix, Interner interner, RefusalForecast forecast) {
-this.forecast = forecast;
+        this.forecast = forecast;
         this.templates = templates;
         this.time = time;
         this.isForFix = isForFix;
@@ -90,10 +88,12 @@ this.forecast = forecast;
             case Verdict.Unknown unknown ->
                 // A waiver accepts a result; it does not hide an unreachable node.
                 waivers(check, applies, policy).stream()
-                        .filter(waiver -> waiver.covers(Waiver.UNKNOWN) && !waiver.expiredOn(today())
+                        .filter(waiver -> waiver.covers(Waiver.UNKNOWN)
+                                && !waiver.expiredOn(today())
                                 && evaluated.stream().allMatch(ScannedNode::wasRead))
                         .findFirst()
-                        .map(waiver -> withoutAdvice(key, Finding.Status.WAIVED, "unknown: " + message(key), Optional.of(waiver)))
+                        .map(waiver -> withoutAdvice(
+                                key, Finding.Status.WAIVED, "unknown: " + message(key), Optional.of(waiver)))
                         .orElseGet(() -> plain(key, Finding.Status.UNKNOWN));
             case Verdict.Fail fail -> {
                 Finding made = failure(key, fail, waivers(check, applies, policy));
@@ -107,25 +107,32 @@ this.forecast = forecast;
 
     private Finding failure(FindingKey key, Verdict.Fail found, List<Waiver> waivers) {
         Basis basis = Subjects.of(key.check().id(), found.identity())
-                .under(waivers.stream().filter(waiver -> !waiver.expiredOn(today())).toList());
+                .under(waivers.stream()
+                        .filter(waiver -> !waiver.expiredOn(today()))
+                        .toList());
         List<String> open = basis.open();
         Finding.Status status = open.isEmpty() ? Finding.Status.WAIVED : Finding.Status.FAIL;
         boolean isPartlyWaived = !open.isEmpty() && !basis.waivers().isEmpty();
         Verdict.Fail fail = isPartlyWaived && found.remedy().orElse(null) instanceof Remedy.Steps steps
                 ? found.remedy(Remedy.refused(
-                        "the fix would also change the faults that are waived",
-                        "remove the waiver from the policy to fix all faults, or leave the waived ones out of the manual steps").then(steps))
+                                "the fix would also change the faults that are waived",
+                                "remove the waiver from the policy to fix all faults, or leave the waived ones out of the manual steps")
+                        .then(steps))
                 : found;
         Optional<Waiver> waiver = open.isEmpty()
                 ? basis.waivers().stream().min(Comparator.comparing(Waiver::expires))
-                : waivers.stream().filter(expired -> open.stream().anyMatch(expired::covers)).max(Comparator.comparing(Waiver::expires));
+                : waivers.stream()
+                        .filter(expired -> open.stream().anyMatch(expired::covers))
+                        .max(Comparator.comparing(Waiver::expires));
         Severity severity = fail.severity().orElse(key.check().definition().severity());
         return new Finding(
                 key.check().id(),
                 key.check().definition().title(),
                 severity,
                 status,
-isPartlyWaived ? "not waived: %s; all faults: %s".formatted(Plural.list(open, 3), message(key)) : message(key),
+                isPartlyWaived
+                        ? "not waived: %s; all faults: %s".formatted(Plural.list(open, 3), message(key))
+                        : message(key),
                 interner.intern(Clean.line(fail.expected(), 400)),
                 Clean.line(fail.actual(), 400),
                 evidence(fail.evidence()),
@@ -145,7 +152,16 @@ isPartlyWaived ? "not waived: %s; all faults: %s".formatted(Plural.list(open, 3)
                                 Causes.of(key.check().id(), fail.identity()).stream()
                                         .map(cause -> Clean.line(cause, 400))
                                         .toList(),
-                                isForFix ? fail.identity().stream().map(FaultId::unqualified).toList() : List.of(), fail.remedy().orElse(null) instanceof Remedy.Refused refused ? Clean.line(refused.why(), 1000) : "")) : Optional.empty(), Optional.of(interner.intern(basis)));
+                                isForFix
+                                        ? fail.identity().stream()
+                                                .map(FaultId::unqualified)
+                                                .toList()
+                                        : List.of(),
+                                fail.remedy().orElse(null) instanceof Remedy.Refused refused
+                                        ? Clean.line(refused.why(), 1000)
+                                        : ""))
+                        : Optional.empty(),
+                Optional.of(interner.intern(basis)));
     }
 
     private List<String> evidence(List<String> lines) {
@@ -176,12 +192,20 @@ isPartlyWaived ? "not waived: %s; all faults: %s".formatted(Plural.list(open, 3)
                 Optional.empty(),
                 waiver,
                 false,
-                Fingerprint.of(status, info.severity(), List.of()), Optional.empty(),
-                Optional.of(switch (key.verdict()) {
-                    case Verdict.Pass pass -> Basis.of(pass.reason(), pass.exemption().map(Clean::line));
-                    case Verdict.NotApplicable skip -> Basis.of(Optional.of(skip.reason()), skip.exemption().map(Clean::line));
-                    default -> waiver.map(one -> Basis.of(List.of(Waiver.UNKNOWN), List.of(), List.of(one))).orElse(Basis.NONE);
-                }));
+                Fingerprint.of(status, info.severity(), List.of()),
+                Optional.empty(),
+                Optional.of(
+                        switch (key.verdict()) {
+                            case Verdict.Pass pass ->
+                                Basis.of(pass.reason(), pass.exemption().map(Clean::line));
+                            case Verdict.NotApplicable skip ->
+                                Basis.of(
+                                        Optional.of(skip.reason()),
+                                        skip.exemption().map(Clean::line));
+                            default ->
+                                waiver.map(one -> Basis.of(List.of(Waiver.UNKNOWN), List.of(), List.of(one)))
+                                        .orElse(Basis.NONE);
+                        }));
     }
 
     private Finding plain(FindingKey key, Finding.Status status) {
@@ -230,7 +254,7 @@ isPartlyWaived ? "not waived: %s; all faults: %s".formatted(Plural.list(open, 3)
     /** Returns the suffix with the time of the oldest cached output that the verdict is based on, if any. */
     private static String asOf(Check<?> check, List<ScannedNode> evaluated) {
         Instant oldest = Instant.MAX;
-boolean hasCurrent = false;
+        boolean hasCurrent = false;
         for (ScannedNode node : evaluated) {
             if (node.asOf.isEmpty()) {
                 continue;
@@ -238,10 +262,13 @@ boolean hasCurrent = false;
             for (String name : node.probePlan.names(check)) {
                 Instant given = node.asOf.getOrDefault(name, Instant.MAX);
                 hasCurrent |= given.equals(Instant.MAX);
- oldest = given.isBefore(oldest) ? given : oldest;
+                oldest = given.isBefore(oldest) ? given : oldest;
             }
         }
-        return oldest.equals(Instant.MAX) ? "" : (hasCurrent ? " (includes cached data as of " : " (as of ") + AS_OF.format(oldest.atOffset(ZoneOffset.UTC)) + " UTC)";
+        return oldest.equals(Instant.MAX)
+                ? ""
+                : (hasCurrent ? " (includes cached data as of " : " (as of ")
+                        + AS_OF.format(oldest.atOffset(ZoneOffset.UTC)) + " UTC)";
     }
 
     /** A waiver that names a fault takes precedence over one of the entire check. */

@@ -25,19 +25,22 @@ public final class FixObstacles {
         return steps.needs().stream().anyMatch(need -> need != Remedy.Need.EVERY_MEMBER)
                 || (steps.risk() == FixRisk.GUARDED
                         && steps.changes().stream()
-                                .flatMap(change -> change instanceof Change.Run run ? Stream.of(run.command()) : change.paths())
+                                .flatMap(change ->
+                                        change instanceof Change.Run run ? Stream.of(run.command()) : change.paths())
                                 .anyMatch(SSHD_FILES.asPredicate()));
     }
 
     /** A file in {@code /etc/pve} outside {@code /etc/pve/nodes} is shared by all members. */
     public static boolean isForCluster(Remedy.Steps steps) {
-        return steps.changes().stream().flatMap(Change::paths)
+        return steps.changes().stream()
+                .flatMap(Change::paths)
                 .anyMatch(path -> path.startsWith("/etc/pve/") && !path.startsWith("/etc/pve/nodes/"));
     }
 
     public static Remedy.Refused otherServer(String node, String server) {
         return Remedy.refused(
-                "holdfast logs in to %s through %s, so a new login cannot verify a change of sshd or its keys".formatted(node, server),
+                "holdfast logs in to %s through %s, so a new login cannot verify a change of sshd or its keys"
+                        .formatted(node, server),
                 "set the node's ansible_host and ansible_port to an address and port of sshd");
     }
 
@@ -49,12 +52,15 @@ public final class FixObstacles {
 
     /** Returns the users that must still be able to log in: those in the policy, or else this run's user. */
     public static List<String> breakGlassUsers(Policy policy, LoginUsed login) {
-        return policy.sshd().breakGlass().isEmpty() ? List.of(login.user()) : policy.sshd().breakGlass();
+        return policy.sshd().breakGlass().isEmpty()
+                ? List.of(login.user())
+                : policy.sshd().breakGlass();
     }
 
     public static Remedy.Refused onlyRoot(String node) {
         return Remedy.refused(
-                "no break-glass login was verified on %s: sshd.break_glass names no user except root, and root's authorized_keys is on /etc/pve, which is unavailable if pve-cluster stops or hangs".formatted(node),
+                "no break-glass login was verified on %s: sshd.break_glass names no user except root, and root's authorized_keys is on /etc/pve, which is unavailable if pve-cluster stops or hangs"
+                        .formatted(node),
                 "if the node has no other administrator, create one with an SSH key under /home and sudo access without a password, or list one in host.admins and fix host.admin-account",
                 "name that user in the policy (--policy FILE): sshd: { break_glass: [ops] }");
     }
@@ -67,7 +73,8 @@ public final class FixObstacles {
         return missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Remedy.refused(
-                        "the change would also affect %s, where this run cannot verify access".formatted(String.join(", ", missing)),
+                        "the change would also affect %s, where this run cannot verify access"
+                                .formatted(String.join(", ", missing)),
                         "select all cluster members and make sure that each is reachable"));
     }
 }

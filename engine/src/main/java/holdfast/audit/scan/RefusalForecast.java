@@ -4,10 +4,10 @@ import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Resolution;
 import holdfast.base.text.Clean;
-import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.model.policy.Policy;
 import holdfast.model.quorum.MemberState;
 import holdfast.model.quorum.QuorumAssessment;
+import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.FixRisk;
@@ -25,7 +25,8 @@ final class RefusalForecast {
     private static final String NODE = "the node";
 
     /** What remains of a remedy, which a scan does not retain. */
-    private record Fix(Set<Remedy.Need> needs, boolean isGuarded, boolean changesSshd, boolean isShared, boolean risksVote) {}
+    private record Fix(
+            Set<Remedy.Need> needs, boolean isGuarded, boolean changesSshd, boolean isShared, boolean risksVote) {}
 
     /**
      * The cluster of a node, or the standalone node itself.
@@ -42,12 +43,15 @@ final class RefusalForecast {
     }
 
     void add(Finding finding, Remedy.Steps steps) {
-        fixes.computeIfAbsent(finding, first -> new Fix(
-                steps.needs(),
-                steps.risk() == FixRisk.GUARDED,
-                FixObstacles.changesSshd(steps),
-                FixObstacles.isForCluster(steps),
-                !steps.needs().contains(Remedy.Need.ADMIN_KEY) && steps.changes().stream().anyMatch(RefusalForecast::risksVote)));
+        fixes.computeIfAbsent(
+                finding,
+                first -> new Fix(
+                        steps.needs(),
+                        steps.risk() == FixRisk.GUARDED,
+                        FixObstacles.changesSshd(steps),
+                        FixObstacles.isForCluster(steps),
+                        !steps.needs().contains(Remedy.Need.ADMIN_KEY)
+                                && steps.changes().stream().anyMatch(RefusalForecast::risksVote)));
     }
 
     private static boolean risksVote(Change change) {
@@ -59,12 +63,17 @@ final class RefusalForecast {
     /** Returns the findings of a node, or those of the cluster whose fixes run on that node. */
     List<Finding> applied(List<Finding> findings, ScannedNode node, Home home, boolean ofCluster) {
         return findings.stream()
-                .map(finding -> !finding.fixable() ? finding : Optional.ofNullable(fixes.get(finding))
-                        .flatMap(fix -> node.login().flatMap(login -> byLogin(fix, node, login))
-                                .or(() -> byMembers(fix, finding.check(), home))
-                                .or(() -> byQuorum(fix, node, home, !fix.isGuarded() && (ofCluster || fix.isShared()))))
-                        .map(refusal -> interner.intern(finding.refusedInAdvance(Clean.line(refusal.why(), 1000), refusal.instead())))
-                        .orElse(finding))
+                .map(finding -> !finding.fixable()
+                        ? finding
+                        : Optional.ofNullable(fixes.get(finding))
+                                .flatMap(fix -> node.login()
+                                        .flatMap(login -> byLogin(fix, node, login))
+                                        .or(() -> byMembers(fix, finding.check(), home))
+                                        .or(() -> byQuorum(
+                                                fix, node, home, !fix.isGuarded() && (ofCluster || fix.isShared()))))
+                                .map(refusal -> interner.intern(
+                                        finding.refusedInAdvance(Clean.line(refusal.why(), 1000), refusal.instead())))
+                                .orElse(finding))
                 .toList();
     }
 
@@ -85,11 +94,16 @@ final class RefusalForecast {
 
     private static Optional<Remedy.Refused> byMembers(Fix fix, String check, Home home) {
         Optional<Remedy.Refused> unread = fix.needs().contains(Remedy.Need.EVERY_MEMBER)
-                ? FixObstacles.unreadMembers(home.findings().keySet().stream().flatMap(member -> member.membership.stream()).toList())
+                ? FixObstacles.unreadMembers(home.findings().keySet().stream()
+                        .flatMap(member -> member.membership.stream())
+                        .toList())
                 : Optional.empty();
         return unread.or(() -> home.findings().entrySet().stream()
-                .filter(member -> fix.isShared() && member.getValue().stream().anyMatch(finding -> finding.check().equals(check)
-                        && (finding.status() == Finding.Status.UNKNOWN || finding.resolution().orElse(null) == Resolution.DECISION)))
+                .filter(member -> fix.isShared()
+                        && member.getValue().stream()
+                                .anyMatch(finding -> finding.check().equals(check)
+                                        && (finding.status() == Finding.Status.UNKNOWN
+                                                || finding.resolution().orElse(null) == Resolution.DECISION)))
                 .map(member -> member.getKey().name())
                 .findFirst()
                 .map(name -> Remedy.refused(
@@ -100,12 +114,19 @@ final class RefusalForecast {
     private static Optional<Remedy.Refused> byQuorum(Fix fix, ScannedNode node, Home home, boolean onlyWrites) {
         return home.count()
                 .filter(count -> !count.quorate() || count.margin() < 1)
-                .flatMap(count -> node.source(ApiUsageHistory.NONE).then(MemberState.PROBE::read).toOptional())
-// A scan of selected checks can read too little for this decision.
-.filter(state -> state.votes().isKnown() && state.files().isKnown())
+                .flatMap(count -> node.source(ApiUsageHistory.NONE)
+                        .then(MemberState.PROBE::read)
+                        .toOptional())
+                // A scan of selected checks can read too little for this decision.
+                .filter(state -> state.votes().isKnown() && state.files().isKnown())
                 .flatMap(state -> onlyWrites
                         ? QuorumAssessment.againstWriting(state)
-                        : fix.risksVote() ? QuorumAssessment.against(state, Map.of()) : QuorumAssessment.againstReloading(state, Map.of()))
-                .map(why -> Remedy.refused(why, "restore the missing votes or add a QDevice; to accept the risk instead, run fix with --ignore-quorum"));
+                        : fix.risksVote()
+                                ? QuorumAssessment.against(state, Map.of())
+                                : QuorumAssessment.againstReloading(state, Map.of()))
+                .map(
+                        why -> Remedy.refused(
+                                why,
+                                "restore the missing votes or add a QDevice; to accept the risk instead, run fix with --ignore-quorum"));
     }
 }

@@ -1,6 +1,5 @@
 package holdfast.audit.scan;
 
-import java.util.LinkedHashMap;
 import holdfast.audit.check.Check;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -165,7 +165,7 @@ public final class Scan {
         private final ExecutorService evaluators;
         private final Arrivals arrivals;
         private final Interner interner = new Interner();
- private final RefusalForecast forecast = new RefusalForecast(interner);
+        private final RefusalForecast forecast = new RefusalForecast(interner);
         private final Assessor assessor;
 
         /** Keyed by identity, since comparing policies is slow. Fully populated before the first connection. */
@@ -185,7 +185,8 @@ public final class Scan {
                         assignment.policy(),
                         policy -> distinct.computeIfAbsent(policy, first -> new ProbePlan(checks, first, interner)));
             }
-            this.assessor = new Assessor(checks, distinct.size(), new Findings(templates, time, isForFix, interner, forecast));
+            this.assessor =
+                    new Assessor(checks, distinct.size(), new Findings(templates, time, isForFix, interner, forecast));
         }
 
         private ProbePlan probePlans(Assignment assignment) {
@@ -265,19 +266,25 @@ public final class Scan {
             for (Evaluated one : all) {
                 ScannedNode node = one.node();
                 Datacenter home = Objects.requireNonNull(homes.get(node));
-nodes.add(node.result(home.cluster().map(Scan::name), Objects.requireNonNull(found.get(node))));
+                nodes.add(node.result(home.cluster().map(Scan::name), Objects.requireNonNull(found.get(node))));
                 seen.add(new Seen(node.assignment, isForFix ? node.source(memory(home)) : NOT_KEPT, node.membership));
             }
             return compared(new Result(nodes, clusters, seen, ScannedNode.aliases(scanned), uses), datacenters);
         }
 
         /** Completes the findings of the nodes, and returns those of their cluster. A standalone node gets both. */
-        private List<Finding> withRefusals(Datacenter datacenter, Assessor.DatacenterResult together, Map<ScannedNode, List<Finding>> found) {
+        private List<Finding> withRefusals(
+                Datacenter datacenter, Assessor.DatacenterResult together, Map<ScannedNode, List<Finding>> found) {
             Map<ScannedNode, List<Finding>> members = new LinkedHashMap<>();
             datacenter.nodes().forEach(node -> members.put(node, Objects.requireNonNull(found.get(node))));
             RefusalForecast.Home home = new RefusalForecast.Home(members, together.count());
-            members.forEach((node, own) -> found.put(node,
-                    forecast.applied(datacenter.cluster().isPresent() ? own : assessor.merged(own, together), node, home, false)));
+            members.forEach((node, own) -> found.put(
+                    node,
+                    forecast.applied(
+                            datacenter.cluster().isPresent() ? own : assessor.merged(own, together),
+                            node,
+                            home,
+                            false)));
             return forecast.applied(together.findings(), datacenter.nodes().getFirst(), home, true);
         }
 

@@ -1,6 +1,5 @@
 package holdfast.audit.scan;
 
-import holdfast.remote.probe.LoginUsed;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.inventory.Assignment;
@@ -9,6 +8,7 @@ import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
+import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import java.time.Instant;
@@ -83,8 +83,8 @@ final class ScannedNode {
     }
 
     Optional<LoginUsed> login() {
- return outputs.toOptional().map(SpooledOutputs::login);
- }
+        return outputs.toOptional().map(SpooledOutputs::login);
+    }
 
     boolean wasRead() {
         return outputs.isKnown();

@@ -90,6 +90,6 @@ final class SpooledOutputs {
     }
 
     LoginUsed login() {
- return login;
- }
+        return login;
+    }
 }

@@ -187,7 +187,8 @@ public final class Policies {
 
     /** A short digest of everything but the waivers, which cannot make a check pass. */
     static String requirementsDigest(Policy policy) {
-        return Digests.sha256(digested(policy).replaceFirst("(?m)^waivers:.*", "")).substring(0, 16);
+        return Digests.sha256(digested(policy).replaceFirst("(?m)^waivers:.*", ""))
+                .substring(0, 16);
     }
 
     /** Omits the later keys that have their default, so that a policy written before they existed keeps its digest. */

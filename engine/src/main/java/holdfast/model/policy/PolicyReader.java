@@ -319,7 +319,7 @@ final class PolicyReader {
         String owner = text(map, "owner", null, "the person or team responsible, on one line");
         String expires = text(map, "expires", DATE, "a date such as 2026-12-31");
         List<String> nodes = nodes(map);
- List<String> subjects = map.get("subjects").map(this::subjects).orElse(List.of());
+        List<String> subjects = map.get("subjects").map(this::subjects).orElse(List.of());
         if (problems.size() > before) {
             return Optional.empty();
         }
@@ -335,10 +335,16 @@ final class PolicyReader {
     private List<String> subjects(Value value) {
         List<Value> items = value instanceof Sequence sequence ? sequence.items() : List.of(value);
         List<String> subjects = items.stream()
-                .map(item -> item instanceof Scalar scalar && scalar.kind() != Kind.VAULT && !item.isNull() ? scalar.text() : "")
+                .map(item -> item instanceof Scalar scalar && scalar.kind() != Kind.VAULT && !item.isNull()
+                        ? scalar.text()
+                        : "")
                 .toList();
-        if (subjects.isEmpty() || subjects.stream().anyMatch(text -> text.isBlank() || !text.equals(Clean.line(text)))) {
-            problems.add(value.where(), prefix + "waivers.subjects must list at least one fault, each as one quoted line; remove the waiver, or use [\"*\"] for the entire check");
+        if (subjects.isEmpty()
+                || subjects.stream().anyMatch(text -> text.isBlank() || !text.equals(Clean.line(text)))) {
+            problems.add(
+                    value.where(),
+                    prefix
+                            + "waivers.subjects must list at least one fault, each as one quoted line; remove the waiver, or use [\"*\"] for the entire check");
         }
         return subjects;
     }

@@ -1,13 +1,13 @@
 package holdfast.model.policy;
 
-import java.util.Set;
-import java.util.IdentityHashMap;
-import java.util.Collections;
 import holdfast.base.text.Plural;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,14 +20,15 @@ import java.util.stream.Stream;
  * @param frameworks the names of the frameworks that were selected for any node
  * @param requirements a digest of each distinct policy without its waivers; empty for a run from an older version
  */
-public record PolicySummary(List<String> profiles, List<String> exemptions, List<String> frameworks, List<String> requirements) {
+public record PolicySummary(
+        List<String> profiles, List<String> exemptions, List<String> frameworks, List<String> requirements) {
 
     public static final PolicySummary NONE = new PolicySummary(List.of(), List.of());
 
     public PolicySummary {
         profiles = profiles.stream().distinct().sorted().toList();
         exemptions = exemptions.stream().distinct().sorted().toList();
-requirements = requirements.stream().distinct().sorted().toList();
+        requirements = requirements.stream().distinct().sorted().toList();
         frameworks = frameworks.stream().distinct().sorted().toList();
     }
 
@@ -41,8 +42,8 @@ requirements = requirements.stream().distinct().sorted().toList();
 
     /** Summarizes the policies by node name. An exemption that applies to only some nodes names them. */
     public static PolicySummary of(Map<String, Policy> byNode) {
-Set<Policy> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
-distinct.addAll(byNode.values());
+        Set<Policy> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
+        distinct.addAll(byNode.values());
         Map<String, List<String>> nodes = new TreeMap<>();
         byNode.forEach((node, policy) -> exemptions(policy)
                 .forEach(exemption -> nodes.computeIfAbsent(exemption, key -> new ArrayList<>())
@@ -52,7 +53,10 @@ distinct.addAll(byNode.values());
                 nodes.entrySet().stream()
                         .map(entry -> entry.getValue().size() == byNode.size()
                                 ? entry.getKey()
-                                : "%s (on %s)".formatted(entry.getKey(), Plural.list(entry.getValue(), 10))).toList(), List.of(), distinct.stream().map(Policies::requirementsDigest).toList());
+                                : "%s (on %s)".formatted(entry.getKey(), Plural.list(entry.getValue(), 10)))
+                        .toList(),
+                List.of(),
+                distinct.stream().map(Policies::requirementsDigest).toList());
     }
 
     /** Combines the summaries of several shards. */
@@ -60,7 +64,8 @@ distinct.addAll(byNode.values());
         return new PolicySummary(
                 parts.stream().flatMap(part -> part.profiles.stream()).toList(),
                 parts.stream().flatMap(part -> part.exemptions.stream()).toList(),
-                parts.stream().flatMap(part -> part.frameworks.stream()).toList(), parts.stream().flatMap(part -> part.requirements.stream()).toList());
+                parts.stream().flatMap(part -> part.frameworks.stream()).toList(),
+                parts.stream().flatMap(part -> part.requirements.stream()).toList());
     }
 
     private static Stream<String> exemptions(Policy policy) {
@@ -71,8 +76,8 @@ distinct.addAll(byNode.values());
                                 "nobody"),
                         setting("access.unused_days", policy.access().unusedDays() == 0, "0"),
                         setting("cluster.require_quorum", !policy.cluster().requireQuorum(), "false"),
-setting("sshd.password_authentication", policy.sshd().passwordAuthentication(), "true"),
- setting("firewall.enabled", !policy.firewall().enabled(), "false"),
+                        setting("sshd.password_authentication", policy.sshd().passwordAuthentication(), "true"),
+                        setting("firewall.enabled", !policy.firewall().enabled(), "false"),
                         list("access.without_second_factor", policy.access().withoutSecondFactor()),
                         list("backup.guests_without", policy.backup().guestsWithout()),
                         list("guests.unconfined", policy.guests().unconfined()),

@@ -25,9 +25,10 @@ public final class PolicyText {
     public static String of(Map<String, Policy> byNode) {
         IdentityHashMap<Policy, List<String>> rendered = new IdentityHashMap<>();
         Map<List<String>, List<String>> nodes = new LinkedHashMap<>();
-        new TreeMap<>(byNode).forEach((node, policy) -> nodes.computeIfAbsent(
-                        rendered.computeIfAbsent(policy, PolicyText::settings), first -> new ArrayList<>())
-                .add(node));
+        new TreeMap<>(byNode)
+                .forEach((node, policy) -> nodes.computeIfAbsent(
+                                rendered.computeIfAbsent(policy, PolicyText::settings), first -> new ArrayList<>())
+                        .add(node));
         List<Map.Entry<List<String>, List<String>>> groups = new ArrayList<>(nodes.entrySet());
         groups.sort(Comparator.comparingInt(group -> -group.getValue().size()));
         StringBuilder text = new StringBuilder();

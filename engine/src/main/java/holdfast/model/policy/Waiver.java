@@ -1,11 +1,11 @@
 package holdfast.model.policy;
 
-import holdfast.base.text.Plural;
-import java.util.stream.Collectors;
-import java.util.Iterator;
 import holdfast.base.text.Glob;
+import holdfast.base.text.Plural;
 import java.time.LocalDate;
+import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Accepts a failure until an expiry date.
@@ -17,7 +17,8 @@ import java.util.List;
  * @param expires the last day on which the waiver is valid
  * @param subjects the accepted faults; the entire check if it is empty or {@link #ALL}
  */
-public record Waiver(String check, List<String> nodes, String reason, String owner, LocalDate expires, List<String> subjects) {
+public record Waiver(
+        String check, List<String> nodes, String reason, String owner, LocalDate expires, List<String> subjects) {
 
     /** The subject of an unknown result. */
     public static final String UNKNOWN = "unknown-result";
@@ -40,7 +41,9 @@ public record Waiver(String check, List<String> nodes, String reason, String own
     }
 
     public boolean covers(String fault) {
-        return isEntire() || subjects.contains(fault) || subjects.stream().anyMatch(subject -> includes(subject, fault));
+        return isEntire()
+                || subjects.contains(fault)
+                || subjects.stream().anyMatch(subject -> includes(subject, fault));
     }
 
     /** Whether a fault is the accepted one, or what remains of it after an attribute or an item of a list is gone. */
@@ -65,7 +68,12 @@ public record Waiver(String check, List<String> nodes, String reason, String own
     /** Returns "by OWNER until DATE: REASON" for each waiver, with its subjects if there are several waivers. */
     public static String describe(List<Waiver> waivers) {
         return waivers.stream()
-                .map(one -> "by %s until %s: %s%s".formatted(one.owner, one.expires, one.reason, waivers.size() == 1 ? "" : " (" + one.scope() + ")"))
+                .map(one -> "by %s until %s: %s%s"
+                        .formatted(
+                                one.owner,
+                                one.expires,
+                                one.reason,
+                                waivers.size() == 1 ? "" : " (" + one.scope() + ")"))
                 .collect(Collectors.joining("; "));
     }
 

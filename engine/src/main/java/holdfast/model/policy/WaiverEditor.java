@@ -1,18 +1,17 @@
 package holdfast.model.policy;
 
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Yaml;
 import holdfast.base.yaml.YamlWriter;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Adds and renews waivers in the text of a policy file. Comments and layout are preserved. */
 public final class WaiverEditor {
@@ -64,33 +63,52 @@ public final class WaiverEditor {
     public static Optional<String> renew(String text, Waiver old, Waiver renewed) {
         int index = waivers(text).indexOf(old);
         Optional<Value> before = parse(text);
-        if (index < 0 || !(before.flatMap(WaiverEditor::entry).map(Value.Entry::value).orElse(null) instanceof Value.Sequence list)
+        if (index < 0
+                || !(before.flatMap(WaiverEditor::entry).map(Value.Entry::value).orElse(null)
+                        instanceof Value.Sequence list)
                 || !(list.items().get(index) instanceof Value.Mapping fields)) {
             return Optional.empty();
         }
-        Map<String, String> values = Map.of("reason", renewed.reason(), "owner", renewed.owner(), "expires", renewed.expires().toString());
+        Map<String, String> values = Map.of(
+                "reason",
+                renewed.reason(),
+                "owner",
+                renewed.owner(),
+                "expires",
+                renewed.expires().toString());
         String edited = text;
         // From the end, so that the earlier positions remain valid.
-        for (Map.Entry<String, Value.Entry> field : List.copyOf(fields.entries().entrySet()).reversed()) {
+        for (Map.Entry<String, Value.Entry> field :
+                List.copyOf(fields.entries().entrySet()).reversed()) {
             String value = values.get(field.getKey());
-            if (value != null && field.getValue().value() instanceof Value.Scalar scalar && !scalar.text().equals(value)) {
+            if (value != null
+                    && field.getValue().value() instanceof Value.Scalar scalar
+                    && !scalar.text().equals(value)) {
                 edited = replace(edited, scalar, YamlWriter.line(value));
             }
         }
-        return Optional.of(edited).filter(result -> parse(result)
-                .filter(after -> differsOnlyBy(all -> all.set(index, renewed), before.orElseThrow(), after)).isPresent());
+        return Optional.of(edited)
+                .filter(result -> parse(result)
+                        .filter(after -> differsOnlyBy(all -> all.set(index, renewed), before.orElseThrow(), after))
+                        .isPresent());
     }
 
     private static String replace(String text, Value.Scalar old, String value) {
-        int line = text.lines().limit(old.where().line() - 1L).mapToInt(one -> one.length() + 1).sum();
+        int line = text.lines()
+                .limit(old.where().line() - 1L)
+                .mapToInt(one -> one.length() + 1)
+                .sum();
         String words = Pattern.quote(old.text()).replaceAll(" +", Matcher.quoteReplacement("\\E\\s+\\Q"));
-        Matcher scalar = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^']++|'')*+'|(?:[>|]-\\s+)?" + words).matcher(text);
+        Matcher scalar = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^']++|'')*+'|(?:[>|]-\\s+)?" + words)
+                .matcher(text);
         if (!scalar.find(Math.min(text.length(), line + old.where().column() - 1))) {
             return text;
         }
         // Keeping the quotes keeps a JSON file valid.
         boolean lacksQuotes = scalar.group().startsWith("\"") && !value.startsWith("\"");
-        return text.substring(0, scalar.start()) + (lacksQuotes ? '"' + value + '"' : value) + text.substring(scalar.end());
+        return text.substring(0, scalar.start())
+                + (lacksQuotes ? '"' + value + '"' : value)
+                + text.substring(scalar.end());
     }
 
     private static Optional<String> insert(String text, Value document, Waiver waiver) {

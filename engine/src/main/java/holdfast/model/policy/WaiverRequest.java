@@ -1,6 +1,5 @@
 package holdfast.model.policy;
 
-import java.util.Optional;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -8,6 +7,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * @param on the requested nodes and clusters; empty for those on which the check fails
  * @param selectors the requested subjects, each as some words of a fault; empty for all
  */
-public record WaiverRequest(String check, List<String> on, List<String> selectors, String reason, String owner, LocalDate expires) {
+public record WaiverRequest(
+        String check, List<String> on, List<String> selectors, String reason, String owner, LocalDate expires) {
 
     /**
      * The result of the check on a node or cluster.
@@ -61,8 +62,11 @@ public record WaiverRequest(String check, List<String> on, List<String> selector
     public Collection<Waiver> existing(List<Waiver> all, List<Place> places) {
         return all.stream()
                 .filter(waiver -> waiver.check().equals(check))
-                .filter(waiver -> on.isEmpty() || waiver.names(on) || requested(places).anyMatch(place -> place.isNamedBy(waiver)))
-                .filter(waiver -> selectors.isEmpty() || waiver.subjects().stream().anyMatch(this::isSelected))
+                .filter(waiver -> on.isEmpty()
+                        || waiver.names(on)
+                        || requested(places).anyMatch(place -> place.isNamedBy(waiver)))
+                .filter(waiver ->
+                        selectors.isEmpty() || waiver.subjects().stream().anyMatch(this::isSelected))
                 .collect(Collectors.toMap(
                         waiver -> List.of(waiver.nodes(), waiver.subjects()),
                         waiver -> waiver,
@@ -74,8 +78,13 @@ public record WaiverRequest(String check, List<String> on, List<String> selector
     /** Returns the request for the subjects that these waivers do not have; empty if they have all that it names. */
     public Optional<WaiverRequest> without(List<Waiver> renewed) {
         List<String> rest = selectors.stream()
-                .filter(selector -> renewed.stream().flatMap(waiver -> waiver.subjects().stream()).noneMatch(fault -> matches(selector, fault))).toList();
-        return rest.isEmpty() && !selectors.isEmpty() ? Optional.empty() : Optional.of(new WaiverRequest(check, on, rest, reason, owner, expires));
+                .filter(selector -> renewed.stream()
+                        .flatMap(waiver -> waiver.subjects().stream())
+                        .noneMatch(fault -> matches(selector, fault)))
+                .toList();
+        return rest.isEmpty() && !selectors.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new WaiverRequest(check, on, rest, reason, owner, expires));
     }
 
     /** Returns the requested names that have neither one of these waivers nor a known fault. */
@@ -83,8 +92,11 @@ public record WaiverRequest(String check, List<String> on, List<String> selector
         return on.stream()
                 .filter(name -> renewed.stream().noneMatch(waiver -> waiver.names(List.of(name))))
                 .filter(name -> requested(places)
-                        .filter(place -> !place.faults().isEmpty() || renewed.stream().anyMatch(place::isNamedBy))
-                        .noneMatch(place -> waiver(List.of(name), List.of()).names(Stream.concat(Stream.of(place.name()), place.members().stream()).toList())))
+                        .filter(place ->
+                                !place.faults().isEmpty() || renewed.stream().anyMatch(place::isNamedBy))
+                        .noneMatch(place -> waiver(List.of(name), List.of())
+                                .names(Stream.concat(Stream.of(place.name()), place.members().stream())
+                                        .toList())))
                 .toList();
     }
 
@@ -100,21 +112,33 @@ public record WaiverRequest(String check, List<String> on, List<String> selector
      */
     public List<Waiver> additions(List<Waiver> others, List<Place> places, boolean entire) {
         // An unknown result is often temporary, so it is accepted only if it is named or if nothing fails.
-        boolean withUnknown = !on.isEmpty() || !selectors.isEmpty()
-                || places.stream().flatMap(place -> place.outside(others).stream()).allMatch(Waiver.UNKNOWN::equals);
+        boolean withUnknown = !on.isEmpty()
+                || !selectors.isEmpty()
+                || places.stream()
+                        .flatMap(place -> place.outside(others).stream())
+                        .allMatch(Waiver.UNKNOWN::equals);
         Map<String, List<String>> open = new LinkedHashMap<>();
-        requested(places).forEach(place -> place.outside(others).stream()
-                .filter(fault -> isSelected(fault) && (withUnknown || !fault.equals(Waiver.UNKNOWN)))
-                .forEach(fault -> open.computeIfAbsent(nameOf(place), name -> new ArrayList<>()).add(fault)));
+        requested(places)
+                .forEach(place -> place.outside(others).stream()
+                        .filter(fault -> isSelected(fault) && (withUnknown || !fault.equals(Waiver.UNKNOWN)))
+                        .forEach(fault -> open.computeIfAbsent(nameOf(place), name -> new ArrayList<>())
+                                .add(fault)));
         Map<List<String>, List<String>> nodes = new LinkedHashMap<>();
         open.forEach((name, faults) -> nodes.computeIfAbsent(
-                        entire && !faults.stream().allMatch(Waiver.UNKNOWN::equals) ? Waiver.ALL : faults.stream().distinct().sorted().toList(),
+                        entire && !faults.stream().allMatch(Waiver.UNKNOWN::equals)
+                                ? Waiver.ALL
+                                : faults.stream().distinct().sorted().toList(),
                         first -> new ArrayList<>())
                 .add(name));
-        return nodes.entrySet().stream().map(same -> waiver(same.getValue(), same.getKey())).toList();
+        return nodes.entrySet().stream()
+                .map(same -> waiver(same.getValue(), same.getKey()))
+                .toList();
     }
 
     private String nameOf(Place place) {
-        return on.stream().filter(pattern -> place.isNamedBy(waiver(List.of(pattern), List.of()))).findFirst().orElse(place.name());
+        return on.stream()
+                .filter(pattern -> place.isNamedBy(waiver(List.of(pattern), List.of())))
+                .findFirst()
+                .orElse(place.name());
     }
 }

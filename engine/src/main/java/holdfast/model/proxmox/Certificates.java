@@ -98,7 +98,8 @@ public record Certificates(
                         .orElseGet(() -> Reading.unknown("could not determine the node name from /etc/pve/local")),
                 sections.section("acme").map(Sections.Section::ok).orElse(false),
                 CertificateChain.parse(
-                        sections.text(!absent && hasKey ? "pveproxy-ssl.pem" : "pve-ssl.pem").orElse(""),
+                        sections.text(!absent && hasKey ? "pveproxy-ssl.pem" : "pve-ssl.pem")
+                                .orElse(""),
                         sections.text("roots").orElse("")));
     }
 

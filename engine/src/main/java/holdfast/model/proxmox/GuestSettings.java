@@ -33,10 +33,10 @@ public record GuestSettings(
         List<Nic> nics) {
 
     /**
- * An option that gives a guest access to the host. That of a pending change begins with {@code pending:}.
- *
- * @param checksum of its value; may be empty
- */
+     * An option that gives a guest access to the host. That of a pending change begins with {@code pending:}.
+     *
+     * @param checksum of its value; may be empty
+     */
     public record HostAccess(Kind kind, String option, String checksum) {
         public enum Kind {
             PRIVILEGED,
@@ -118,8 +118,10 @@ public record GuestSettings(
                         nic.group(2),
                         bridge.filter(trunks::contains).isPresent()));
             } else if (host.matches()) {
-                access.add(
-                        new HostAccess(HostAccess.Kind.valueOf(host.group(1).toUpperCase(Locale.ROOT)), host.group(2), host.group(3).strip()));
+                access.add(new HostAccess(
+                        HostAccess.Kind.valueOf(host.group(1).toUpperCase(Locale.ROOT)),
+                        host.group(2),
+                        host.group(3).strip()));
             } else if (!field.equals("template")) {
                 throw new IllegalArgumentException("unrecognized guest setting: " + Clean.line(field, 100));
             }

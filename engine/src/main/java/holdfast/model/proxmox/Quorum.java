@@ -92,9 +92,7 @@ public record Quorum(
      * then.
      */
     public static boolean stopped(Reading<Quorum> count) {
-        return count instanceof Reading.Unknown<Quorum>(var why)
-                
-                && why.contains("Cannot initialize CMAP service");
+        return count instanceof Reading.Unknown<Quorum>(var why) && why.contains("Cannot initialize CMAP service");
     }
 
     static Reading<Quorum> read(Output output) {

@@ -1,10 +1,10 @@
 package holdfast.operation.fix;
 
-import holdfast.audit.scan.FixObstacles;
 import holdfast.audit.check.Check;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
+import holdfast.audit.scan.FixObstacles;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
 import holdfast.model.policy.Admin;
@@ -281,5 +281,4 @@ final class Drafts {
             }
         };
     }
-
 }

@@ -13,11 +13,11 @@ final class PlanException extends Exception {
     record RefusalReason(String why, List<String> instead) {
         RefusalReason {
             instead = List.copyOf(instead);
-}
+        }
 
- static RefusalReason of(Remedy.Refused refused) {
- return new RefusalReason(refused.why(), refused.instead());
- }
+        static RefusalReason of(Remedy.Refused refused) {
+            return new RefusalReason(refused.why(), refused.instead());
+        }
     }
 
     PlanException(String why, String... instead) {

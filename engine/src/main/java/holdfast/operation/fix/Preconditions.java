@@ -5,7 +5,6 @@ import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
-import holdfast.model.proxmox.Membership;
 import holdfast.operation.fix.Drafts.Draft;
 import holdfast.operation.fix.Drafts.Proposal;
 import holdfast.operation.fix.PlanException.RefusalReason;
@@ -13,7 +12,6 @@ import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Target;
 import holdfast.remote.probe.LoginTest;
 import holdfast.remote.probe.LoginUsed;
-import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.FixRisk;
 import holdfast.remote.remedy.Remedy;
@@ -22,7 +20,6 @@ import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,7 +99,7 @@ final class Preconditions {
     }
 
     private static RefusalReason isLocal(Target target) {
-return RefusalReason.of(FixObstacles.local(target.name()));
+        return RefusalReason.of(FixObstacles.local(target.name()));
     }
 
     private Optional<RefusalReason> missing(Remedy.Need need, Draft draft) {
@@ -164,8 +161,8 @@ return RefusalReason.of(FixObstacles.local(target.name()));
                 .filter(admin -> handover(seen).isReady()
                         || (admin.equals(self) && login(seen).byKey()));
         if (verified.isEmpty() && users.stream().allMatch("root"::equals)) {
-return Optional.of(RefusalReason.of(FixObstacles.onlyRoot(target.name())));
-}
+            return Optional.of(RefusalReason.of(FixObstacles.onlyRoot(target.name())));
+        }
         for (String user : users) {
             if (user.equals("root") || verified.equals(Optional.of(user))) {
                 continue;
@@ -194,7 +191,10 @@ return Optional.of(RefusalReason.of(FixObstacles.onlyRoot(target.name())));
     }
 
     private static Optional<RefusalReason> everyMember(Draft draft) {
-        return FixObstacles.unreadMembers(draft.verifiedOn().stream().filter(seen -> seen.source().isKnown()).flatMap(seen -> seen.membership().stream()).toList())
+        return FixObstacles.unreadMembers(draft.verifiedOn().stream()
+                        .filter(seen -> seen.source().isKnown())
+                        .flatMap(seen -> seen.membership().stream())
+                        .toList())
                 .map(RefusalReason::of);
     }
 }

@@ -3,14 +3,10 @@ package holdfast.operation.fix;
 import holdfast.audit.scan.FixObstacles;
 import holdfast.operation.fix.Drafts.Draft;
 import holdfast.operation.fix.PlanException.RefusalReason;
-import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.FixRisk;
 import holdfast.remote.remedy.Lockout;
 import holdfast.remote.remedy.Remedy;
-import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** A login of holdfast that another server accepts, so that it succeeds even if sshd admits nobody. */
 record SshdBypass(String node, String server) {
@@ -24,7 +20,8 @@ record SshdBypass(String node, String server) {
 
     /** Refuses a change of sshd or of its keys. */
     Optional<RefusalReason> refusal(Remedy.Steps steps) {
-return FixObstacles.changesSshd(steps) ? Optional.of(RefusalReason.of(FixObstacles.otherServer(node, server)))
+        return FixObstacles.changesSshd(steps)
+                ? Optional.of(RefusalReason.of(FixObstacles.otherServer(node, server)))
                 : Optional.empty();
     }
 

@@ -1,9 +1,9 @@
 package holdfast.operation.fix;
 
-import holdfast.operation.journal.StepKind;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.inventory.Assignment;
 import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.StepKind;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Lockout;
 import java.time.Duration;

@@ -24,7 +24,8 @@ public record RecordedGrant(TemporaryRole role, String description, String reaso
     private static final Pattern ROLE = Pattern.compile("pveum role (?:add|delete) ([\\w.-]+)");
 
     /** Replays the steps that created and deleted the roles of grants. */
-    public static List<RecordedGrant> notRevoked(JournalDirectory runs, List<RecordedRun.Summary> summaries) throws JournalException {
+    public static List<RecordedGrant> notRevoked(JournalDirectory runs, List<RecordedRun.Summary> summaries)
+            throws JournalException {
         Map<String, RecordedGrant> known = new HashMap<>();
         Map<String, RecordedGrant> open = new TreeMap<>();
         for (RecordedRun.Summary summary : summaries) {
@@ -34,29 +35,36 @@ public record RecordedGrant(TemporaryRole role, String description, String reaso
             RecordedRun run = runs.read(summary.id());
             run.planned().values().stream()
                     .filter(plan -> run.stateOf(plan.target()).equals(Optional.of(Entry.State.APPLIED)))
-                    .forEach(plan -> plan.commands().forEach(step -> roles(step).forEach(role -> {
-                        if (step.is(StepKind.ADD_ROLE)) {
-                            open.put(role.name(), known.computeIfAbsent(role.name(), first -> of(role, run, plan)));
-                        } else if (step.is(StepKind.DELETE_ROLE)) {
-                            open.remove(role.name());
-                        }
-                    })));
+                    .forEach(plan -> plan.commands()
+                            .forEach(step -> roles(step).forEach(role -> {
+                                if (step.is(StepKind.ADD_ROLE)) {
+                                    open.put(
+                                            role.name(),
+                                            known.computeIfAbsent(role.name(), first -> of(role, run, plan)));
+                                } else if (step.is(StepKind.DELETE_ROLE)) {
+                                    open.remove(role.name());
+                                }
+                            })));
         }
         return List.copyOf(open.values());
     }
 
     private static List<TemporaryRole> roles(Entry.CommandChange step) {
-        return ROLE.matcher(step.command()).results().flatMap(name -> TemporaryRole.parse(name.group(1)).stream()).toList();
+        return ROLE.matcher(step.command())
+                .results()
+                .flatMap(name -> TemporaryRole.parse(name.group(1)).stream())
+                .toList();
     }
 
     private static RecordedGrant of(TemporaryRole role, RecordedRun run, Entry.Planned plan) {
         return new RecordedGrant(
                 role,
                 plan.commands().stream()
-                        .filter(step -> step.is(StepKind.ADD_PERMISSION) && step.command().contains(role.name()))
+                        .filter(step -> step.is(StepKind.ADD_PERMISSION)
+                                && step.command().contains(role.name()))
                         .map(Entry.CommandChange::purpose)
                         .findFirst()
                         .orElse(role.label()),
-                "");
+                run.started().why().orElse(""));
     }
 }

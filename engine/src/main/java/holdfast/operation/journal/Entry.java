@@ -253,7 +253,7 @@ public sealed interface Entry {
             @JsonProperty("purpose") String purpose,
             @JsonProperty("undo") String undo,
             @JsonProperty("touches") List<String> touches,
- @JsonProperty("kind") Optional<String> kind) {
+            @JsonProperty("kind") Optional<String> kind) {
         public CommandChange {
             touches = List.copyOf(touches);
             // Journals of older versions have no kinds.

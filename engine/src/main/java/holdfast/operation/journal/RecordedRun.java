@@ -183,21 +183,31 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
     public List<String> changedNodes() {
         // A maintenance has no plans, and changes nothing before a node has passed the gate.
         Stream<String> maintained = entries.stream()
-                .flatMap(entry -> entry instanceof Entry.Checkpoint point && !point.target().isEmpty() && !point.step().equals("gate") ? Stream.of(point.target()) : Stream.empty());
+                .flatMap(entry -> entry instanceof Entry.Checkpoint point
+                                && !point.target().isEmpty()
+                                && !point.step().equals("gate")
+                        ? Stream.of(point.target())
+                        : Stream.empty());
         Stream<String> changed = planned().values().stream()
                 .filter(plan -> stateOf(plan.target())
                         .map(state -> state == Entry.State.APPLIED || state == Entry.State.UNCONFIRMED)
                         .orElseGet(
                                 () -> started().check() || !steps(plan.target()).isEmpty()))
                 .flatMap(plan -> plan.members().isEmpty() ? Stream.of(plan.node()) : plan.members().stream());
-return Stream.concat(changed, maintained).distinct()
-                .sorted()
-                .toList();
+        return Stream.concat(changed, maintained).distinct().sorted().toList();
     }
 
     /** Returns a summary without the entries. */
     public Summary summary() {
-        return new Summary(id, started(), outcome(), isPartlyApplied(), failedNodes(), changedNodes(), entries.getLast().at(), torn);
+        return new Summary(
+                id,
+                started(),
+                outcome(),
+                isPartlyApplied(),
+                failedNodes(),
+                changedNodes(),
+                entries.getLast().at(),
+                torn);
     }
 
     /**
@@ -211,7 +221,8 @@ return Stream.concat(changed, maintained).distinct()
             Outcome outcome,
             boolean partlyApplied,
             List<String> failedNodes,
-List<String> changedNodes, Instant lastAt,
+            List<String> changedNodes,
+            Instant lastAt,
             boolean torn) {
         public Summary {
             failedNodes = List.copyOf(failedNodes);

@@ -20,7 +20,10 @@ public enum StepKind {
 
     /** Classifies a command by the program that it calls. */
     public static StepKind of(String command) {
-        return Stream.of(values()).filter(kind -> kind.program.matcher(command).find()).findFirst().orElse(OTHER);
+        return Stream.of(values())
+                .filter(kind -> kind.program.matcher(command).find())
+                .findFirst()
+                .orElse(OTHER);
     }
 
     /** The value in a journal. */

@@ -1,8 +1,7 @@
 package holdfast.operation.maintenance;
 
-import holdfast.audit.check.SkipReason;
-import holdfast.audit.check.ChecksVersion;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.Finding;
 import java.util.List;
 import java.util.Optional;

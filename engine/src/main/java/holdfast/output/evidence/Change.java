@@ -35,7 +35,9 @@ record Change(Instant at, String run, String command, String who, String why, St
                 started.operator() + " on " + started.controller(),
                 started.why()
                         .or(() -> MaintenanceState.continuedBy(journal)
-                                .flatMap(origin -> earlier.stream().filter(one -> one.run.equals(origin)).findFirst())
+                                .flatMap(origin -> earlier.stream()
+                                        .filter(one -> one.run.equals(origin))
+                                        .findFirst())
                                 .map(Change::why))
                         .orElse(""),
                 journal.summary().description() + (isStored ? "" : "; not in the history"),

@@ -26,7 +26,9 @@ record Charts(Html page, Evidence evidence) {
     }
 
     private void start(String name, long height) {
-        page.raw(Html.format("<div class=\"chart\"><svg width=\"100%%\" height=\"%d\" role=\"img\" aria-label=\"%s\">", height, name));
+        page.raw(Html.format(
+                "<div class=\"chart\"><svg width=\"100%%\" height=\"%d\" role=\"img\" aria-label=\"%s\">",
+                height, name));
     }
 
     /** One row for each month. */
@@ -35,7 +37,8 @@ record Charts(Html page, Evidence evidence) {
         YearMonth first = YearMonth.from(shown().from());
         start("Scans by day", (ChronoUnit.MONTHS.between(first, YearMonth.from(period.to())) + 2) * 20);
         for (int day : List.of(1, 5, 10, 15, 20, 25, 30)) {
-            page.raw(Html.format("<text x=\"%.2f%%\" y=\"14\" text-anchor=\"middle\">%d</text>", (day - 0.5) * CELL, day));
+            page.raw(Html.format(
+                    "<text x=\"%.2f%%\" y=\"14\" text-anchor=\"middle\">%d</text>", (day - 0.5) * CELL, day));
         }
         Map<Evidence.Day, Integer> counts = new EnumMap<>(Evidence.Day.class);
         for (int index = evidence.firstDay; index < period.days(); index++) {
@@ -103,7 +106,8 @@ record Charts(Html page, Evidence evidence) {
         for (int day = 0; day < open.length; day++) {
             if (evidence.wasScanned(day)) {
                 // A day without failures still differs from a day without a scan.
-                page.raw(Html.format("M%d %dv-%.1fh1V%dz", day, HEIGHT + 1, 1 + HEIGHT * open[day] / (double) top, HEIGHT + 1));
+                page.raw(Html.format(
+                        "M%d %dv-%.1fh1V%dz", day, HEIGHT + 1, 1 + HEIGHT * open[day] / (double) top, HEIGHT + 1));
             }
         }
         page.raw("\"/></svg></svg></div>\n");
@@ -116,8 +120,9 @@ record Charts(Html page, Evidence evidence) {
             // It would be one red bar for a fixed check and an open one alike.
             return;
         }
-        List<Optional<Result>> worst =
-                IntStream.range(evidence.firstDay, evidence.period.days()).mapToObj(check::worst).toList();
+        List<Optional<Result>> worst = IntStream.range(evidence.firstDay, evidence.period.days())
+                .mapToObj(check::worst)
+                .toList();
         page.raw(Html.format(
                 "<svg class=\"strip\" viewBox=\"0 0 %d 12\" preserveAspectRatio=\"none\" aria-hidden=\"true\">",
                 period.days()));

@@ -262,7 +262,8 @@ final class CheckRecord {
         if (kind == null
                 || previous.status() != seen.finding().status()
                 || !previous.message().equals(seen.finding().message())) {
-            kind = kinds.computeIfAbsent(Result.label(seen.finding()) + seen.finding().groupingKey(), key -> new Kind(seen));
+            kind = kinds.computeIfAbsent(
+                    Result.label(seen.finding()) + seen.finding().groupingKey(), key -> new Kind(seen));
             kind.subjects.add(seen.subject());
             track.kind = kind;
         }
@@ -355,6 +356,7 @@ final class CheckRecord {
 
     /** The last day on which it ran. */
     LocalDate lastDay() {
-        return period.get(tracks.values().stream().mapToInt(track -> track.day).max().orElse(0));
+        return period.get(
+                tracks.values().stream().mapToInt(track -> track.day).max().orElse(0));
     }
 }

@@ -119,7 +119,9 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                         .flatMap(use -> Stream.of(
                                 "%s, %s".formatted(use.getKey().owner(), use.getValue()),
                                 use.getKey().reason(),
-                                use.getKey().isEntire() ? "" : "covers " + use.getKey().scope())));
+                                use.getKey().isEntire()
+                                        ? ""
+                                        : "covers " + use.getKey().scope())));
     }
 
     private static String values(Episode episode, int limit) {
@@ -222,7 +224,11 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                                                 check,
                                                 control.relevance().getOrDefault(check, ""),
                                                 check.isEmpty() ? "" : statement(check),
- check.isEmpty() ? "" : evidence.fleet.state(check).label())))));
+                                                check.isEmpty()
+                                                        ? ""
+                                                        : evidence.fleet
+                                                                .state(check)
+                                                                .label())))));
     }
 
     static String coverage(Framework framework, Control control) {
@@ -238,8 +244,11 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
             return "Not run in this period.";
         }
         List<String> parts = new ArrayList<>();
-        List<Episode> failures = check.episodes.stream().filter(episode -> episode.result == Result.FAILED).toList();
-        List<Episode> open = failures.stream().filter(episode -> episode.end.isEmpty()).toList();
+        List<Episode> failures = check.episodes.stream()
+                .filter(episode -> episode.result == Result.FAILED)
+                .toList();
+        List<Episode> open =
+                failures.stream().filter(episode -> episode.end.isEmpty()).toList();
         if (!open.isEmpty()) {
             parts.add("Still failing on %s.".formatted(subjects(open)));
         } else if (check.state().kind() == EndState.Kind.FIXED) {
@@ -265,7 +274,8 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
         days(
                 "Left out of the scans",
                 IntStream.range(0, evidence.period.days())
-                        .filter(day -> evidence.wasScanned(day) && check.worst(day).isEmpty())
+                        .filter(day ->
+                                evidence.wasScanned(day) && check.worst(day).isEmpty())
                         .count(),
                 parts);
         if (check.limitedDays() > 0) {
@@ -281,7 +291,8 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
     }
 
     private static String subjects(List<Episode> episodes) {
-        return Plural.list(episodes.stream().map(episode -> episode.subject).distinct().toList(), 3);
+        return Plural.list(
+                episodes.stream().map(episode -> episode.subject).distinct().toList(), 3);
     }
 
     /** The failures that are over, in the order of their ends. */
@@ -291,13 +302,18 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                 .filter(failure -> failure.end.isPresent())
                 .sorted(Comparator.comparing(failure -> failure.ended))
                 .collect(Collectors.groupingBy(
-                        one -> List.of(one.latest.check(), one.latest.severity().label(), one.since(evidence.period), end(one)),
+                        one -> List.of(
+                                one.latest.check(),
+                                one.latest.severity().label(),
+                                one.since(evidence.period),
+                                end(one)),
                         LinkedHashMap::new,
                         Collectors.toList()));
         return Table.of(
                 "failures",
                 "Check, Severity, Found, End, Where",
                 same.entrySet().stream()
-                        .map(group -> Stream.concat(group.getKey().stream(), Stream.of(subjects(group.getValue()))).toList()));
+                        .map(group -> Stream.concat(group.getKey().stream(), Stream.of(subjects(group.getValue())))
+                                .toList()));
     }
 }

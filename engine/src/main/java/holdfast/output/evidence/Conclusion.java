@@ -30,7 +30,8 @@ record Conclusion(Html page, Evidence evidence, Export export) {
     void write() {
         if (evidence.fleet.scans.isEmpty()) {
             page.raw("<p class=\"verdict unsure\">No scan of this period could be read</p>\n");
-            evidence.omissions.forEach(omission -> page.raw("<p>").text(omission).raw("</p>\n"));
+            evidence.omissions.forEach(
+                    omission -> page.raw("<p>").text(omission).raw("</p>\n"));
             return;
         }
         List<Episode> open = unresolved(Result.FAILED)
@@ -46,7 +47,8 @@ record Conclusion(Html page, Evidence evidence, Export export) {
         page.raw("<h3>Active waivers</h3>\n");
         waivers().write(page);
         List<String> exemptions = unresolved(Result.EXEMPTED)
-                .map(one -> "%s (%s)".formatted(one.latest.check(), one.latest.exemption().orElse("")))
+                .map(one -> "%s (%s)"
+                        .formatted(one.latest.check(), one.latest.exemption().orElse("")))
                 .distinct()
                 .toList();
         if (!exemptions.isEmpty()) {
@@ -66,7 +68,9 @@ record Conclusion(Html page, Evidence evidence, Export export) {
     }
 
     private void verdict(List<Episode> open) {
-        long waived = open.stream().filter(one -> one.isAcceptedOn(evidence.period.to())).count();
+        long waived = open.stream()
+                .filter(one -> one.isAcceptedOn(evidence.period.to()))
+                .count();
         long unknown = evidence.fleet.checks.values().stream()
                 .filter(check -> check.state().kind() == EndState.Kind.UNKNOWN)
                 .count();
@@ -74,13 +78,19 @@ record Conclusion(Html page, Evidence evidence, Export export) {
         page.raw("<p class=\"verdict " + style + "\">")
                 .text("%s open at the last scan, on %s%s%s"
                         .formatted(
-                                open.isEmpty() ? "No failure was" : Plural.count(open.size(), "failure was", "failures were"),
+                                open.isEmpty()
+                                        ? "No failure was"
+                                        : Plural.count(open.size(), "failure was", "failures were"),
                                 evidence.fleet.lastDay(),
-                                open.isEmpty() ? "" : ": %d not accepted, %d waived".formatted(open.size() - waived, waived),
+                                open.isEmpty()
+                                        ? ""
+                                        : ": %d not accepted, %d waived".formatted(open.size() - waived, waived),
                                 unknown == 0 ? "" : "; " + Plural.count(unknown, "check") + " unknown"))
                 .raw("</p>\n<p>");
         for (Severity severity : List.of(Severity.values()).reversed()) {
-            long count = open.stream().filter(one -> one.latest.severity() == severity).count();
+            long count = open.stream()
+                    .filter(one -> one.latest.severity() == severity)
+                    .count();
             if (count > 0) {
                 page.raw("<strong>" + count + "</strong> ");
                 HtmlReport.severity(page, severity);
@@ -91,7 +101,10 @@ record Conclusion(Html page, Evidence evidence, Export export) {
         page.text("In the period, %s fixed%s. One failure is one check on one node or cluster."
                         .formatted(
                                 Plural.count(fixed, "failure was", "failures were"),
-                                dropped == 0 ? "" : ", and %d ended with a change of the policy or were no longer checked".formatted(dropped)))
+                                dropped == 0
+                                        ? ""
+                                        : ", and %d ended with a change of the policy or were no longer checked"
+                                                .formatted(dropped)))
                 .raw("</p>\n");
     }
 
@@ -107,13 +120,17 @@ record Conclusion(Html page, Evidence evidence, Export export) {
             Finding finding = first.latest;
             page.raw("<tr><td>");
             HtmlReport.severity(page, finding.severity());
-            boolean differs = group.stream().anyMatch(one -> !one.latest.message().equals(finding.message()));
+            boolean differs =
+                    group.stream().anyMatch(one -> !one.latest.message().equals(finding.message()));
             page.raw("</td><td><a href=\"#" + evidence.fleet.anchor(finding.check()) + "\">")
                     .text(finding.check())
                     .raw("</a>: ")
                     .text((differs ? "on " + first.subject + ", " : "") + finding.message(), 130)
                     .raw("</td>");
-            Table.cell(page, "Where", Plural.list(group.stream().map(one -> one.subject).toList(), NAMES));
+            Table.cell(
+                    page,
+                    "Where",
+                    Plural.list(group.stream().map(one -> one.subject).toList(), NAMES));
             Table.cell(page, "Open since", since(first));
             Table.cell(page, "Accepted by", accepted(first));
             page.raw("</tr>\n");
@@ -124,17 +141,23 @@ record Conclusion(Html page, Evidence evidence, Export export) {
     private String since(Episode episode) {
         return episode.since(evidence.period)
                 + episode.grew.map(day -> "\nnew fault " + day).orElse("")
-                + (evidence.fleet.isStale(episode) ? "\nlast checked " + episode.days().to() : "");
+                + (evidence.fleet.isStale(episode)
+                        ? "\nlast checked " + episode.days().to()
+                        : "");
     }
 
     private String accepted(Episode episode) {
         LocalDate end = evidence.period.to();
         boolean isAccepted = episode.isAcceptedOn(end);
         List<String> lines = new ArrayList<>();
-        List<Waiver> waivers = Stream.concat(episode.latest.basis().waivers().stream(), episode.latest.waiver().stream())
+        List<Waiver> waivers = Stream.concat(
+                        episode.latest.basis().waivers().stream(), episode.latest.waiver().stream())
                 .distinct()
                 .toList();
-        lines.add(isAccepted ? waivers.stream().map(Waiver::owner).distinct().collect(Collectors.joining(", ")) : "not accepted");
+        lines.add(
+                isAccepted
+                        ? waivers.stream().map(Waiver::owner).distinct().collect(Collectors.joining(", "))
+                        : "not accepted");
         for (Waiver waiver : waivers) {
             if (waiver.expiredOn(end)) {
                 lines.add("waiver by %s expired after %s".formatted(waiver.owner(), waiver.expires()));
@@ -170,25 +193,39 @@ record Conclusion(Html page, Evidence evidence, Export export) {
             gaps.add("The first scan was on %s, so nothing is known about the %s before it."
                     .formatted(evidence.period.get(evidence.firstDay), Plural.count(evidence.firstDay, "day")));
         }
-        days("No stored scan", day -> day >= evidence.firstDay && !evidence.wasScanned(day)).ifPresent(gaps::add);
-        days("No results for some nodes or checks", day -> evidence.day(day) == Evidence.Day.PARTIAL).ifPresent(gaps::add);
-        int last = evidence.period.index(evidence.fleet.lastDay());
-        names("Could not be read on the day of the last scan", evidence.fleet.nodes.entrySet().stream()
-                        .filter(node -> node.getValue().wasMissed(last))
-                        .map(Map.Entry::getKey))
+        days("No stored scan", day -> day >= evidence.firstDay && !evidence.wasScanned(day))
                 .ifPresent(gaps::add);
-        names("Result unknown at the end", unresolved(Result.UNKNOWN)
-                        .map(one -> "%s (since %s)".formatted(one.latest.check(), one.days().from())))
+        days("No results for some nodes or checks", day -> evidence.day(day) == Evidence.Day.PARTIAL)
+                .ifPresent(gaps::add);
+        int last = evidence.period.index(evidence.fleet.lastDay());
+        names(
+                        "Could not be read on the day of the last scan",
+                        evidence.fleet.nodes.entrySet().stream()
+                                .filter(node -> node.getValue().wasMissed(last))
+                                .map(Map.Entry::getKey))
+                .ifPresent(gaps::add);
+        names(
+                        "Result unknown at the end",
+                        unresolved(Result.UNKNOWN)
+                                .map(one -> "%s (since %s)"
+                                        .formatted(
+                                                one.latest.check(), one.days().from())))
                 .ifPresent(gaps::add);
         evidence.fleet.checks.values().stream()
                 .filter(check -> check.state().kind() == EndState.Kind.UNCHECKED)
                 .collect(Collectors.groupingBy(CheckRecord::state, TreeMap::new, Collectors.toList()))
-                .forEach((state, checks) -> names("No evidence (%s)".formatted(state.label()), checks.stream().map(check -> check.id))
+                .forEach((state, checks) -> names(
+                                "No evidence (%s)".formatted(state.label()),
+                                checks.stream().map(check -> check.id))
                         .ifPresent(gaps::add));
         Instant scanned = evidence.fleet.scans.getLast().at();
-        names("Changes after the last scan, whose effect is not shown", evidence.changes.stream()
-                        .filter(change -> change.at().truncatedTo(ChronoUnit.MILLIS).isAfter(scanned))
-                        .map(change -> change.command() + " on " + Period.day(change.at())))
+        names(
+                        "Changes after the last scan, whose effect is not shown",
+                        evidence.changes.stream()
+                                .filter(change -> change.at()
+                                        .truncatedTo(ChronoUnit.MILLIS)
+                                        .isAfter(scanned))
+                                .map(change -> change.command() + " on " + Period.day(change.at())))
                 .ifPresent(gaps::add);
         gaps.addAll(evidence.omissions);
         export.history().notes().forEach(note -> gaps.add("Note of the verification: " + note));
@@ -206,7 +243,11 @@ record Conclusion(Html page, Evidence evidence, Export export) {
         return ranges.isEmpty()
                 ? Optional.empty()
                 : Optional.of("%s on %s: %s."
-                        .formatted(what, Plural.count(ranges.stream().mapToInt(Period::days).sum(), "day"), Plural.list(longest, RANGES)));
+                        .formatted(
+                                what,
+                                Plural.count(
+                                        ranges.stream().mapToInt(Period::days).sum(), "day"),
+                                Plural.list(longest, RANGES)));
     }
 
     private static Optional<String> names(String what, Stream<String> names) {

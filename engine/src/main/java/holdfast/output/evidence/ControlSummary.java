@@ -40,7 +40,11 @@ record ControlSummary(Html page, Evidence evidence) {
         for (Control control : controls) {
             Map<EndState, List<String>> checks = control.checks().stream()
                     .collect(Collectors.groupingBy(evidence.fleet::state, TreeMap::new, Collectors.toList()));
-            page.raw("<tr><td><strong>").text(control.number()).raw("</strong> ").text(control.title()).raw("</td><td>");
+            page.raw("<tr><td><strong>")
+                    .text(control.number())
+                    .raw("</strong> ")
+                    .text(control.title())
+                    .raw("</td><td>");
             EndState.of(control, hasScore, List.copyOf(checks.keySet())).write(page);
             page.raw("</td>");
             String counts = checks.entrySet().stream()

@@ -40,7 +40,7 @@ final class Episode {
         /** The reason for the pass may be the policy instead of the node. */
         ALLOWED("passed with a changed policy"),
         EXEMPTED("exempted"),
-        
+
         KNOWN("result known"),
         FAILED("failed"),
         UNCHECKED("no longer checked");
@@ -100,7 +100,9 @@ final class Episode {
         latest = finding;
         if (finding.status() == Finding.Status.WAIVED) {
             Period today = new Period(Period.day(at), Period.day(at));
-            finding.basis().waivers().forEach(
+            finding.basis()
+                    .waivers()
+                    .forEach(
                             waiver -> waivers.merge(waiver, today, (known, now) -> new Period(known.from(), now.to())));
         }
     }
@@ -116,8 +118,7 @@ final class Episode {
 
     /** The time from the first failing scan to the first passing one, if an earlier scan shows when it began. */
     Optional<Duration> timeToFix() {
-        return end.filter(why -> why == End.PASSED && start == Start.FOUND)
-                .map(why -> Duration.between(first, ended));
+        return end.filter(why -> why == End.PASSED && start == Start.FOUND).map(why -> Duration.between(first, ended));
     }
 
     boolean isFixed() {

@@ -271,7 +271,9 @@ public final class Evidence {
 
     /** A line for the operator. */
     public String summary() {
-        long fixes = fleet.scans.stream().filter(scan -> scan.command().equals("fix")).count();
+        long fixes = fleet.scans.stream()
+                .filter(scan -> scan.command().equals("fix"))
+                .count();
         return "%s%s of %s on %d of %s, with %s"
                 .formatted(
                         Plural.count(fleet.scans.size() - fixes, "scan"),

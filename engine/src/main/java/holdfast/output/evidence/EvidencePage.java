@@ -21,7 +21,7 @@ final class EvidencePage {
     private final Export export;
     private final FleetTables fleet;
     private final CheckTables checks;
-    
+
     private final Html page;
     private final Charts charts;
 
@@ -30,7 +30,7 @@ final class EvidencePage {
         this.export = export;
         this.fleet = new FleetTables(evidence);
         this.checks = checks;
-        
+
         this.page = new Html(title() + ", " + evidence.period, List.of("page.css", "report.css", "evidence.css"), "");
         this.charts = new Charts(page, evidence);
     }
@@ -45,7 +45,8 @@ final class EvidencePage {
         page.section("conclusion", "Conclusion");
         new Conclusion(page, evidence, export).write();
         next("controls", "State at the end of the period");
-        paragraph("Each row has the worst state of its checks on any node. Fixed means that a check failed in the period and passed at its end. Only passed and fixed checks are evidence.");
+        paragraph(
+                "Each row has the worst state of its checks on any node. Fixed means that a check failed in the period and passed at its end. Only passed and fixed checks are evidence.");
         ControlSummary summary = new ControlSummary(page, evidence);
         checks.frameworks().forEach(summary::write);
         if (checks.frameworks().isEmpty()) {
@@ -63,7 +64,10 @@ final class EvidencePage {
                 "Time to fix",
                 "From the first scan that found a failure to the first that passed. A failure that the very first scan found has no known start, and no time.",
                 fleet.timeToFix());
-        table("Failures that ended", "After a change of the policy, a pass does not show that the node has changed.", checks.ended());
+        table(
+                "Failures that ended",
+                "After a change of the policy, a pass does not show that the node has changed.",
+                checks.ended());
         next("decisions", "Waivers, approvals and changes");
         paragraph("Names and reasons are as typed, or are the local login name. holdfast does not authenticate them.");
         table("Waivers", "A waiver accepts a failure until it expires.", fleet.waivers());
@@ -74,10 +78,7 @@ final class EvidencePage {
                 fleet.changes());
         next("scope", "Scope");
         provenance();
-        table(
-                "Policies",
-                "A pass means that the policy of that day was met.",
-                evidence.policies.table());
+        table("Policies", "A pass means that the policy of that day was met.", evidence.policies.table());
         page.raw("<p class=\"unprinted\">");
         evidence.policies.forEachFile((name, text) -> page.raw("<a href=\"" + name + "\">" + name + "</a> "));
         page.raw("</p>\n");
@@ -118,7 +119,8 @@ final class EvidencePage {
                 .distinct()
                 .toList();
         page.raw("<p>")
-                .text("%s (days in UTC), %s: %s in total.".formatted(evidence.period, Plural.list(members, 10), evidence.summary()))
+                .text("%s (days in UTC), %s: %s in total."
+                        .formatted(evidence.period, Plural.list(members, 10), evidence.summary()))
                 .raw("</p>\n<nav aria-label=\"Sections\"><ul>");
         link("controls", "State at the end");
         link("calendar", "Scans and gaps");
@@ -144,7 +146,8 @@ final class EvidencePage {
                         .formatted(
                                 history.intact() ? "intact" : "NOT INTACT",
                                 history.head().orElse("none")));
-        page.raw("</dl>\n<p class=\"printed\">This is a summary. The results and observed values of each check are in index.html and the CSV files.</p>\n");
+        page.raw(
+                "</dl>\n<p class=\"printed\">This is a summary. The results and observed values of each check are in index.html and the CSV files.</p>\n");
         page.raw(
                 "<p>The archive contains host names, addresses and account names, but no passwords, private keys or token secrets. <a href=\"README.txt\">README.txt</a> explains how to verify it.</p>\n");
     }
@@ -207,8 +210,7 @@ final class EvidencePage {
         charts.strip(check);
         page.raw("<p>");
         check.state().write(page);
-        page.text(checks.statement(check.id))
-                .raw(" <a href=\"#calendar\">Days and nodes without a scan</a></p>\n");
+        page.text(checks.statement(check.id)).raw(" <a href=\"#calendar\">Days and nodes without a scan</a></p>\n");
         if (!check.episodes.isEmpty()) {
             checks.failures(check).write(page);
         }

@@ -106,8 +106,8 @@ final class FleetRecord {
         run.nodes().forEach(node -> add(node, period.index(Period.day(at))));
         // A fix leaves out some checks, such as config.drift.
         boolean hasAllChecks = !isPartial && run.command().equals("scan");
-        CheckRecord.Origin origin = new CheckRecord.Origin(
-                series, hasAllChecks, run.context(), Objects.requireNonNull(lost.lower(at)));
+        CheckRecord.Origin origin =
+                new CheckRecord.Origin(series, hasAllChecks, run.context(), Objects.requireNonNull(lost.lower(at)));
         if (run.command().equals("fix")) {
             addFixed(run);
         }

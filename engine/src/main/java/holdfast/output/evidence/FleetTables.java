@@ -26,7 +26,16 @@ record FleetTables(Evidence evidence) {
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm").withZone(ZoneOffset.UTC);
 
     List<Table> all() {
-        return List.of(nodes(), evidence.policies.table(), scans(), days(), gaps(0), timeToFix(), waivers(), approvals(), targets());
+        return List.of(
+                nodes(),
+                evidence.policies.table(),
+                scans(),
+                days(),
+                gaps(0),
+                timeToFix(),
+                waivers(),
+                approvals(),
+                targets());
     }
 
     Table nodes() {
@@ -86,7 +95,8 @@ record FleetTables(Evidence evidence) {
         Period period = evidence.period;
         List<Gap> gaps = new ArrayList<>();
         for (Evidence.Day kind : List.of(Evidence.Day.NONE, Evidence.Day.LOST)) {
-            period.ranges(day -> day >= from && evidence.day(day) == kind).forEach(days -> gaps.add(new Gap(days, kind.label)));
+            period.ranges(day -> day >= from && evidence.day(day) == kind)
+                    .forEach(days -> gaps.add(new Gap(days, kind.label)));
         }
         Map<Period, List<String>> missed = new LinkedHashMap<>();
         evidence.fleet.nodes.forEach((name, node) -> period.ranges(node::wasMissed)
@@ -118,11 +128,11 @@ record FleetTables(Evidence evidence) {
                             .flatMap(failure -> failure.timeToFix().stream())
                             .sorted()
                             .toList();
-                    long passed = failures.stream()
-                            .filter(Episode::isFixed)
+                    long passed = failures.stream().filter(Episode::isFixed).count();
+                    long allowed = failures.stream()
+                            .filter(failure -> failure.end.equals(Optional.of(Episode.End.ALLOWED)))
                             .count();
-                    long allowed = failures.stream().filter(failure -> failure.end.equals(Optional.of(Episode.End.ALLOWED))).count();
- long open = failures.stream()
+                    long open = failures.stream()
                             .filter(failure -> failure.end.isEmpty())
                             .count();
                     return List.of(
@@ -136,7 +146,9 @@ record FleetTables(Evidence evidence) {
                                             .dividedBy(2)),
                             times.isEmpty() ? "" : inDays(times.getLast()),
                             passed - times.size(),
-                            failures.size() - passed - allowed - open, open, allowed);
+                            failures.size() - passed - allowed - open,
+                            open,
+                            allowed);
                 }));
     }
 

@@ -39,7 +39,9 @@ final class PolicyPeriods {
         }
         Span span = latestByLimit.get(scan.context().limit());
         if (span == null || !span.context().policyDigest().equals(digest)) {
-            span = new Span(new ArrayList<>(), Optional.ofNullable(span).map(before -> before.context().policyDigest()));
+            span = new Span(
+                    new ArrayList<>(),
+                    Optional.ofNullable(span).map(before -> before.context().policyDigest()));
             spans.add(span);
             latestByLimit.put(scan.context().limit(), span);
         }
@@ -61,8 +63,11 @@ final class PolicyPeriods {
                 .toList();
         return days.isEmpty()
                 ? Optional.empty()
-                : Optional.of("The policy's text is missing for %s (%s). Older versions of holdfast stored only its digest."
-                        .formatted(Plural.count(days.size(), "scan"), new Period(days.getFirst(), days.getLast())));
+                : Optional.of(
+                        "The policy's text is missing for %s (%s). Older versions of holdfast stored only its digest."
+                                .formatted(
+                                        Plural.count(days.size(), "scan"),
+                                        new Period(days.getFirst(), days.getLast())));
     }
 
     private Optional<String> text(Span span) {
@@ -82,10 +87,15 @@ final class PolicyPeriods {
                             span.scans.size(),
                             policy.profiles().isEmpty() ? "not stored" : String.join(", ", policy.profiles()),
                             policy.profiles().isEmpty() ? "not stored" : String.join("; ", policy.exemptions()),
-                            context.policyDigest().substring(0, Math.min(12, context.policyDigest().length())),
+                            context.policyDigest()
+                                    .substring(
+                                            0,
+                                            Math.min(12, context.policyDigest().length())),
                             context.limit().isEmpty() ? "all" : context.limit(),
                             text(span).map(fileByText::get).orElse("not stored"),
-                            span.previousDigest.map(digest -> changes(digest, span)).orElse(""));
+                            span.previousDigest
+                                    .map(digest -> changes(digest, span))
+                                    .orElse(""));
                 }));
     }
 

@@ -41,6 +41,9 @@ enum Result {
 
     /** Names the reason of a skip. */
     static String label(Finding finding) {
-        return finding.reason().filter(reason -> of(finding) == SKIPPED).map(SkipReason::label).orElse(of(finding).label());
+        return finding.reason()
+                .filter(reason -> of(finding) == SKIPPED)
+                .map(SkipReason::label)
+                .orElse(of(finding).label());
     }
 }

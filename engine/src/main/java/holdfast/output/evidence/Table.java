@@ -68,7 +68,8 @@ record Table(String name, List<String> columns, List<List<String>> rows) {
     /** Writes all rows, of which only the last ones are printed. */
     void writeAbridged(Html page) {
         if (rows.size() > PRINTED_ROWS) {
-            page.raw(Html.format("<p class=\"printed\">These are the last %d of %,d rows.</p>\n", PRINTED_ROWS, rows.size()));
+            page.raw(Html.format(
+                    "<p class=\"printed\">These are the last %d of %,d rows.</p>\n", PRINTED_ROWS, rows.size()));
         }
         write(page, rows.size() - PRINTED_ROWS);
     }

@@ -1,13 +1,13 @@
 package holdfast.output.notify;
 
-import holdfast.base.text.Clean;
-import holdfast.audit.result.Subjects;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Subjects;
 import holdfast.audit.result.WaiverReview;
+import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.model.policy.Waiver;
 import java.util.ArrayList;
@@ -167,7 +167,10 @@ public record Condition(
 
     /** Identifies a waiver by its check, nodes and subjects, so that a new expiry date does not make it a different waiver. */
     static Scope subject(Waiver waiver) {
-        return new Scope("waiver", "%s for %s".formatted(waiver.check(), String.join(", ", waiver.nodes())) + (waiver.isEntire() ? "" : " (" + Clean.line(waiver.scope(), 200) + ")"));
+        return new Scope(
+                "waiver",
+                "%s for %s".formatted(waiver.check(), String.join(", ", waiver.nodes()))
+                        + (waiver.isEntire() ? "" : " (" + Clean.line(waiver.scope(), 200) + ")"));
     }
 
     /** Returns the findings of a subject. */
@@ -224,15 +227,26 @@ public record Condition(
                         Optional.of(finding.severity()),
                         "unknown",
                         finding.message()));
-            case WAIVED -> finding.basis().waivers().stream()
-                    .filter(waiver -> waiver.isEntire() && !finding.undetermined())
-                    .filter(waiver -> waiver.subjects().isEmpty() || !Subjects.changeByThemselves(finding.check()))
-                    .findFirst()
-                    .map(waiver -> new Condition(Kind.WAIVED, subject, finding.check(), Optional.of(finding.severity()), FailureState.of(finding),
-                            "%s (the entire check is waived %s)".formatted(finding.message(), Waiver.describe(List.of(waiver)))));
+            case WAIVED ->
+                finding.basis().waivers().stream()
+                        .filter(waiver -> waiver.isEntire() && !finding.undetermined())
+                        .filter(waiver -> waiver.subjects().isEmpty() || !Subjects.changeByThemselves(finding.check()))
+                        .findFirst()
+                        .map(waiver -> new Condition(
+                                Kind.WAIVED,
+                                subject,
+                                finding.check(),
+                                Optional.of(finding.severity()),
+                                FailureState.of(finding),
+                                "%s (the entire check is waived %s)"
+                                        .formatted(finding.message(), Waiver.describe(List.of(waiver)))));
             // Remember that there is no fault, so that the first one is reported.
-case PASS, SKIP -> run.waivers().stream().anyMatch(review -> review.waiver().isEntire() && review.waiver().isAbout(finding.check()))
- ? Optional.of(new Condition(Kind.WAIVED, subject, finding.check(), Optional.empty(), "", "")) : Optional.empty();
+            case PASS, SKIP ->
+                run.waivers().stream()
+                                .anyMatch(review -> review.waiver().isEntire()
+                                        && review.waiver().isAbout(finding.check()))
+                        ? Optional.of(new Condition(Kind.WAIVED, subject, finding.check(), Optional.empty(), "", ""))
+                        : Optional.empty();
         };
     }
 }

@@ -114,15 +114,23 @@ record EventLines(List<Event> events, Map<Event, Event> causes) {
                 .toList();
         return "%s%s: %s%s%s%s"
                 .formatted(
-severity(event),
+                        severity(event),
                         Clean.line(Plural.list(names, isShort ? 3 : 12), 400),
                         event.description(),
                         event.check().isEmpty() ? "" : ": " + Clean.line(event.check(), 80),
-                        isShort || event.message().isEmpty() ? "" : ": " + Clean.line(event.message(), event.change() == Notification.Change.CHANGED ? 900 : 300),
+                        isShort || event.message().isEmpty()
+                                ? ""
+                                : ": "
+                                        + Clean.line(
+                                                event.message(),
+                                                event.change() == Notification.Change.CHANGED ? 900 : 300),
                         consequences.isEmpty() ? "" : "; also causes: " + Plural.list(consequences, 12));
     }
 
     static String severity(Event event) {
-        return event.severity().filter(severity -> event.isWorse()).map(severity -> severity.label().toUpperCase(Locale.ROOT) + " ").orElse("");
+        return event.severity()
+                .filter(severity -> event.isWorse())
+                .map(severity -> severity.label().toUpperCase(Locale.ROOT) + " ")
+                .orElse("");
     }
 }

@@ -6,7 +6,6 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Plural;
-import holdfast.model.policy.Waiver;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +32,19 @@ final class FailureChanges {
     boolean hasChanged(Condition now, String former) {
         String before = FailureState.fingerprint(former);
         String after = FailureState.fingerprint(now.state());
-        return Fingerprint.areComparable(before, after) ? !before.equals(after) || (!former.equals(now.state()) && change(now, former).hasNewFault()) : otherSeverity(now, former).isPresent();
+        return Fingerprint.areComparable(before, after)
+                ? !before.equals(after)
+                        || (!former.equals(now.state()) && change(now, former).hasNewFault())
+                : otherSeverity(now, former).isPresent();
     }
 
     Notification.Detail detail(Condition now, String former) {
         FaultChange change = change(now, former);
-        if (!change.isKnown() || change.hasNewFault() || otherSeverity(now, former).filter(old -> old.compareTo(now.severity().orElse(old)) < 0).isPresent()) {
+        if (!change.isKnown()
+                || change.hasNewFault()
+                || otherSeverity(now, former)
+                        .filter(old -> old.compareTo(now.severity().orElse(old)) < 0)
+                        .isPresent()) {
             return Notification.Detail.NONE;
         }
         return change.isImprovement() ? Notification.Detail.IMPROVED : Notification.Detail.SAME_FAULTS;
@@ -49,9 +55,17 @@ final class FailureChanges {
         FaultChange change = change(now, former);
         String values = change.isKnown()
                 ? change.describe()
-                : notified(now, former).map(Finding::message).filter(old -> !old.equals(now.message())).map("was: "::concat)
+                : notified(now, former)
+                        .map(Finding::message)
+                        .filter(old -> !old.equals(now.message()))
+                        .map("was: "::concat)
                         .orElse("the earlier values were not recorded");
-        return Stream.of(otherSeverity(now, former).map(old -> "the severity was " + old.label()).orElse(""), values, "result: " + now.message())
+        return Stream.of(
+                        otherSeverity(now, former)
+                                .map(old -> "the severity was " + old.label())
+                                .orElse(""),
+                        values,
+                        "result: " + now.message())
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
     }
@@ -62,7 +76,8 @@ final class FailureChanges {
      * @param notified the state that the channel has for this check, if any
      */
     Optional<String> underWaiver(Condition now, Optional<String> notified) {
-        return notified.or(() -> lastSeen(now).map(old -> old.failing() && !old.undetermined() ? FailureState.of(old) : ""))
+        return notified.or(() ->
+                        lastSeen(now).map(old -> old.failing() && !old.undetermined() ? FailureState.of(old) : ""))
                 .flatMap(former -> {
                     FaultChange change = change(now, former);
                     if (!former.isEmpty() && !change.isKnown()) {
@@ -106,7 +121,10 @@ final class FailureChanges {
     private Map<String, Finding> earlier() {
         if (earlier == null) {
             Map<String, Finding> found = new HashMap<>();
-            runs().stream().flatMap(Run::findings).filter(Finding::failing).forEach(finding -> found.put(finding.check() + finding.fingerprint(), finding));
+            runs().stream()
+                    .flatMap(Run::findings)
+                    .filter(Finding::failing)
+                    .forEach(finding -> found.put(finding.check() + finding.fingerprint(), finding));
             earlier = found;
         }
         return earlier;

@@ -17,8 +17,12 @@ final class FailureState {
 
     static String of(Finding finding) {
         StringBuilder state = new StringBuilder(finding.fingerprint());
-        finding.basis().subjects().forEach(subject -> state.append('\n').append(SUBJECT).append(subject));
-        finding.basis().details().forEach(detail -> state.append('\n').append(DETAIL).append(detail));
+        finding.basis()
+                .subjects()
+                .forEach(subject -> state.append('\n').append(SUBJECT).append(subject));
+        finding.basis()
+                .details()
+                .forEach(detail -> state.append('\n').append(DETAIL).append(detail));
         return state.toString();
     }
 
@@ -32,6 +36,9 @@ final class FailureState {
     }
 
     private static List<String> values(String state, String mark) {
-        return state.lines().filter(line -> line.startsWith(mark)).map(line -> line.substring(mark.length())).toList();
+        return state.lines()
+                .filter(line -> line.startsWith(mark))
+                .map(line -> line.substring(mark.length()))
+                .toList();
     }
 }

@@ -1,6 +1,5 @@
 package holdfast.output.notify;
 
-import java.util.stream.Collectors;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
@@ -10,11 +9,11 @@ import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -130,15 +129,26 @@ public record Notice(
         }
         Notification.Event worst = new EventLines(events, causes).root(events.getFirst());
         Map<Boolean, List<Notification.Event>> same = events.stream()
-                .collect(Collectors.partitioningBy(event -> event.check().equals(worst.check()) && event.isLike(worst) && event.severity().equals(worst.severity())));
+                .collect(Collectors.partitioningBy(event -> event.check().equals(worst.check())
+                        && event.isLike(worst)
+                        && event.severity().equals(worst.severity())));
         List<String> names = same.getOrDefault(true, List.of()).stream()
-                .filter(event -> event.kind() != Condition.Kind.RUN_FAILED && event.kind() != Condition.Kind.MAINTENANCE)
-                .map(event -> Clean.line(event.subject().displayName(), 60)).toList();
+                .filter(event ->
+                        event.kind() != Condition.Kind.RUN_FAILED && event.kind() != Condition.Kind.MAINTENANCE)
+                .map(event -> Clean.line(event.subject().displayName(), 60))
+                .toList();
         Map<String, Integer> others = new LinkedHashMap<>();
         same.getOrDefault(false, List.of()).forEach(event -> others.merge(event.description(), 1, Integer::sum));
         return "holdfast: " + EventLines.severity(worst) + worst.description()
-                + (names.isEmpty() ? "" : ": " + (worst.check().isEmpty() ? "" : Clean.line(worst.check(), 80) + " on ") + Plural.list(names, 2))
-                + (others.isEmpty() ? "" : others.entrySet().stream().map(other -> other.getValue() + " " + other.getKey()).collect(Collectors.joining(", ", " (also ", ")")));
+                + (names.isEmpty()
+                        ? ""
+                        : ": " + (worst.check().isEmpty() ? "" : Clean.line(worst.check(), 80) + " on ")
+                                + Plural.list(names, 2))
+                + (others.isEmpty()
+                        ? ""
+                        : others.entrySet().stream()
+                                .map(other -> other.getValue() + " " + other.getKey())
+                                .collect(Collectors.joining(", ", " (also ", ")")));
     }
 
     /** Returns the human-readable text: the headline, a line for each of the first events, and the origin. */

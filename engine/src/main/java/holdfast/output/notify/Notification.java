@@ -1,13 +1,12 @@
 package holdfast.output.notify;
 
-import holdfast.model.policy.Waiver;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.result.Finding;
-import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
+import holdfast.model.policy.Waiver;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -44,7 +43,9 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
     public Map<String, String> withoutEvents(Map<String, String> before) {
         Map<String, String> kept = new LinkedHashMap<>(conditions);
         for (Event event : events) {
-            String former = event.kind() == Condition.Kind.WAIVED ? before.getOrDefault(event.key(), "") : before.get(event.key());
+            String former = event.kind() == Condition.Kind.WAIVED
+                    ? before.getOrDefault(event.key(), "")
+                    : before.get(event.key());
             if (former == null) {
                 kept.remove(event.key());
             } else {
@@ -73,8 +74,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         NONE,
         /** A changed failure has only lost faults. */
         IMPROVED,
- /** A changed failure has the same faults, with other values. */
- SAME_FAULTS,
+        /** A changed failure has the same faults, with other values. */
+        SAME_FAULTS,
         /** A failure is accepted by an exemption instead of a waiver. */
         EXEMPTED,
         /** A condition has ended because its check is skipped. */
@@ -95,20 +96,29 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             String check,
             Optional<Severity> severity,
             Set<Topic> topics,
-            String message, Detail detail) {
+            String message,
+            Detail detail) {
 
         public Event {
             topics = topics.isEmpty() ? EnumSet.noneOf(Topic.class) : EnumSet.copyOf(topics);
         }
 
-        public Event(Change change, Condition.Kind kind, Condition.Scope subject, String check, Optional<Severity> severity, Set<Topic> topics, String message) {
+        public Event(
+                Change change,
+                Condition.Kind kind,
+                Condition.Scope subject,
+                String check,
+                Optional<Severity> severity,
+                Set<Topic> topics,
+                String message) {
             this(change, kind, subject, check, severity, topics, message, Detail.NONE);
         }
 
         /** This text is part of notice ids, also of those that an older version failed to deliver. */
         @Override
         public String toString() {
-            return "Event[change=%s, kind=%s, subject=%s, check=%s, severity=%s, topics=%s, message=%s]".formatted(change, kind, subject, check, severity, topics, message);
+            return "Event[change=%s, kind=%s, subject=%s, check=%s, severity=%s, topics=%s, message=%s]"
+                    .formatted(change, kind, subject, check, severity, topics, message);
         }
 
         boolean isLike(Event other) {
@@ -151,14 +161,16 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
 
         private String plainDescription() {
             return switch (kind) {
-                case FAILING -> switch (change) {
+                case FAILING ->
+                    switch (change) {
                         case BEGAN -> "newly failing";
                         case CHANGED -> "changed";
                         case ENDED -> "no longer failing";
                         case ACCEPTED -> "waived";
                     };
                 case WAIVED -> "new fault under a waiver";
-                case UNTOLD -> switch (change) {
+                case UNTOLD ->
+                    switch (change) {
                         case BEGAN, CHANGED -> "now unknown";
                         case ENDED -> "no longer unknown";
                         case ACCEPTED -> "waived";
@@ -223,12 +235,15 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         return new Notification(sorted(events), after);
     }
 
-    private static Optional<Event> event(Condition now, Map<String, String> before, FailureChanges failures, boolean hasBaseline) {
+    private static Optional<Event> event(
+            Condition now, Map<String, String> before, FailureChanges failures, boolean hasBaseline) {
         String former = before.get(now.key());
         if (now.kind() == Condition.Kind.WAIVED) {
             // A newly waived failure is reported as such, and here only if it also has a further fault.
             String unwaived = before.get(new Condition.Key(Condition.Kind.FAILING, now.subject(), now.check()).text());
-            return now.state().isEmpty() || (unwaived != null && FailureState.basis(unwaived).subjects().isEmpty())
+            return now.state().isEmpty()
+                            || (unwaived != null
+                                    && FailureState.basis(unwaived).subjects().isEmpty())
                     ? Optional.empty()
                     : failures.underWaiver(now, Optional.ofNullable(unwaived == null ? former : unwaived))
                             .map(message -> began(now, Change.CHANGED, hasBaseline, message, Detail.NONE));
@@ -237,10 +252,13 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             return Optional.of(began(now, Change.BEGAN, hasBaseline, now.message(), Detail.NONE));
         }
         if (now.kind() != Condition.Kind.FAILING) {
-            return former.equals(now.state()) ? Optional.empty() : Optional.of(began(now, Change.CHANGED, hasBaseline, now.message(), Detail.NONE));
+            return former.equals(now.state())
+                    ? Optional.empty()
+                    : Optional.of(began(now, Change.CHANGED, hasBaseline, now.message(), Detail.NONE));
         }
         return failures.hasChanged(now, former)
-                ? Optional.of(began(now, Change.CHANGED, hasBaseline, failures.describe(now, former), failures.detail(now, former)))
+                ? Optional.of(began(
+                        now, Change.CHANGED, hasBaseline, failures.describe(now, former), failures.detail(now, former)))
                 : Optional.empty();
     }
 
@@ -302,7 +320,9 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                             && run.checks().contains(key.check())
                             && !unknown.contains(key.subject() + "\n" + key.check());
                     if (evaluated && key.kind() == Condition.Kind.WAIVED) {
-                        yield finding(key, run).filter(Finding::undetermined).isPresent() ? ConditionStatus.NOT_KNOWN : ConditionStatus.GONE;
+                        yield finding(key, run).filter(Finding::undetermined).isPresent()
+                                ? ConditionStatus.NOT_KNOWN
+                                : ConditionStatus.GONE;
                     }
                     yield evaluated ? ConditionStatus.ENDED : ConditionStatus.NOT_KNOWN;
                 }
@@ -358,7 +378,9 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 condition.subject(),
                 condition.check(),
                 condition.severity(),
-                topics, message, detail);
+                topics,
+                message,
+                detail);
     }
 
     private static Event ended(Condition.Key key, Run run) {
@@ -378,19 +400,27 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 Optional.empty(),
                 EnumSet.of(topic),
                 accepted.or(() -> unchecked).orElse(""),
-                finding.flatMap(Finding::exemption).isPresent() ? Detail.EXEMPTED : unchecked.isPresent() ? Detail.UNCHECKED : Detail.NONE);
+                finding.flatMap(Finding::exemption).isPresent()
+                        ? Detail.EXEMPTED
+                        : unchecked.isPresent() ? Detail.UNCHECKED : Detail.NONE);
     }
 
     private static Optional<Finding> finding(Condition.Key key, Run run) {
-        return Condition.findings(run, key.subject()).filter(finding -> finding.check().equals(key.check())).findFirst();
+        return Condition.findings(run, key.subject())
+                .filter(finding -> finding.check().equals(key.check()))
+                .findFirst();
     }
 
     /** Describes the waiver that covers a failure or renews an expired waiver; empty if the condition simply ended. */
     private static Optional<String> accepted(Condition.Key key, Run run) {
         return switch (key.kind()) {
-            case FAILING, UNTOLD -> finding(key, run).flatMap(finding -> finding.status() == Finding.Status.WAIVED
-                    ? Optional.of(Waiver.describe(finding.basis().waivers()) + (finding.undetermined() ? "; the result is unknown" : ""))
-                    : finding.exemption().map(exemption -> "%s (%s)".formatted(Verdict.EXEMPTED, exemption)));
+            case FAILING, UNTOLD ->
+                finding(key, run)
+                        .flatMap(finding -> finding.status() == Finding.Status.WAIVED
+                                ? Optional.of(Waiver.describe(finding.basis().waivers())
+                                        + (finding.undetermined() ? "; the result is unknown" : ""))
+                                : finding.exemption()
+                                        .map(exemption -> "%s (%s)".formatted(Verdict.EXEMPTED, exemption)));
             case WAIVER_EXPIRED ->
                 run.waivers().stream()
                         .filter(review -> review.state() != WaiverReview.State.EXPIRED)
@@ -405,7 +435,9 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
 
     private static List<Event> sorted(List<Event> events) {
         return events.stream()
-                .sorted(Comparator.comparingInt(Event::rank).reversed().thenComparing(Event::change)
+                .sorted(Comparator.comparingInt(Event::rank)
+                        .reversed()
+                        .thenComparing(Event::change)
                         .thenComparing(Event::kind))
                 .toList();
     }

@@ -40,9 +40,12 @@ final class ComplianceTables {
     /** Writes the score of the fleet and what it lacks. */
     static void score(Html page, Assessment assessment, int names) {
         page.raw("<p><strong>Score for ")
-                .text(assessment.versions().isEmpty()
-                        ? assessment.family()
-                        : assessment.versions().stream().map(version -> version.framework().title()).collect(Collectors.joining(" and ")))
+                .text(
+                        assessment.versions().isEmpty()
+                                ? assessment.family()
+                                : assessment.versions().stream()
+                                        .map(version -> version.framework().title())
+                                        .collect(Collectors.joining(" and ")))
                 .raw(":</strong> ")
                 .text(assessment.summary())
                 .raw(".");
@@ -67,9 +70,7 @@ final class ComplianceTables {
     /** Writes the section for a framework without a score. */
     void evidence(Run run, Framework framework) {
         page.section("evidence-" + framework.name(), "Evidence for " + framework.title());
-        page.raw("<p class=\"soft\">")
-                .text(framework.notice())
-                .raw("</p>\n");
+        page.raw("<p class=\"soft\">").text(framework.notice()).raw("</p>\n");
         table(framework.name(), List.of("Control", "Topic", "Checks, with their worst result"), false);
         for (ControlEvidence evidence : ControlEvidence.of(run, framework)) {
             row(evidence.control().number());
@@ -79,11 +80,12 @@ final class ComplianceTables {
                     .text(evidence.control().reason())
                     .raw("</small></td><td>");
             // A title states the wanted state, so it must never appear without its result.
-            evidence.checks().forEach((status, checks) -> checks.forEach(id -> {
-                page.raw("<div><span class=\"mark " + mark(status) + "\">" + status.displayName() + "</span> ");
-                check(id, titles.getOrDefault(id, id));
-                page.raw("</div>");
-            }));
+            evidence.checks()
+                    .forEach((status, checks) -> checks.forEach(id -> {
+                        page.raw("<div><span class=\"mark " + mark(status) + "\">" + status.displayName() + "</span> ");
+                        check(id, titles.getOrDefault(id, id));
+                        page.raw("</div>");
+                    }));
             page.raw("</td></tr>\n");
         }
         page.raw("</tbody></table></div>\n<p>")
@@ -173,7 +175,9 @@ final class ComplianceTables {
 
     private void check(String id, String text) {
         Integer anchor = anchors.get(id);
-        page.raw(anchor == null ? "" : "<a href=\"#c" + anchor + "\">").text(text, 300).raw(anchor == null ? "" : "</a>");
+        page.raw(anchor == null ? "" : "<a href=\"#c" + anchor + "\">")
+                .text(text, 300)
+                .raw(anchor == null ? "" : "</a>");
     }
 
     private static String mark(ControlStatus status) {

@@ -73,8 +73,7 @@ final class FindingList {
     private void passing(List<Integer> numbers) {
         page.raw("<details class=\"fold quiet passing\" open><summary>")
                 .text(Html.format(
-                        "%,d %s passed or skipped",
-                        numbers.size(), Plural.of(numbers.size(), "check", "checks")))
+                        "%,d %s passed or skipped", numbers.size(), Plural.of(numbers.size(), "check", "checks")))
                 .raw("</summary>\n");
         page.table("Passed checks");
         page.raw("<thead><tr><th scope=\"col\">Check</th><th scope=\"col\">Result</th><th scope=\"col\">Nodes</th>"
@@ -101,8 +100,12 @@ final class FindingList {
                             .raw("</code></th>");
                 }
                 page.raw("<td><span class=\"mark " + mark + "\"><span aria-hidden=\"true\">"
-                                + HeatMap.symbol(HtmlReport.appearance(finding)) + "</span>" + finding.reason().map(reason -> " " + reason.label()).orElse("")
- + "</span> <span class=\"message\">").text(finding.message(), limit(1000))
+                                + HeatMap.symbol(HtmlReport.appearance(finding)) + "</span>"
+                                + finding.reason()
+                                        .map(reason -> " " + reason.label())
+                                        .orElse("")
+                                + "</span> <span class=\"message\">")
+                        .text(finding.message(), limit(1000))
                         .raw("</span>");
                 observed(group);
                 page.raw("</td><td class=\"where\">");
@@ -210,9 +213,7 @@ final class FindingList {
         int skip = check.count(Finding.Status.SKIP);
         return pass == 0
                 ? Html.format("Skipped: %,d", skip)
-                : skip == 0
-                        ? Html.format("Passed: %,d", pass)
-                        : Html.format("Passed: %,d; skipped: %,d", pass, skip);
+                : skip == 0 ? Html.format("Passed: %,d", pass) : Html.format("Passed: %,d; skipped: %,d", pass, skip);
     }
 
     private void about(CheckPage about) {
@@ -239,7 +240,9 @@ final class FindingList {
                         + HtmlReport.label(finding) + severity(finding) + "</span> <span class=\"message\">")
                 .text(finding.message(), limit(1000))
                 .raw("</span></h4>\n");
-        finding.waiver().filter(waiver -> finding.waiverExpired()).ifPresent(waiver -> waiver(waiver, /* expired= */ true));
+        finding.waiver()
+                .filter(waiver -> finding.waiverExpired())
+                .ifPresent(waiver -> waiver(waiver, /* expired= */ true));
         finding.basis().waivers().forEach(waiver -> waiver(waiver, /* expired= */ false));
         for (int i = 0; i < group.cases().size(); i++) {
             if (i == EXPANDED_CASES) {

@@ -74,8 +74,9 @@ public final class Html {
 
     /** Opens a section. The caller closes it. */
     public void section(String id, String title) {
-        raw("<section id=\"" + id + "\" aria-labelledby=\"" + id + "-h\">\n<h2 id=\"" + id + "-h\" tabindex=\"-1\">"
-                ).text(title).raw("</h2>\n");
+        raw("<section id=\"" + id + "\" aria-labelledby=\"" + id + "-h\">\n<h2 id=\"" + id + "-h\" tabindex=\"-1\">")
+                .text(title)
+                .raw("</h2>\n");
     }
 
     /** Opens a table in its own keyboard-scrollable box. */

@@ -34,7 +34,8 @@ final class HtmlSummary {
     private record Action(Finding worst, List<String> subjects, Set<Resolution> resolutions) {}
 
     HtmlSummary(Html page, ReportModel report, FindingGroups cases) {
-        this.anchors = cases.checks().stream().map(FindingGroups.CheckFindings::id).toList();
+        this.anchors =
+                cases.checks().stream().map(FindingGroups.CheckFindings::id).toList();
         this.page = page;
         this.report = report;
         this.run = report.run();
@@ -135,8 +136,9 @@ final class HtmlSummary {
                 .text(steps.isEmpty() ? "Nothing." : String.join(" ", steps))
                 .raw("</p>\n");
         if (!failures.isEmpty()) {
-            page.raw("<table class=\"cards actions\"><thead><tr><th scope=\"col\">Severity</th><th scope=\"col\">Problem</th>"
-                    + "<th scope=\"col\">Where</th><th scope=\"col\">Resolution</th></tr></thead>\n<tbody>");
+            page.raw(
+                    "<table class=\"cards actions\"><thead><tr><th scope=\"col\">Severity</th><th scope=\"col\">Problem</th>"
+                            + "<th scope=\"col\">Where</th><th scope=\"col\">Resolution</th></tr></thead>\n<tbody>");
             failures.stream().limit(ACTIONS).forEach(this::row);
             page.raw("</tbody></table>\n");
         }
@@ -149,8 +151,9 @@ final class HtmlSummary {
                 // A consequence of another failure needs no action of its own.
                 if (finding.status() == Finding.Status.FAIL
                         && Causes.causeOf(finding, subject.findings()).isEmpty()) {
-                    Action known =
-                            byCheck.computeIfAbsent(finding.check(), check -> new Action(finding, new ArrayList<>(), EnumSet.noneOf(Resolution.class)));
+                    Action known = byCheck.computeIfAbsent(
+                            finding.check(),
+                            check -> new Action(finding, new ArrayList<>(), EnumSet.noneOf(Resolution.class)));
                     finding.resolution().ifPresent(known.resolutions()::add);
                     known.subjects().add(subject.cluster() ? "cluster " + subject.label() : subject.label());
                     if (finding.severity().compareTo(known.worst().severity()) > 0) {

@@ -191,8 +191,7 @@ final class JunitReport {
                         body(finding));
             case UNKNOWN ->
                 new Case(finding.check(), Outcome.ERROR, "unknown", "unknown: " + finding.message(), body(finding));
-            case SKIP ->
-                new Case(finding.check(), Outcome.SKIPPED, "", finding.explained(), body(finding));
+            case SKIP -> new Case(finding.check(), Outcome.SKIPPED, "", finding.explained(), body(finding));
             case WAIVED ->
                 new Case(
                         finding.check(),

@@ -418,8 +418,7 @@ final class OscalReport {
         ObjectNode observation = JsonMapper.shared().createObjectNode();
         observation.put("uuid", uuid);
         observation.put("title", markup(check) + ": " + status.label());
-        observation.put(
-                "description", status == Finding.Status.PASS ? "The check passed." : "The check was skipped.");
+        observation.put("description", status == Finding.Status.PASS ? "The check passed." : "The check was skipped.");
         observed(observation, "control-objective", sameStatus);
         List<String> messages = sameStatus.stream()
                 .map(evaluated -> evaluated.finding().explained())

@@ -1,7 +1,6 @@
 package holdfast.output.report;
 
 import holdfast.audit.check.Severity;
-import holdfast.audit.drift.Difference;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
@@ -158,7 +157,7 @@ final class PrometheusReport {
 
     private void drift(Drift drift) {
         Metric kinds = metric("holdfast_drift_differences", "Differences from the earlier run, by kind.");
-drift.counts().forEach((kind, count) -> kinds.add(Map.of("kind", kind), count));
+        drift.counts().forEach((kind, count) -> kinds.add(Map.of("kind", kind), count));
         kinds.write();
         metric(
                         "holdfast_drift_since_timestamp_seconds",

@@ -113,6 +113,8 @@ final class SarifTaxonomies {
 
     private static void counts(ObjectNode json, Score score) {
         ObjectNode counts = json.putObject("counts");
-        score.statuses().forEach(status -> counts.put(status.label(), counts.path(status.label()).asLong(0) + score.count(status)));
+        score.statuses()
+                .forEach(status ->
+                        counts.put(status.label(), counts.path(status.label()).asLong(0) + score.count(status)));
     }
 }

@@ -31,7 +31,8 @@ final class Entries {
         this.connection = connection;
     }
 
-    ChainEntry insert(Run run, ChainEntry.Kind kind, Optional<JournalEnd> journal, String policy) throws SQLException, StoreException {
+    ChainEntry insert(Run run, ChainEntry.Kind kind, Optional<JournalEnd> journal, String policy)
+            throws SQLException, StoreException {
         if (Sql.number(
                         connection,
                         "SELECT count(*) FROM entry WHERE run = ? AND kind IN ('run', 'operation')",

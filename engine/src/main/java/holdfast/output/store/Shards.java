@@ -106,7 +106,8 @@ public final class Shards {
      * @return the run; empty if a shard is missing or another shard has already added it
      * @throws StoreException if the database cannot be written, in which case the parts are retained
      */
-    public Optional<Joined> join(ShardRound round, Function<List<Run>, Run> merged, String policy, Instant now) throws StoreException {
+    public Optional<Joined> join(ShardRound round, Function<List<Run>, Run> merged, String policy, Instant now)
+            throws StoreException {
         Run[] mergedRun = new Run[1];
         Optional<ChainEntry> added = transactions.writing("written", () -> {
             if (!missing(round, now).isEmpty()) {
@@ -120,8 +121,13 @@ public final class Shards {
             mergedRun[0] = merged.apply(parts);
             ShardParts.remove(connection, round);
             // A shard knows the policy of all hosts. It is the run's only if the shards agree on it.
-            boolean agree = parts.stream().map(part -> part.context().policyDigest()).distinct().count() == 1;
-            return Optional.of(entries.insert(mergedRun[0], ChainEntry.Kind.RUN, Optional.empty(), agree ? policy : ""));
+            boolean agree = parts.stream()
+                            .map(part -> part.context().policyDigest())
+                            .distinct()
+                            .count()
+                    == 1;
+            return Optional.of(
+                    entries.insert(mergedRun[0], ChainEntry.Kind.RUN, Optional.empty(), agree ? policy : ""));
         });
         if (added.isEmpty()) {
             return Optional.empty();

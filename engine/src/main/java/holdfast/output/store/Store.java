@@ -148,10 +148,13 @@ public final class Store implements AutoCloseable {
                         run.checks(),
                         List.of(),
                         List.of()),
-                ChainEntry.Kind.OPERATION, journal, "");
+                ChainEntry.Kind.OPERATION,
+                journal,
+                "");
     }
 
-    private StoredRun add(Run run, ChainEntry.Kind kind, Optional<JournalEnd> journal, String policy) throws StoreException {
+    private StoredRun add(Run run, ChainEntry.Kind kind, Optional<JournalEnd> journal, String policy)
+            throws StoreException {
         entries.validateId(run.id());
         ChainEntry added = transactions.writing("written", () -> entries.insert(run, kind, journal, policy));
         chainHead.record(added.seq(), added.digest());

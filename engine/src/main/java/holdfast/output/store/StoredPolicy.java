@@ -42,6 +42,8 @@ final class StoredPolicy {
                     List.<Object>of(HexFormat.of().parseHex(digest)),
                     row -> found.add(new String(row.getBytes(1), StandardCharsets.UTF_8)));
         }
-        return found.stream().filter(text -> Digests.sha256(text).equals(digest)).findFirst();
+        return found.stream()
+                .filter(text -> Digests.sha256(text).equals(digest))
+                .findFirst();
     }
 }

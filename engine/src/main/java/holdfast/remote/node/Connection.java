@@ -40,9 +40,9 @@ public interface Connection extends AutoCloseable {
     }
 
     /** Whether a {@code ProxyCommand} carries the connection. */
- default boolean isTunneled() {
- return false;
- }
+    default boolean isTunneled() {
+        return false;
+    }
 
     /** What the server offered in the key exchange; empty for this machine. */
     default Optional<OfferedAlgorithms> offered() {

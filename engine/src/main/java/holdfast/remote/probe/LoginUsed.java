@@ -20,7 +20,8 @@ public record LoginUsed(
         boolean byKey,
         Optional<String> key,
         Optional<OfferedAlgorithms> offered,
-        List<String> refusedKeys, boolean isTunneled) {
+        List<String> refusedKeys,
+        boolean isTunneled) {
 
     public LoginUsed(String user, boolean byKey, Optional<String> key, Optional<OfferedAlgorithms> offered) {
         this(user, byKey, key, offered, List.of(), false);

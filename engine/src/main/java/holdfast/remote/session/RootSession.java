@@ -227,7 +227,8 @@ public final class RootSession implements AutoCloseable {
                 connection.byKey(),
                 connection.key(),
                 connection.offered(),
-                connection.refusedKeys(), connection.isTunneled());
+                connection.refusedKeys(),
+                connection.isTunneled());
     }
 
     /** See {@link Connection#publicKey}. */

@@ -43,8 +43,7 @@ final class DeviationAndWarningTest {
                 .runCases()
                 .getFirst();
         assertThat(result.actual()).isEqualTo(expected);
-        assertThat(result.message().equals("deviation: the node is a router"))
-                .isEqualTo(expected.equals("skip"));
+        assertThat(result.message().equals("deviation: the node is a router")).isEqualTo(expected.equals("skip"));
     }
 
     @ParameterizedTest

@@ -10,7 +10,6 @@ import static holdfast.output.report.FrameworkSamples.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import holdfast.audit.check.Verdict;
 import holdfast.audit.framework.Control;
 import holdfast.audit.result.Finding.Status;
 import java.util.List;
@@ -116,7 +115,8 @@ final class AssessmentTest {
 
     @Test
     void nodeWithoutFrameworkInItsPolicyIsLeftOut() {
-        Assessment fleet = of(mixed(node("other", "13", finding("cis.a", Status.SKIP, "the framework is not selected for this node"))));
+        Assessment fleet = of(mixed(
+                node("other", "13", finding("cis.a", Status.SKIP, "the framework is not selected for this node"))));
         assertThat(fleet.summary()).startsWith("71% on 3 nodes");
     }
 

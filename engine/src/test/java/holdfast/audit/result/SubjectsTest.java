@@ -1,11 +1,12 @@
 package holdfast.audit.result;
 
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.model.policy.Waiver;
 import java.time.LocalDate;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import static org.assertj.core.api.Assertions.assertThat;
-import holdfast.model.policy.Waiver;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class SubjectsTest {
@@ -24,7 +25,13 @@ final class SubjectsTest {
             firewall.exposure     | open-to-networks=TCP 80 nginx               | open-to-internet=TCP 80 nginx                   | false
             """)
     void waiverCoversOnlyTheSameOrASmallerFault(String check, String accepted, String later, boolean isCovered) {
-        Waiver waiver = new Waiver(check, List.of("*"), "r", "o", LocalDate.MAX, of(check, accepted).faults());
+        Waiver waiver = new Waiver(
+                check,
+                List.of("*"),
+                "r",
+                "o",
+                LocalDate.MAX,
+                of(check, accepted).faults());
 
         assertThat(of(check, later).under(List.of(waiver)).open().isEmpty()).isEqualTo(isCovered);
     }
@@ -37,9 +44,11 @@ final class SubjectsTest {
     @Test
     void changedExpiryIsShownAsDates() {
         Basis before = of("access.root-tokens", "root-token=expire=0;subject=t").under(List.of());
-        Basis after = of("access.root-tokens", "root-token=expire=86400;subject=t").under(List.of());
+        Basis after =
+                of("access.root-tokens", "root-token=expire=86400;subject=t").under(List.of());
 
-        assertThat(new FaultChange(before, after).describe()).isEqualTo("was: t expire=never; now: t expire=1970-01-02T00:00:00Z");
+        assertThat(new FaultChange(before, after).describe())
+                .isEqualTo("was: t expire=never; now: t expire=1970-01-02T00:00:00Z");
     }
 
     private static Subjects of(String check, String entry) {

@@ -56,8 +56,12 @@ final class AssessorTest {
     private final IdentityHashMap<Policy, ProbePlan> plans = new IdentityHashMap<>();
     private Instant today = NOW;
     private final InstantSource clock = () -> today;
-    private final Findings findings =
-            new Findings(new Templates(getClass().getClassLoader()), clock.withZone(ZoneOffset.UTC), true, interner, new RefusalForecast(interner));
+    private final Findings findings = new Findings(
+            new Templates(getClass().getClassLoader()),
+            clock.withZone(ZoneOffset.UTC),
+            true,
+            interner,
+            new RefusalForecast(interner));
     private List<Check<?>> checks = List.of();
     private Assessor assessor = new Assessor(checks, POLICIES, findings);
 

@@ -47,8 +47,10 @@ final class ProxyStateTest {
         String script = ScriptFile.beside(KernelRules.class, "rules.pl");
         String command = Perl.command(script.substring(0, script.indexOf("command_section(\"addresses\"")));
 
-        String output = node.run(new ProbeCommand("rules", command, Duration.ofSeconds(9))).stdout();
+        String output = node.run(new ProbeCommand("rules", command, Duration.ofSeconds(9)))
+                .stdout();
 
-        assertThat(Sections.parse(output).text("proxy-states").orThrow().strip()).isEqualTo(state);
+        assertThat(Sections.parse(output).text("proxy-states").orThrow().strip())
+                .isEqualTo(state);
     }
 }

@@ -117,7 +117,7 @@ final class PolicyPages {
                 for (String key : PolicyKeys.WAIVER_KEYS) {
                     properties.put(key, key.equals("nodes") ? nodes : key.equals("expires") ? date : text);
                 }
-properties.put("subjects", nodes);
+                properties.put("subjects", nodes);
                 Map<String, Object> waiver = new LinkedHashMap<>();
                 waiver.put("type", "object");
                 waiver.put("additionalProperties", false);

@@ -42,11 +42,15 @@ class WaiverEditorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"two words", "'it''s' # why", "\"a \\\" b\"", "two\n      lines", ">-\n      two\n      lines"})
+    @ValueSource(
+            strings = {"two words", "'it''s' # why", "\"a \\\" b\"", "two\n      lines", ">-\n      two\n      lines"})
     void renewalReplacesOnlyTheValues(String reason) {
-        String text = "waivers:\n  - expires: 2020-01-01 # soon\n    check: time.skew\n    reason: %s\n    nodes: [pve1, '1']\n    owner: o\n".formatted(reason);
+        String text =
+                "waivers:\n  - expires: 2020-01-01 # soon\n    check: time.skew\n    reason: %s\n    nodes: [pve1, '1']\n    owner: o\n"
+                        .formatted(reason);
 
-        String renewed = WaiverEditor.renew(text, WaiverEditor.waivers(text).getFirst(), WAIVER).orElseThrow();
+        String renewed = WaiverEditor.renew(text, WaiverEditor.waivers(text).getFirst(), WAIVER)
+                .orElseThrow();
 
         assertThat(WaiverEditor.waivers(renewed)).containsExactly(WAIVER);
         assertThat(renewed).contains("expires: 2027-01-31 # soon", "[pve1, '1']");

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import holdfast.audit.check.ChecksVersion;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding.Status;
 import holdfast.model.proxmox.MigrationPrecondition.Disk;

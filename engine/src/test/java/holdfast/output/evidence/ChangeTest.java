@@ -19,17 +19,39 @@ final class ChangeTest {
     private static final String GRANT = "granted PVEAuditor on / to ann@pve until 2026-11-22T06:00:00Z";
 
     private static Entry planned(String target, String command) {
-        return new Entry.Planned(Instant.EPOCH, target, "pve1", List.of(), List.of(), false, List.of(),
-                List.of(new Entry.CommandChange(command, "a step", "", List.of())), List.of(), List.of());
+        return new Entry.Planned(
+                Instant.EPOCH,
+                target,
+                "pve1",
+                List.of(),
+                List.of(),
+                false,
+                List.of(),
+                List.of(new Entry.CommandChange(command, "a step", "", List.of())),
+                List.of(),
+                List.of());
     }
 
     @Test
     void grantNamesItsUserRoleAndReasonBeforeItsTimer(@TempDir Path state) throws JournalException {
         JournalDirectory runs = new JournalDirectory(state.resolve("runs"));
         try (Journal journal = runs.create(ID)) {
-            journal.add(new Entry.Started(Instant.EPOCH, ID, "access grant", false, "ops", "desk", "1",
-                    List.of("access", "grant", "--why", "INC-1"), List.of(), "", List.of(), List.of("pve1"),
-                    Optional.empty(), Optional.empty(), Optional.empty()));
+            journal.add(new Entry.Started(
+                    Instant.EPOCH,
+                    ID,
+                    "access grant",
+                    false,
+                    "ops",
+                    "desk",
+                    "1",
+                    List.of("access", "grant", "--why", "INC-1"),
+                    List.of(),
+                    "",
+                    List.of(),
+                    List.of("pve1"),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty()));
             journal.add(planned("pve1", "systemctl start timer"));
             journal.add(planned("cluster lab", "logger '" + GRANT + ": INC-1'"));
         }

@@ -24,7 +24,8 @@ final class EndStateTest {
             Control.Coverage coverage, EndState.Kind one, EndState.Kind other, String expected) {
         Control control = new Control("1", "Topic", coverage, "", List.of("a", "b"));
 
-        assertThat(EndState.of(control, /* hasScore= */ true, List.of(one.state(), other.state())).label())
+        assertThat(EndState.of(control, /* hasScore= */ true, List.of(one.state(), other.state()))
+                        .label())
                 .isEqualTo(expected);
     }
 }

@@ -45,7 +45,8 @@ final class FleetRecordTest {
         Finding finding =
                 FrameworkSamples.finding(CHECK, status, result == 'E' ? Verdict.EXEMPTED + " (key: value)" : "found");
         if (result == 'N') {
-            finding = FrameworkSamples.with(finding, Basis.of(Optional.of(SkipReason.NOTHING_TO_EXAMINE), Optional.empty()));
+            finding = FrameworkSamples.with(
+                    finding, Basis.of(Optional.of(SkipReason.NOTHING_TO_EXAMINE), Optional.empty()));
         }
         return result == 'X'
                 ? FrameworkSamples.unreachable(name).withFindings(List.of(finding))
@@ -191,8 +192,19 @@ final class FleetRecordTest {
 
     @ParameterizedTest
     @CsvSource({
-        "PP, passed", "FP, fixed", "FPF, open", "FW, waived", "WF, open", "FX, open", "PX, unknown", "PXP, passed",
-        "PU, unknown", "FE, exempted", "PN, nothing to examine", "FNN, no longer checked", "FS, no longer checked"
+        "PP, passed",
+        "FP, fixed",
+        "FPF, open",
+        "FW, waived",
+        "WF, open",
+        "FX, open",
+        "PX, unknown",
+        "PXP, passed",
+        "PU, unknown",
+        "FE, exempted",
+        "PN, nothing to examine",
+        "FNN, no longer checked",
+        "FS, no longer checked"
     })
     void stateIsThatOfTheEndOfThePeriod(String days, String expected) {
         scan(days);

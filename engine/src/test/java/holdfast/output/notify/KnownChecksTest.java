@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.CheckRegistry;
-import holdfast.audit.check.ChecksVersion;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.drift.Drift;

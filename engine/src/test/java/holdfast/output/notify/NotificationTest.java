@@ -262,7 +262,8 @@ class NotificationTest {
         Notification before = first(day(0, node("pve1", root(Status.FAIL), time(Status.PASS))));
         Notification after = next(day(1, node("pve1", root(Status.WAIVED), time(Status.FAIL))), before);
 
-        assertThat(Notice.of("s", Optional.empty(), "desk", Optional.empty(), after, Runs.START).text())
+        assertThat(Notice.of("s", Optional.empty(), "desk", Optional.empty(), after, Runs.START)
+                        .text())
                 .startsWith("holdfast: MEDIUM newly failing: time.skew on pve1 (also 1 waived)\n\n- MEDIUM pve1");
     }
 }

@@ -118,8 +118,22 @@ public final class FrameworkSamples {
     }
 
     public static Finding with(Finding finding, Basis basis) {
-        return new Finding(finding.check(), finding.title(), finding.severity(), finding.status(), finding.message(),
-                finding.expected(), finding.actual(), finding.evidence(), finding.advice(), finding.snippet(),
-                finding.remedy(), finding.waiver(), finding.fixable(), finding.fingerprint(), finding.triage(), Optional.of(basis));
+        return new Finding(
+                finding.check(),
+                finding.title(),
+                finding.severity(),
+                finding.status(),
+                finding.message(),
+                finding.expected(),
+                finding.actual(),
+                finding.evidence(),
+                finding.advice(),
+                finding.snippet(),
+                finding.remedy(),
+                finding.waiver(),
+                finding.fixable(),
+                finding.fingerprint(),
+                finding.triage(),
+                Optional.of(basis));
     }
 }

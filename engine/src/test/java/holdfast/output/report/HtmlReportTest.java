@@ -290,8 +290,15 @@ class HtmlReportTest {
     private static Run withBasis(Finding.Status status, Basis basis) {
         Finding finding = FrameworkSamples.finding("site.a", status, "found " + basis.subjects());
         Run sample = ReportSamples.reported().run();
-        return new Run(sample.id(), "scan", sample.startedAt(), sample.finishedAt(), sample.context(), List.of("site.a"),
-                List.of(FrameworkSamples.node("pve1", "13", FrameworkSamples.with(finding, basis))), List.of());
+        return new Run(
+                sample.id(),
+                "scan",
+                sample.startedAt(),
+                sample.finishedAt(),
+                sample.context(),
+                List.of("site.a"),
+                List.of(FrameworkSamples.node("pve1", "13", FrameworkSamples.with(finding, basis))),
+                List.of());
     }
 
     @Test
@@ -299,7 +306,8 @@ class HtmlReportTest {
         Run before = withBasis(Finding.Status.FAIL, Basis.of(List.of("ann", "bob"), List.of(), List.of()));
         Run after = withBasis(Finding.Status.FAIL, Basis.of(List.of("ann"), List.of(), List.of()));
 
-        Document page = page(new ReportModel(after, Optional.of(Drift.between(before, after, "")), List.of(), Map.of()));
+        Document page =
+                page(new ReportModel(after, Optional.of(Drift.between(before, after, "")), List.of(), Map.of()));
 
         assertThat(page.select("#changes .better").text()).contains("Improved");
         assertThat(page.select("#changes").text()).contains("no longer: bob");
@@ -308,7 +316,8 @@ class HtmlReportTest {
 
     @Test
     void passWithNothingToExamineIsNotGreen() {
-        Run run = withBasis(Finding.Status.PASS, Basis.of(Optional.of(SkipReason.NOTHING_TO_EXAMINE), Optional.empty()));
+        Run run =
+                withBasis(Finding.Status.PASS, Basis.of(Optional.of(SkipReason.NOTHING_TO_EXAMINE), Optional.empty()));
 
         Document page = page(new ReportModel(run, Optional.empty(), List.of(), Map.of()));
 

@@ -766,7 +766,8 @@ abstract class StoreContract {
         try (Store store = open()) {
             assertThat(store.shards().addPart(round, 3, part(3, 1), NOW)).containsExactly(1, 2);
             assertThat(store.shards().addPart(round, 1, part(1, 1), NOW)).containsExactly(2);
-            assertThat(store.shards().join(round, StoreContract::joined, "policy", NOW)).isEmpty();
+            assertThat(store.shards().join(round, StoreContract::joined, "policy", NOW))
+                    .isEmpty();
             assertThat(store.list(RunFilter.ALL)).isEmpty();
             assertThat(store.shards().addPart(round, 1, part(1, 2), NOW))
                     .as("the shard is rerun after being killed")
@@ -790,7 +791,8 @@ abstract class StoreContract {
                             part(1, 2).nodes().getFirst().durationMillis()));
             assertThat(store.policy(complete.id())).contains("policy");
             assertThat(JsonReport.render(store.read(complete.id()))).isEqualTo(JsonReport.render(complete));
-            assertThat(store.shards().join(round, StoreContract::joined, "policy", NOW)).isEmpty();
+            assertThat(store.shards().join(round, StoreContract::joined, "policy", NOW))
+                    .isEmpty();
             assertThat(store.list(RunFilter.ALL)).hasSize(1);
             assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
         }
@@ -857,7 +859,8 @@ abstract class StoreContract {
             for (int shard = 1; shard <= 3; shard++) {
                 store.shards().addPart(monday, shard, part(shard, 1), NOW);
             }
-            assertThat(store.shards().join(monday, StoreContract::joined, "policy", NOW)).isPresent();
+            assertThat(store.shards().join(monday, StoreContract::joined, "policy", NOW))
+                    .isPresent();
             assertThat(store.shards().begin(monday, 2, NOW, known -> "second"))
                     .as("a restarted shard gets the same hosts")
                     .isEqualTo("first");
@@ -898,8 +901,9 @@ abstract class StoreContract {
         try (Store store = open()) {
             Files.createFile(state.resolve("history-heads"));
             store.shards().addPart(round, 1, part(1, 1), NOW);
-            Shards.Joined joined =
-                    store.shards().join(round, StoreContract::joined, "policy", NOW).orElseThrow();
+            Shards.Joined joined = store.shards()
+                    .join(round, StoreContract::joined, "policy", NOW)
+                    .orElseThrow();
             assertThat(joined.chainHeadError()).isPresent();
             assertThat(store.read(joined.run().id()).nodes())
                     .hasSameSizeAs(joined.run().nodes());

@@ -1,7 +1,6 @@
 package holdfast.output.report.json;
 
 import holdfast.audit.check.Severity;
-import holdfast.audit.drift.Difference;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
@@ -38,7 +37,7 @@ public final class DriftReport {
         json.put("any", drift.any());
         json.put("worse", drift.worse());
         JsonObject counts = json.putObject("counts");
-drift.counts().forEach((kind, count) -> counts.put(kind, count));
+        drift.counts().forEach((kind, count) -> counts.put(kind, count));
         JsonArray differences = json.putArray("differences");
         drift.differences().forEach(difference -> {
             JsonObject one = differences.addObject();

@@ -1,9 +1,9 @@
 package holdfast.output.report.json;
 
-import holdfast.audit.result.Basis;
-import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.AppliedChange;
+import holdfast.audit.result.Basis;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
@@ -237,7 +237,8 @@ public final class JsonReader {
                                         ? new PolicySummary(
                                                 run.texts("profiles"),
                                                 run.texts("exemptions"),
-                                                optionalTexts(run, "frameworks"), optionalTexts(run, "requirementDigests"))
+                                                optionalTexts(run, "frameworks"),
+                                                optionalTexts(run, "requirementDigests"))
                                         : PolicySummary.NONE),
                         run.at("selection").texts("checks"),
                         root.list("nodes", JsonReader::node),
@@ -323,13 +324,15 @@ public final class JsonReader {
                 finding.optional("resolution")
                         .map(present -> new Finding.Triage(
                                 finding.constant("resolution", Resolution.values(), Resolution::label),
-                                optionalTexts(finding, "causes"), finding.optional("refusal").map(Value::text).orElse(""))),
+                                optionalTexts(finding, "causes"),
+                                finding.optional("refusal").map(Value::text).orElse(""))),
                 finding.json().has("reason") ? Optional.of(basis(finding)) : Optional.empty());
     }
 
     private static Basis basis(Value finding) {
         return new Basis(
-                finding.optional("reason").map(present -> finding.constant("reason", SkipReason.values(), SkipReason::id)),
+                finding.optional("reason")
+                        .map(present -> finding.constant("reason", SkipReason.values(), SkipReason::id)),
                 finding.optional("exemption").map(Value::text),
                 optionalTexts(finding, "subjects"),
                 optionalTexts(finding, "details"),
@@ -363,7 +366,8 @@ public final class JsonReader {
                 waiver.texts("nodes"),
                 waiver.text("reason"),
                 waiver.text("owner"),
-                waiver.date("expires"), optionalTexts(waiver, "subjects"));
+                waiver.date("expires"),
+                optionalTexts(waiver, "subjects"));
     }
 
     private static WaiverReview review(Value review) {

@@ -1,10 +1,10 @@
 package holdfast.output.report.json;
 
-import holdfast.audit.result.Basis;
-import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.AppliedChange;
+import holdfast.audit.result.Basis;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
@@ -126,7 +126,7 @@ public final class JsonReport {
         json.put("controller", run.context().controller());
         strings(json.putArray("inventory"), run.context().inventory());
         json.put("policyDigest", run.context().policyDigest());
-unlessEmpty(json, "requirementDigests", run.context().policy().requirements());
+        unlessEmpty(json, "requirementDigests", run.context().policy().requirements());
         if (!run.context().policy().profiles().isEmpty()) {
             strings(json.putArray("profiles"), run.context().policy().profiles());
             strings(json.putArray("exemptions"), run.context().policy().exemptions());
@@ -276,8 +276,8 @@ unlessEmpty(json, "requirementDigests", run.context().policy().requirements());
         finding.recorded().ifPresent(basis -> basis(json, basis));
         finding.triage().ifPresent(triage -> {
             json.put("resolution", triage.resolution().label());
-finding.refusal().ifPresent(why -> json.put("refusal", why));
-unlessEmpty(json, "causes", triage.causes());
+            finding.refusal().ifPresent(why -> json.put("refusal", why));
+            unlessEmpty(json, "causes", triage.causes());
         });
         strings(json.putArray("advice"), finding.advice());
         if (finding.snippet().isPresent()) {

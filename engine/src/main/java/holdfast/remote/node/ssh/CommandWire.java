@@ -1,24 +1,23 @@
 package holdfast.remote.node.ssh;
 
-import java.util.concurrent.ExecutorService;
-import java.io.IOException;
-import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
-import java.util.concurrent.CompletableFuture;
-import org.apache.sshd.client.session.ClientSession;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
-import java.nio.charset.StandardCharsets;
-import org.apache.sshd.common.io.IoWriteFuture;
-import java.util.concurrent.Executors;
-import java.util.List;
-import java.io.InputStream;
-import java.util.function.Consumer;
-import java.util.Arrays;
 import holdfast.base.text.Clean;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.channel.IoWriteFutureImpl;
+import org.apache.sshd.common.io.IoWriteFuture;
+import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 
 /** The standard input and output of a {@code ProxyCommand}. Pipes block their threads, so these are platform threads. */
 final class CommandWire extends Wire {
@@ -28,7 +27,8 @@ final class CommandWire extends Wire {
 
     private final Process process;
     private final ConnectionContext context;
-    private final ExecutorService writer = Executors.newSingleThreadExecutor(threads().factory());
+    private final ExecutorService writer =
+            Executors.newSingleThreadExecutor(threads().factory());
     private volatile String errors = "";
 
     CommandWire(Transport transport, ConnectionContext context, Process process) {
@@ -99,9 +99,11 @@ final class CommandWire extends Wire {
     @Override
     void release() {
         writer.shutdown();
-        List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
+        List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                .toList();
         all.forEach(ProcessHandle::destroy);
-        CompletableFuture.delayedExecutor(GRACE.toMillis(), TimeUnit.MILLISECONDS).execute(() -> all.forEach(ProcessHandle::destroyForcibly));
+        CompletableFuture.delayedExecutor(GRACE.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(() -> all.forEach(ProcessHandle::destroyForcibly));
     }
 
     private boolean hasEnded() throws InterruptedException {

@@ -1,6 +1,5 @@
 package holdfast.remote.node.ssh;
 
-import java.util.function.Supplier;
 import holdfast.base.text.Clean;
 import holdfast.remote.node.Secret;
 import java.time.Duration;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.AttributeRepository;
 import org.apache.sshd.common.session.Session;
@@ -86,7 +86,11 @@ final class ConnectionContext {
             return reason;
         }
         String printed = errors.get();
-        return "%s (ProxyCommand in %s%s)".formatted(reason, host.proxyCommand().orElseThrow().line().where(), printed.isEmpty() ? ", without error output" : ": " + printed);
+        return "%s (ProxyCommand in %s%s)"
+                .formatted(
+                        reason,
+                        host.proxyCommand().orElseThrow().line().where(),
+                        printed.isEmpty() ? ", without error output" : ": " + printed);
     }
 
     synchronized void offers(String description) {

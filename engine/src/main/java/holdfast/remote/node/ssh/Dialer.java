@@ -134,14 +134,20 @@ final class Dialer {
     }
 
     /** Opens a session through the host's {@code ProxyCommand}, which resolves the name itself. */
-    ClientSession command(ConnectionContext context, ProxyProcesses processes, PausableDeadline deadline) throws NodeException {
+    ClientSession command(ConnectionContext context, ProxyProcesses processes, PausableDeadline deadline)
+            throws NodeException {
         HostSettings.ProxyCommand command = context.host.proxyCommand().orElseThrow();
         Transport started = transport.get();
         deadline.restart();
         try {
             return new CommandWire(started, context, processes.start(command.text(context.host.port()))).startSession();
         } catch (Exception e) {
-            throw new NodeException(e, Phase.CONNECT, "cannot start the ProxyCommand in %s: %s", command.line().where(), Failures.reason(e));
+            throw new NodeException(
+                    e,
+                    Phase.CONNECT,
+                    "cannot start the ProxyCommand in %s: %s",
+                    command.line().where(),
+                    Failures.reason(e));
         }
     }
 

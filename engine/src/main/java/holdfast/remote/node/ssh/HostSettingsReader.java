@@ -77,7 +77,9 @@ final class HostSettingsReader {
                 Optional.ofNullable(values.line("proxycommand")).filter(line -> !SshConfigValues.isNone(line.rest()));
         List<Destination> jumps = command.isPresent() ? commandJump(command.get()) : jumps();
         if (command.isPresent() && jumps.isEmpty() && values.flag("proxyusefdpass", false)) {
-            throw command.get().error("cannot pass a socket to holdfast: remove ProxyUseFdpass, and let the command relay the connection");
+            throw command.get()
+                    .error(
+                            "cannot pass a socket to holdfast: remove ProxyUseFdpass, and let the command relay the connection");
         }
         return new HostSettings(
                 destination.host(),

@@ -30,7 +30,9 @@ final class ProxyCommands {
             return Optional.empty();
         }
         int program = !words.isEmpty() && words.get(0).equals("exec") ? 1 : 0;
-        if (words.size() <= program || !words.get(program).matches("(.*/)?ssh") || words.stream().noneMatch(word -> word.matches("-[a-zA-Z46]*W.*"))) {
+        if (words.size() <= program
+                || !words.get(program).matches("(.*/)?ssh")
+                || words.stream().noneMatch(word -> word.matches("-[a-zA-Z46]*W.*"))) {
             return Optional.empty();
         }
         SshArguments arguments = SshArguments.parse(

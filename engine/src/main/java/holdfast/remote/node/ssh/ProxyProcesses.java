@@ -1,8 +1,8 @@
 package holdfast.remote.node.ssh;
 
-import java.util.concurrent.TimeUnit;
 import holdfast.remote.probe.ScriptFile;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Starts the {@code ProxyCommand}s of a run, and ends whatever they leave behind, also if holdfast is killed. */
@@ -20,17 +20,38 @@ final class ProxyProcesses {
     /** Runs a command as ssh does. It ignores Ctrl-C, because a fix then needs its connections to roll back. */
     Process start(String command) throws IOException {
         // The account of a system timer has no login shell.
-        String shell = environment.variable().apply("SHELL").filter(path -> !path.matches("|.*/(nologin|false)")).orElse("/bin/sh");
-        ProcessBuilder program = new ProcessBuilder("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "sh", shell, "-c", "exec " + command.replaceFirst("^exec\\s+", ""));
-        program.environment().keySet().removeIf(name -> environment.variable().apply(name).isEmpty());
-        environment.variable().apply("SSH_AUTH_SOCK").ifPresent(agent -> program.environment().put("SSH_AUTH_SOCK", agent));
+        String shell = environment
+                .variable()
+                .apply("SHELL")
+                .filter(path -> !path.matches("|.*/(nologin|false)"))
+                .orElse("/bin/sh");
+        ProcessBuilder program = new ProcessBuilder(
+                "/bin/sh",
+                "-c",
+                "trap '' INT; exec \"$@\"",
+                "sh",
+                shell,
+                "-c",
+                "exec " + command.replaceFirst("^exec\\s+", ""));
+        program.environment()
+                .keySet()
+                .removeIf(name -> environment.variable().apply(name).isEmpty());
+        environment
+                .variable()
+                .apply("SSH_AUTH_SOCK")
+                .ifPresent(agent -> program.environment().put("SSH_AUTH_SOCK", agent));
         program.environment().put(MARK, Long.toString(sweeper().pid()));
         return program.start();
     }
 
     private synchronized Process sweeper() throws IOException {
         if (sweeper == null) {
-            sweeper = new ProcessBuilder("/bin/sh", "-c", ScriptFile.beside(ProxyProcesses.class, "end-proxies.sh"), "holdfast", MARK)
+            sweeper = new ProcessBuilder(
+                            "/bin/sh",
+                            "-c",
+                            ScriptFile.beside(ProxyProcesses.class, "end-proxies.sh"),
+                            "holdfast",
+                            MARK)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();

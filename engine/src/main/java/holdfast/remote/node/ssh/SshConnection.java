@@ -171,9 +171,9 @@ final class SshConnection implements Connection {
     }
 
     @Override
- public boolean isTunneled() {
- return context.proxyErrors != null;
- }
+    public boolean isTunneled() {
+        return context.proxyErrors != null;
+    }
 
     @Override
     public String user() {

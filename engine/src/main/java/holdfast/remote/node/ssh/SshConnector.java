@@ -57,7 +57,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
     private final JumpHosts jumps;
     private final Resolver resolver;
     private final Dialer dialer;
- private final ProxyProcesses proxies;
+    private final ProxyProcesses proxies;
     private final Consumer<String> notices;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -70,8 +70,8 @@ public final class SshConnector implements Connector, HostKeyScanner {
         this.options = options;
         this.resolver = resolver;
         this.dialer = new Dialer(resolver, options.timeouts().resolve(), this::transport);
-this.proxies = new ProxyProcesses(options.environment());
- this.configs = configs;
+        this.proxies = new ProxyProcesses(options.environment());
+        this.configs = configs;
         this.notices = notices;
         this.trust = new HostKeyVerifier(options.hostKeys(), options.projectKnownHosts());
         this.prompter = new CachingPrompter(options.prompter());
@@ -204,11 +204,7 @@ this.proxies = new ProxyProcesses(options.environment());
     public Endpoint endpoint(Target target, OptionalInt defaultPort) throws NodeException {
         return configured(target, () -> {
             HostSettings host = settings(target, defaultPort);
-            return new Endpoint(
-                    host.host(),
-                    host.port(),
-                    host.knownHostsName(),
-                    host.isProxied());
+            return new Endpoint(host.host(), host.port(), host.knownHostsName(), host.isProxied());
         });
     }
 
@@ -270,8 +266,7 @@ this.proxies = new ProxyProcesses(options.environment());
         ClientSession session = null;
         ConnectionContext context = new ConnectionContext(host, keyScan);
         try {
-            session = reach(host, via, () -> context, deadline, limit, progress)
-                    .session();
+            session = reach(host, via, () -> context, deadline, limit, progress).session();
             progress.accept(Phase.HOST_KEY);
             deadline.await(keyScan.key());
             return text((InetSocketAddress) session.getConnectAddress());
@@ -450,7 +445,11 @@ this.proxies = new ProxyProcesses(options.environment());
         }
         ConnectionContext context = contexts.get();
         progress.accept(Phase.CONNECT);
-        return new JumpHosts.Opened(via == null ? dialer.command(context, proxies, deadline) : dialer.tunnel(host, via, context, deadline, limit), context);
+        return new JumpHosts.Opened(
+                via == null
+                        ? dialer.command(context, proxies, deadline)
+                        : dialer.tunnel(host, via, context, deadline, limit),
+                context);
     }
 
     /** Penalties apply to the source address that the host sees, which is that of the last jump host, if any. */
@@ -524,7 +523,9 @@ this.proxies = new ProxyProcesses(options.environment());
     private static String keyExchangeTimeout(ConnectionContext context, Duration limit) {
         HostSettings host = context.host;
         if (context.proxyErrors != null) {
-            return context.explained("%s: the SSH key exchange timed out after %s".formatted(host.alias(), seconds(limit))) + "; test it with ssh, or allow more time with --timeout";
+            return context.explained(
+                            "%s: the SSH key exchange timed out after %s".formatted(host.alias(), seconds(limit)))
+                    + "; test it with ssh, or allow more time with --timeout";
         }
         return "%s port %d accepted the connection, but the SSH key exchange timed out after %s"
                 .formatted(host.alias(), host.port(), seconds(limit));
@@ -654,8 +655,8 @@ this.proxies = new ProxyProcesses(options.environment());
         synchronized (this) {
             if (transport != null) {
                 transport.stop();
-}
-}
-proxies.close();
+            }
+        }
+        proxies.close();
     }
 }

@@ -1,13 +1,13 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.base.text.Clean;
-import java.util.regex.Pattern;
 import holdfast.remote.node.local.ThisMachine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 
 /**
  * Expands the percent tokens listed in ssh_config(5).
@@ -48,7 +48,7 @@ record Tokens(
     /** Expands the command of a {@code Match exec}. */
     String command(String value, SshConfigLine line) throws SshConfigException {
         // As with ssh, a user name may contain a backslash here.
-return expand(value, line, ALL, user.contains("$") ? "hjknr" : "hjkn", false);
+        return expand(value, line, ALL, user.contains("$") ? "hjknr" : "hjkn", false);
     }
 
     /** Expands a {@code ProxyCommand}, or a {@code ProxyJump}, which ssh turns into a command. */
@@ -75,7 +75,8 @@ return expand(value, line, ALL, user.contains("$") ? "hjknr" : "hjkn", false);
     }
 
     /** Expands in a single pass, as ssh does: substituted text is not scanned again. */
-    private String expand(String value, SshConfigLine line, String known, String checked, boolean variables) throws SshConfigException {
+    private String expand(String value, SshConfigLine line, String known, String checked, boolean variables)
+            throws SshConfigException {
         StringBuilder out = new StringBuilder();
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
@@ -92,7 +93,9 @@ return expand(value, line, ALL, user.contains("$") ? "hjknr" : "hjkn", false);
                     throw line.error("contains the invalid token %%%s".formatted(token == ' ' ? "" : token));
                 }
                 if (checked.indexOf(token) >= 0 && !SAFE.matcher(meaning(token)).matches()) {
-                    throw line.error("cannot use '%s' for %%%s, because it has a shell character, white space or a leading dash: correct the name".formatted(Clean.line(meaning(token), 80), token));
+                    throw line.error(
+                            "cannot use '%s' for %%%s, because it has a shell character, white space or a leading dash: correct the name"
+                                    .formatted(Clean.line(meaning(token), 80), token));
                 }
                 out.append(token == '%' ? "%" : meaning(token));
             } else {

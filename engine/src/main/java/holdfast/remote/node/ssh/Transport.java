@@ -1,6 +1,5 @@
 package holdfast.remote.node.ssh;
 
-import org.apache.sshd.common.io.IoService;
 import holdfast.base.text.Clean;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,6 +35,7 @@ import org.apache.sshd.common.SshConstants;
 import org.apache.sshd.common.config.keys.FilePasswordProvider;
 import org.apache.sshd.common.io.IoConnectFuture;
 import org.apache.sshd.common.io.IoHandler;
+import org.apache.sshd.common.io.IoService;
 import org.apache.sshd.common.io.IoServiceFactory;
 import org.apache.sshd.common.io.IoSession;
 import org.apache.sshd.common.io.nio2.Nio2ServiceFactory;
@@ -155,8 +155,8 @@ final class Transport extends SshClient {
     }
 
     IoService service() {
- return connector;
- }
+        return connector;
+    }
 
     IoHandler handler() {
         return getSessionFactory();
@@ -245,9 +245,9 @@ final class Transport extends SshClient {
         }
 
         private void end(Session session, String latest) {
- ConnectionContext context = ConnectionContext.of(session);
- context.lost(latest);
- String reason = context.explained(String.valueOf(context.lost()));
+            ConnectionContext context = ConnectionContext.of(session);
+            context.lost(latest);
+            String reason = context.explained(String.valueOf(context.lost()));
             context.keyScan.ifPresent(keyScan -> keyScan.lost(reason));
             context.secured.completeExceptionally(new IOException(reason));
         }

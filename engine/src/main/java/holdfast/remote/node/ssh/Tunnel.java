@@ -1,13 +1,8 @@
 package holdfast.remote.node.ssh;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.sshd.client.channel.ChannelDirectTcpip;
 import org.apache.sshd.client.channel.ClientChannel;
 import org.apache.sshd.client.session.ClientSession;
@@ -15,14 +10,9 @@ import org.apache.sshd.common.SshConstants;
 import org.apache.sshd.common.channel.BufferedIoOutputStream;
 import org.apache.sshd.common.channel.exception.SshChannelOpenException;
 import org.apache.sshd.common.future.CloseFuture;
-import org.apache.sshd.common.io.IoHandler;
-import org.apache.sshd.common.io.IoService;
-import org.apache.sshd.common.io.IoSession;
 import org.apache.sshd.common.io.IoWriteFuture;
-import org.apache.sshd.common.util.Readable;
 import org.apache.sshd.common.util.buffer.Buffer;
 import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
-import org.apache.sshd.common.util.closeable.AbstractCloseable;
 import org.apache.sshd.common.util.net.SshdSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +74,7 @@ final class Tunnel extends ChannelDirectTcpip {
         Wire started = new ChannelWire();
         wire = started;
         try {
-ClientSession session = started.startSession();
+            ClientSession session = started.startSession();
             if (!ready.complete(session)) {
                 session.close(true);
             }
@@ -128,7 +118,8 @@ ClientSession session = started.startSession();
     /** The connection as seen by the tunneled session. */
     private final class ChannelWire extends Wire {
 
-        private final BufferedIoOutputStream out = new BufferedIoOutputStream("tunnel", getChannelId(), getAsyncIn(), getSession());
+        private final BufferedIoOutputStream out =
+                new BufferedIoOutputStream("tunnel", getChannelId(), getAsyncIn(), getSession());
 
         ChannelWire() {
             super(Tunnel.this.transport, Tunnel.this.context);

@@ -593,7 +593,8 @@ class OpenSshTest {
                     .isEqualTo(ssh.user);
             assertThat(gate.log()).contains("Accepted publickey");
             assertThat(ssh.notices).isEmpty();
-            assertThat(failure(with("-i", key, "-o", trusted, "-o", "ProxyCommand=false %h %p"))).contains("exited with status 1", "ssh arguments: -o");
+            assertThat(failure(with("-i", key, "-o", trusted, "-o", "ProxyCommand=false %h %p")))
+                    .contains("exited with status 1", "ssh arguments: -o");
         }
     }
 

@@ -1,30 +1,30 @@
 package holdfast.remote.node.ssh;
 
-import holdfast.remote.node.Target;
-import java.nio.file.Files;
-import org.apache.sshd.common.config.keys.writer.openssh.OpenSSHKeyPairResourceWriter;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.security.KeyPairGenerator;
-import holdfast.remote.node.ScannedHostKeys;
-import org.junit.jupiter.api.BeforeEach;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
-import org.apache.sshd.server.shell.ProcessShellCommandFactory;
 import static org.assertj.core.api.Assertions.assertThat;
-import holdfast.remote.node.NodeException;
-import java.util.OptionalInt;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.io.TempDir;
-import org.apache.sshd.server.SshServer;
-import org.apache.sshd.common.keyprovider.KeyPairProvider;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import holdfast.remote.node.Connection;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.ScannedHostKeys;
+import holdfast.remote.node.Target;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyPairGenerator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.apache.sshd.common.config.keys.writer.openssh.OpenSSHKeyPairResourceWriter;
+import org.apache.sshd.common.keyprovider.KeyPairProvider;
+import org.apache.sshd.server.SshServer;
+import org.apache.sshd.server.shell.ProcessShellCommandFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 final class ProxyCommandTest {
@@ -51,7 +51,8 @@ final class ProxyCommandTest {
         server.setCommandFactory(ProcessShellCommandFactory.INSTANCE);
         server.start();
         Files.writeString(home.resolve("relay.pl"), RELAY);
-        try (var key = Files.newOutputStream(Files.createDirectory(home.resolve(".ssh")).resolve("id_ecdsa"))) {
+        try (var key = Files.newOutputStream(
+                Files.createDirectory(home.resolve(".ssh")).resolve("id_ecdsa"))) {
             OpenSSHKeyPairResourceWriter.INSTANCE.writePrivateKey(generator.generateKeyPair(), "", null, key);
         }
         Files.setPosixFilePermissions(home.resolve(".ssh/id_ecdsa"), PosixFilePermissions.fromString("rw-------"));
@@ -64,7 +65,8 @@ final class ProxyCommandTest {
 
     private SshConnector connector(String script, String settings) throws Exception {
         Path proxy = Files.writeString(home.resolve("proxy.sh"), "cd " + home + "\n" + script);
-        Path config = Files.writeString(home.resolve("config"), settings + "\nProxyCommand sh " + proxy + " %p %h %n %r %k %%\n");
+        Path config = Files.writeString(
+                home.resolve("config"), settings + "\nProxyCommand sh " + proxy + " %p %h %n %r %k %%\n");
         return SshConnector.of(SshOptions.of(new SshEnvironment(home, "me", name -> Optional.empty()), text -> {})
                 .withConfigFiles(List.of(config))
                 .withHostKeys(HostKeys.ACCEPT_NEW));
@@ -85,7 +87,9 @@ final class ProxyCommandTest {
     /** A zombie has no command. */
     private void awaitEnd(String file) throws Exception {
         long pid = Long.parseLong(Files.readString(home.resolve(file)).strip());
-        while (ProcessHandle.of(pid).flatMap(process -> process.info().arguments()).isPresent()) {
+        while (ProcessHandle.of(pid)
+                .flatMap(process -> process.info().arguments())
+                .isPresent()) {
             Thread.sleep(20);
         }
     }
@@ -93,9 +97,13 @@ final class ProxyCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "echo Starting session; echo", "head -c 300000 /dev/zero >&2"})
     void commandCarriesTheConnectionAndEndsWithIt(String noise) throws Exception {
-        try (SshConnector connector = connector(noise + "\necho \"$@\" >tokens; echo $$ >pid; exec perl relay.pl $1", "HostName pve.invalid\nHostKeyAlias key")) {
+        try (SshConnector connector = connector(
+                noise + "\necho \"$@\" >tokens; echo $$ >pid; exec perl relay.pl $1",
+                "HostName pve.invalid\nHostKeyAlias key")) {
             try (Connection connection = open(connector)) {
-                assertThat(connection.execute(OpenSsh.command("echo in")).stdout()).asString().isEqualTo("in\n");
+                assertThat(connection.execute(OpenSsh.command("echo in")).stdout())
+                        .asString()
+                        .isEqualTo("in\n");
                 assertThat(connection.isTunneled()).isTrue();
             }
             assertThat(home.resolve("tokens")).hasContent(server.getPort() + " pve.invalid alias me key %");
@@ -106,7 +114,11 @@ final class ProxyCommandTest {
     @Test
     void hostKeyScanPassesItsDefaultPortToTheCommand() throws Exception {
         try (SshConnector connector = connector("exec perl relay.pl $1", "")) {
-            ScannedHostKeys found = connector.scanKeys(target(OptionalInt.empty()), OptionalInt.of(server.getPort()), List.of("ecdsa-sha2-nistp256"), phase -> {});
+            ScannedHostKeys found = connector.scanKeys(
+                    target(OptionalInt.empty()),
+                    OptionalInt.of(server.getPort()),
+                    List.of("ecdsa-sha2-nistp256"),
+                    phase -> {});
 
             assertThat(found.toString()).contains("Shown");
         }
@@ -114,22 +126,28 @@ final class ProxyCommandTest {
 
     @Test
     void earlyExitIsExplainedAndLeavesNoOrphan() throws Exception {
-        try (SshConnector connector = connector("sleep 600 >/dev/null 2>&1 & echo $! >pid; printf 'token expired\\033[2J' >&2; exit 7", "")) {
-            assertThat(failure(connector)).contains("status 7", "token expired", "config:2").doesNotContain("\033");
+        try (SshConnector connector =
+                connector("sleep 600 >/dev/null 2>&1 & echo $! >pid; printf 'token expired\\033[2J' >&2; exit 7", "")) {
+            assertThat(failure(connector))
+                    .contains("status 7", "token expired", "config:2")
+                    .doesNotContain("\033");
         }
         awaitEnd("pid");
     }
 
     @Test
     void hangingCommandIsKilledWithItsChildren() throws Exception {
-        try (SshConnector connector = connector("trap '' TERM; echo log in first >&2; sleep 600 & echo $! >pid; wait", "ConnectTimeout 3")) {
+        try (SshConnector connector =
+                connector("trap '' TERM; echo log in first >&2; sleep 600 & echo $! >pid; wait", "ConnectTimeout 3")) {
             assertThat(failure(connector)).contains("timed out", "log in first");
             awaitEnd("pid");
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"HostName a$(id)", "HostName a*", "User \"a b\"", "User -x", "HostKeyAlias a;b", "HostKeyAlias ~"})
+    @ValueSource(
+            strings = {"HostName a$(id)", "HostName a*", "User \"a b\"", "User -x", "HostKeyAlias a;b", "HostKeyAlias ~"
+            })
     void unsafeValueOfATokenStartsNothing(String setting) throws Exception {
         try (SshConnector connector = connector("touch started", setting)) {
             assertThat(failure(connector)).contains("cannot use");
