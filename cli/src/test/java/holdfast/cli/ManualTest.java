@@ -97,27 +97,10 @@ final class ManualTest {
                 .allSatisfy(page -> assertThat(read(DOCS.resolve(page))).doesNotStartWith("This page has moved"));
     }
 
-    /** Earlier versions have printed these addresses, or written them to files. */
+    /** Earlier versions have written these addresses to users' files. */
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "access",
-                "access-changes",
-                "audit",
-                "compliance",
-                "custom-checks",
-                "facts",
-                "frameworks",
-                "history",
-                "nodes",
-                "policy",
-                "recovery",
-                "reports",
-                "safety",
-                "schedule",
-                "tutorial",
-                "vulnerabilities"
-            })
+            strings = {"custom-checks", "facts", "policy"})
     void formerAddressPointsToItsPage(String name) {
         assertThat(read(DOCS.resolve(name + ".md"))).startsWith("This page has moved to [");
     }
