@@ -9,7 +9,7 @@ concurrency: release
 jobs:
   # Reports an incomplete setup before the tests, which take more than an hour.
   check:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 5
     environment: github-pages
     permissions:
@@ -18,7 +18,7 @@ jobs:
     outputs:
       url: ${{ steps.pages.outputs.base_url }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The version number is the number of commits.
           fetch-depth: 0
@@ -27,29 +27,29 @@ jobs:
         env:
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
   verify:
     needs: check
     uses: ./.github/workflows/verify.yml
   # Maven and its plugins run in this job, so it has neither the signing key nor write permissions.
   build:
     needs: check
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     container: debian:12
     steps:
       - name: Install the build tools
         run: apt-get -qq update && apt-get -qq -y install git curl ca-certificates mkdocs
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && release/build
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: dist
           path: |
@@ -57,7 +57,7 @@ jobs:
             dist/site
   publish:
     needs: [check, verify, build]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     environment:
       name: github-pages
@@ -68,11 +68,11 @@ jobs:
       pages: write
       id-token: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: dist
           path: dist
@@ -81,11 +81,11 @@ jobs:
         env:
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
           URL: ${{ needs.check.outputs.url }}
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           name: site-${{ github.run_attempt }}
           path: dist/site
-      - uses: actions/deploy-pages@v4
+      - uses: actions/deploy-pages@v5
         with:
           artifact_name: site-${{ github.run_attempt }}
       # This step is last because a GitHub release can be created only once. The others can be repeated.

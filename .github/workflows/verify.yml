@@ -17,7 +17,7 @@ concurrency:
   cancel-in-progress: true
 jobs:
   verify:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag') && 150 || 45 }}
     container:
       image: debian:12
@@ -28,12 +28,12 @@ jobs:
     steps:
       - name: Install Git and curl
         run: apt-get -qq update && apt-get -qq -y install git curl ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The version number is the number of commits.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
