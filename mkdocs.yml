@@ -11,6 +11,7 @@ nav:
   - Guides:
       - guides/install.md
       - Tutorial: guides/tutorial.md
+      - guides/one-server.md
       - guides/harden.md
       - guides/firewall.md
       - guides/cis.md

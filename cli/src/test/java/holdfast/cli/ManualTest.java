@@ -25,6 +25,7 @@ final class ManualTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path DOCS = ROOT.resolve("docs");
     private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```");
+    private static final Pattern EXCERPT = Pattern.compile("(?ms)^```console\n(.*?)^```");
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
 
     /** Group 1 has the arguments, up to a comment, a redirection or the next command. */
@@ -39,7 +40,7 @@ final class ManualTest {
     @MethodSource("guides")
     void guideIsShortAndStartsWithCommands(Path guide) {
         String text = read(guide);
-        assertThat(text.split("\\s+").length).as("words").isLessThanOrEqualTo(1200);
+        assertThat(EXCERPT.matcher(text).replaceAll("").split("\\s+").length).as("words").isLessThanOrEqualTo(1200);
         assertThat(text.lines().limit(5)).anyMatch(line -> line.startsWith("    ") || line.startsWith("```"));
     }
 
@@ -57,6 +58,15 @@ final class ManualTest {
             line.setCaseInsensitiveEnumValuesAllowed(true);
             assertThat(line.parseArgs(words).errors()).as(command).isEmpty();
         }
+    }
+
+    /** An ellipsis stands for omitted text. Line breaks depend on the width of the terminal. */
+    @Test
+    void excerptsInGuidesAreRealOutput() {
+        List<String> outputs = files(Path.of("src/test/resources/golden")).map(file -> read(file).replaceAll("\\s+", " ")).toList();
+
+        assertThat(guides().stream().flatMap(guide -> matches(EXCERPT, read(guide)).stream())).isNotEmpty().allMatch(excerpt -> outputs.stream()
+                .anyMatch(Pattern.compile(Stream.of(excerpt.split("…")).map(part -> Pattern.quote(part.strip().replaceAll("\\s+", " "))).collect(Collectors.joining(".*?"))).asPredicate()));
     }
 
     @Test

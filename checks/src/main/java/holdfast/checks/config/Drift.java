@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 @CheckInfo(
         id = "config.drift",
         since = 2,
-        title = "The configuration equals that of the approved run",
+        title = "Firewall, user, storage, network, sudo and cron files equal the approved ones",
         problem = "The configuration has changed since the approved run",
         severity = Severity.MEDIUM,
         tags = {"audit"},

@@ -114,6 +114,9 @@ public final class PolicyOptions {
         List<String> admin = networks.isEmpty() && prompts.enabled()
                 ? promptForNetworks(found, prompts)
                 : approved ? proposed : networks;
+        if (networks.isEmpty() && !prompts.enabled()) {
+            warnOfSingleAddress(admin, prompts.terminal().out());
+        }
         Optional<String> administrator = administrator(found, approved, prompts);
         Optional<BackupTarget> backup = backupTo != null
                 ? Prompts.unlessNone(backupTo, BackupTarget::new)
@@ -170,6 +173,7 @@ public final class PolicyOptions {
                 out.println("That subnet is public. List it only if you trust every host in it.");
             }
         }
+warnOfSingleAddress(found.clients(), out);
         out.println("Include the networks of all other administrators too, separated by commas.");
         return prompts.optional(
                         "Admin networks, such as 203.0.113.0/24",
@@ -178,6 +182,13 @@ public final class PolicyOptions {
                                 .map(word -> network("", word))
                                 .toList())
                 .orElse(List.of());
+    }
+
+    private static void warnOfSingleAddress(List<String> proposed, PrintStream out) {
+        if (proposed.size() == 1) {
+            out.println("warning: %s is a single address. If it changes, the firewall can lock you out.".formatted(proposed.getFirst()));
+            out.println("Prefer the network of your LAN or VPN; see docs/guides/one-server.md.");
+        }
     }
 
     /** The administrator account gets only the key of this login: the probes do not read the text of other keys. */

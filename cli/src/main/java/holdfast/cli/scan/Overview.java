@@ -1,5 +1,6 @@
 package holdfast.cli.scan;
 
+import java.util.function.Consumer;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.check.Severity;
@@ -121,17 +122,27 @@ final class Overview {
     Optional<String> show(Run run) {
         Consequences consequences = new Consequences(run);
         List<FindingGroup> reasons = consequences.independent();
-        List<CheckGroup> failing = failing(registry, reasons);
+        AccountFindings accounts = new AccountFindings();
+        List<CheckGroup> failing = new ArrayList<>();
+        for (CheckGroup group : failing(registry, reasons.stream().filter(reason -> !isPending(reason.finding())).toList())) {
+            if (!accounts.absorbs(group.reasons(), consequences.of(group.check()).isEmpty())) {
+                failing.add(group);
+            }
+        }
+        Consumer<CheckGroup> related = group -> {
+            consequences(consequences.of(group.check()));
+            accounts.under(group.check()).forEach(this::wrapped);
+        };
         boolean crowded = isCrowded(registry, run);
         List<CheckGroup> full = failing.stream()
                 .filter(group -> inFull.test(group.check()))
                 .limit(crowded ? CROWDED_IN_FULL : IN_FULL)
                 .toList();
-        full.forEach(group -> failure(group, consequences.of(group.check())));
+        full.forEach(group -> failure(group, related));
         List<CheckGroup> rest =
                 failing.stream().filter(group -> !full.contains(group)).toList();
         int listed = crowded ? Math.min(rest.size(), CROWDED_LISTED - full.size()) : rest.size();
-        rest.subList(0, listed).forEach(group -> brief(group, consequences.of(group.check())));
+        rest.subList(0, listed).forEach(group -> brief(group, related));
         if (!rest.isEmpty()) {
             if (listed < rest.size()) {
                 unlisted(rest.subList(listed, rest.size()));
@@ -140,6 +151,7 @@ final class Overview {
             }
             out.println();
         }
+reasons.stream().filter(reason -> isPending(reason.finding())).forEach(this::pending);
         unknowns(run, reasons);
         notes(run);
         unreachable(run, consequences::ofAbsent);
@@ -160,6 +172,22 @@ final class Overview {
                 .findFirst()
                 .map(group ->
                         "%s (%s)".formatted(group.headline(), group.everywhere().names(3)));
+    }
+
+    /** An account that the policy requests is no fault of the node. */
+    private static boolean isPending(Finding finding) {
+        List<String> faults = finding.basis().subjects();
+        return finding.check().equals("host.admin-account") && finding.fixable() && !faults.isEmpty()
+                && faults.stream().allMatch(fault -> fault.startsWith("no-account "));
+    }
+
+    private void pending(FindingGroup group) {
+        List<String> users = group.finding().basis().subjects().stream().map(fault -> fault.split(" ", 2)[1]).toList();
+        Text.wrap("  " + StepPrinter.bullet(terminal),
+                Clean.line("pending: 'holdfast fix' creates the administrator %s %s on %s (%s)".formatted(
+                        Plural.of(users.size(), "account", "accounts"), Plural.list(users, NAMES), group.names(NAMES), group.finding().check())),
+                terminal.columns()).forEach(out::println);
+        out.println();
     }
 
     /** Whether a framework or the user's check files cause more failures than fit on a few screens. */
@@ -259,7 +287,7 @@ final class Overview {
         }
     }
 
-    private void failure(CheckGroup group, List<Finding> consequences) {
+    private void failure(CheckGroup group, Consumer<CheckGroup> related) {
         headline(Finding.Status.FAIL, group.headline());
         wrapped("%s  %s  on %s%s"
                 .formatted(
@@ -290,11 +318,11 @@ final class Overview {
         if (sameAdvice) {
             steps(group.reasons().get(0).finding());
         }
-        consequences(consequences);
+        related.accept(group);
         out.println();
     }
 
-    private void brief(CheckGroup group, List<Finding> consequences) {
+    private void brief(CheckGroup group, Consumer<CheckGroup> related) {
         Text.wrap(
                         "  " + symbols.of(Finding.Status.FAIL) + " ",
                         "%s  (%s, %s, on %s)%s"
@@ -307,7 +335,7 @@ final class Overview {
                                         group.resolution()),
                         terminal.columns())
                 .forEach(out::println);
-        consequences(consequences);
+        related.accept(group);
     }
 
     private void consequences(List<Finding> consequences) {
