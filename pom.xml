@@ -53,8 +53,8 @@
     <excludedGroups>any()</excludedGroups>
     <!-- -Dtest=NAME matches a class in only one module. ./verify fails if no tests were run at all. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-    <!-- The number of test processes per module. With more processes than cores, simulated nodes time out. -->
-    <test.forks>2</test.forks>
+    <!-- The number of test processes: one per core. With more processes than cores, simulated nodes time out. -->
+    <test.forks>1C</test.forks>
   </properties>
 
   <dependencyManagement>

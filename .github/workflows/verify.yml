@@ -18,6 +18,10 @@ concurrency:
 jobs:
   verify:
     runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3, 4]
     timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag') && 150 || 45 }}
     container:
       image: debian:12
@@ -38,6 +42,6 @@ jobs:
           distribution: temurin
           java-version: "25"
       - name: Verify
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ./verify ${ALL:+"$ALL"}
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ./verify ${ALL:+"$ALL"} --part ${{ matrix.part }}/4
         env:
           ALL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag') && '--all' || '' }}

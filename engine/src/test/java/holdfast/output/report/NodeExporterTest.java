@@ -100,7 +100,7 @@ final class NodeExporterTest {
         Path promtool = Path.of("/usr/bin/promtool");
         assumeTrue(
                 Files.isExecutable(promtool),
-                "promtool is not installed: Debian ships it only in the 100 MB server package");
+                "promtool is not installed; ./verify installs it");
         Path file = Files.writeString(
                 directory.resolve("holdfast.prom"), PrometheusReport.render(ReportSamples.fleet(100, 60)));
         Process check = new ProcessBuilder(promtool.toString(), "check", "metrics")
