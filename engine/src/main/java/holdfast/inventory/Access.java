@@ -1,5 +1,6 @@
 package holdfast.inventory;
 
+import holdfast.remote.node.SudoPassword;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,8 @@ public record Access(
         Optional<Boolean> local,
         List<String> sshArguments,
         boolean foreign,
-        Set<String> secret) {
+        Set<String> secret,
+        Optional<SudoPassword> sudoPassword) {
 
     public Access {
         sshArguments = List.copyOf(sshArguments);

@@ -58,7 +58,8 @@ public record Host(
                 access.local().orElse(false),
                 access.sshArguments(),
                 Variables.SSH_ARGUMENTS.stream().anyMatch(access::isSecret),
-                unusable());
+                unusable(),
+                access.sudoPassword());
     }
 
     /** Returns the corosync addresses that discovery recorded, which show that the host was a cluster member. */

@@ -35,7 +35,7 @@ final class HostVariables implements Jinja.Variables {
     private final String host;
     private final SourceLocation where;
     private final Map<String, Value> vars;
-    private final Vault vault;
+    private final InventoryContext context;
     private final Set<String> encryptedFiles;
     private final Jinja jinja;
     /** The variables being evaluated, for detecting cycles. */
@@ -49,6 +49,12 @@ final class HostVariables implements Jinja.Variables {
     private int left = MAX_TEXT;
     /** Whether the value being evaluated contains a secret. */
     private boolean secret;
+
+    /** The encrypted values that have been evaluated. */
+    private final List<String> decrypted = new ArrayList<>();
+
+    /** Why a value could not be decrypted. */
+    private @Nullable UnreadableValueException vaultError;
 
     /**
      * An evaluated variable.
@@ -78,7 +84,7 @@ final class HostVariables implements Jinja.Variables {
         this.host = host;
         this.where = where;
         this.vars = vars;
-        this.vault = context.vault();
+        this.context = context;
         this.encryptedFiles = encryptedFiles;
         this.jinja = new Jinja(this, name -> {
             secret |= Variables.isSecret(name);
@@ -100,6 +106,10 @@ final class HostVariables implements Jinja.Variables {
                         && encryptedFiles.contains(value.where().file()));
     }
 
+    boolean isEncrypted(Value value) {
+        return isEncrypted(value, encryptedFiles);
+    }
+
     /** Returns a scalar's text, decrypted or evaluated. */
     Text text(Scalar scalar) throws UnreadableValueException {
         secret = false;
@@ -107,12 +117,47 @@ final class HostVariables implements Jinja.Variables {
         return new Text(text, secret);
     }
 
+    /**
+     * Returns a password that is encrypted, or that a template takes from an encrypted value. Thread-safe.
+     *
+     * @throws UnreadableValueException without quoting any template, which may be a password that only looks like one
+     */
+    String decrypted(Scalar scalar) throws UnreadableValueException {
+        HostVariables own = new HostVariables(host, where, vars, context, encryptedFiles);
+        String text;
+        try {
+            text = own.opened(scalar);
+        } catch (UnreadableValueException e) {
+            throw own.vaultError != null
+                    ? own.vaultError
+                    : new UnreadableValueException(
+                            "is a template that is not supported or refers to an undefined variable: if that is in an encrypted file, specify the password file with --vault-password-file");
+        }
+        if (own.decrypted.stream().noneMatch(part -> !part.isBlank() && text.contains(part.strip()))) {
+            throw new UnreadableValueException("is empty or not encrypted: encrypt it with ansible-vault, or use -K");
+        }
+        return text;
+    }
+
     private String opened(Scalar scalar) throws UnreadableValueException {
+        String text = resolved(scalar);
+        if (isEncrypted(scalar)) {
+            decrypted.add(text);
+        }
+        return text;
+    }
+
+    private String resolved(Scalar scalar) throws UnreadableValueException {
         String text = scalar.text();
         boolean encrypted = isEncrypted(scalar, encryptedFiles);
         secret |= encrypted;
         if (scalar.kind() == Kind.VAULT) {
-            return vault.open(text).reveal();
+            try {
+                return context.vault().open(text).reveal();
+            } catch (UnreadableValueException e) {
+                vaultError = e;
+                throw e;
+            }
         }
         if (text.startsWith("ENC[") && text.endsWith("]")) {
             throw new UnreadableValueException(

@@ -225,7 +225,9 @@ public final class Inventory {
     public List<String> notices(List<Host> selected) {
         Set<String> ignored = new TreeSet<>();
         selected.forEach(host ->
-                host.vars().keySet().stream().filter(Variables::isIgnored).forEach(ignored::add));
+                host.vars().keySet().stream().filter(Variables::isIgnored)
+                .filter(name -> host.access().sudoPassword().isEmpty() || !SudoVariable.NAMES.contains(name))
+                .forEach(ignored::add));
         Set<String> uncheckedHostKeys = selected.stream()
                 .flatMap(host -> host.ansible().uncheckedHostKeys().stream())
                 .collect(Collectors.toSet());

@@ -157,7 +157,8 @@ final class Variables {
                 local(),
                 sshArguments(),
                 foreign,
-                secret);
+                secret,
+                SudoVariable.read(vars));
     }
 
     private List<String> sshArguments() {

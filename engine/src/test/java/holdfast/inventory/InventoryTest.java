@@ -202,7 +202,7 @@ final class InventoryTest {
         assertThat(inventory.notices().stream().map(notice -> notice.replace(dir + "/", "")))
                 .containsExactly(
                         "host_vars/aa.yml does not match any host in this inventory; did you mean \"a\"?",
-                        "ignoring passwords in the inventory (ansible_become_password, ansible_password): use -k to be prompted for the SSH password and -K for the sudo password",
+                        "ignoring passwords in the inventory (ansible_become_password, ansible_password): use -k to be prompted for the SSH password and -K for the sudo password, or encrypt the sudo password with ansible-vault",
                         "ignoring unsupported Ansible variables: ansible_python_interpreter");
         assertThat(inventory.toAnsibleJson() + inventory.hosts() + inventory.notices())
                 .doesNotContain("hunter2", "t0ps3cret");

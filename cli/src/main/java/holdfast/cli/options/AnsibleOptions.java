@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -38,7 +38,7 @@ public final class AnsibleOptions {
             description = "Ansible Vault password file, or a program that prints the password (repeatable)")
     List<Path> vaultPasswordFiles = new ArrayList<>();
 
-    private final Set<String> consulted = new TreeSet<>();
+    private final Set<String> consulted = new ConcurrentSkipListSet<>();
 
     private final Path home = Path.of(System.getProperty("user.home", "/"));
 

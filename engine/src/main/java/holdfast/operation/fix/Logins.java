@@ -52,12 +52,23 @@ final class Logins {
      * Logs in as a break-glass user with a key and becomes root. Returns the error, or empty on success.
      *
      * @param user a user other than root
-     * @param self this run's login user, the only one that the sudo password is used for
+     * @param self this run's login user, the only one that the sudo password is used for; empty if the SSH
+     *     configuration selects it
      * @param until the retry deadline
      */
     Optional<String> breakGlass(Target target, String user, String self, long until) throws InterruptedException {
+        String owner = self;
+        if (self.isEmpty() && (target.sudoPassword().isPresent() || sessions.sudoPassword().isPresent())) {
+            try (RootSession session = open(target, until)) {
+                owner = session.login().user();
+            } catch (NodeException e) {
+                return Optional.of(e.why());
+            }
+        }
         Target other = target.as(user);
-        return root(user.equals(self) ? sessions : sessions.withoutPassword(), other, true, until);
+        return user.equals(owner)
+                ? root(sessions, other.withSudoPassword(target.sudoPassword()), true, until)
+                : root(sessions.withoutPassword(), other, true, until);
     }
 
     private Optional<String> root(Sessions sessions, Target target, boolean byKey, long until)

@@ -21,6 +21,7 @@ import java.util.OptionalInt;
  * @param secretArguments whether the arguments contain a secret, in which case no message quotes them
  * @param unusable why the inventory's connection settings cannot be used, with the location; such a node is never
  *     contacted
+ * @param sudoPassword the inventory's sudo password for the login user
  */
 public record Target(
         String name,
@@ -32,10 +33,16 @@ public record Target(
         boolean local,
         List<String> sshArguments,
         boolean secretArguments,
-        Optional<String> unusable) {
+        Optional<String> unusable,
+        Optional<SudoPassword> sudoPassword) {
 
     public Target {
         sshArguments = List.copyOf(sshArguments);
+    }
+
+    /** Creates a target without a sudo password. */
+    public Target(String name, String host, OptionalInt port, Optional<String> user, Optional<Path> privateKey, boolean become, boolean local, List<String> sshArguments, boolean secretArguments, Optional<String> unusable) {
+        this(name, host, port, user, privateKey, become, local, sshArguments, secretArguments, unusable, Optional.empty());
     }
 
     /** Creates a target without SSH arguments. */
@@ -50,7 +57,7 @@ public record Target(
         this(name, host, port, user, privateKey, become, local, List.of(), false, Optional.empty());
     }
 
-    /** Returns a copy that logs in as another user and becomes root with sudo. */
+    /** Returns a copy that logs in as another user and becomes root with sudo, without the sudo password. */
     public Target as(String other) {
         return new Target(
                 name, host, port, Optional.of(other), privateKey, true, local, sshArguments, secretArguments, unusable);
@@ -67,11 +74,16 @@ public record Target(
                 local,
                 sshArguments,
                 secretArguments,
-                unusable);
+                unusable,
+                sudoPassword);
     }
 
     public Target withPrivateKey(Optional<Path> other) {
-        return new Target(name, host, port, user, other, become, local, sshArguments, secretArguments, unusable);
+        return new Target(name, host, port, user, other, become, local, sshArguments, secretArguments, unusable, sudoPassword);
+    }
+
+    public Target withSudoPassword(Optional<SudoPassword> other) {
+        return new Target(name, host, port, user, privateKey, become, local, sshArguments, secretArguments, unusable, other);
     }
 
     /** Omits the connection settings, which may contain values that are encrypted in the inventory. */

@@ -1,5 +1,8 @@
 package holdfast.remote.session;
 
+import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
+import holdfast.remote.node.SudoPassword;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -40,10 +43,13 @@ public final class RootSession implements AutoCloseable {
 
     private final Connection connection;
     private final Target target;
-    private final Become become;
+    private Become become;
     private final Optional<Secret> sudoPassword;
     private final Clock time;
     private final TimeFactor factor;
+
+    /** Why the target's password is not used; reported only if sudo requires one. */
+    private @Nullable NodeException passwordError;
 
     private RootSession(
             Connection connection,
@@ -79,6 +85,9 @@ public final class RootSession implements AutoCloseable {
             if (become == Become.SUDO_WITH_PASSWORD) {
                 progress.accept(Phase.BECOME);
                 session.tryPassword();
+            } else if (become == Become.SUDO_WITHOUT_PASSWORD && target.sudoPassword().isPresent()) {
+                progress.accept(Phase.BECOME);
+                session.offer(target.sudoPassword().get());
             }
             return session;
         } catch (NodeException | RuntimeException e) {
@@ -271,9 +280,11 @@ public final class RootSession implements AutoCloseable {
             Duration limit,
             long outputLimit)
             throws NodeException {
-        String password = become == Become.SUDO_WITH_PASSWORD && sudoPassword.isPresent()
-                ? sudoPassword.get().reveal() + "\n"
-                : "";
+        String password = switch (become) {
+            case NOT_NEEDED, SUDO_WITHOUT_PASSWORD -> "";
+            case SUDO_WITH_PASSWORD -> sudoPassword.orElseThrow().reveal() + "\n";
+            case SUDO_WITH_PROMPT -> target.sudoPassword().orElseThrow().read().reveal() + "\n";
+        };
         List<byte[]> input = new ArrayList<>();
         input.add((password + nonce + "\n").getBytes(UTF_8));
         input.addAll(script);
@@ -295,7 +306,10 @@ public final class RootSession implements AutoCloseable {
     }
 
     private NodeException notStarted(Execution execution) {
-        String stderr = new String(execution.stderr(), UTF_8);
+        if (become == Become.SUDO_WITH_PROMPT && isRejected(execution)) {
+            return target.sudoPassword().orElseThrow().reject();
+        }
+        String stderr = new String(execution.stderr(), UTF_8).replace(Become.PROMPT, "");
         if (stderr.contains("sudo")) {
             return sudoError(stderr);
         }
@@ -349,19 +363,66 @@ public final class RootSession implements AutoCloseable {
         }
     }
 
+    /**
+     * Tests the target's password, and keeps using it if sudo asked for it and
+     * accepted it. Testing with {@code sudo -n} first would mail a security alert to root at every login (mail_badpass,
+     * Debian's default).
+     */
+    private void offer(SudoPassword password) throws NodeException {
+        Lock attempt = password.attempt();
+        attempt.lock();
+        try {
+            Secret secret;
+            try {
+                secret = password.read();
+            } catch (NodeException e) {
+                passwordError = e;
+                return;
+            }
+            Execution execution = connection.execute(new Command(
+                    Become.PASSWORD_TEST,
+                    (secret.reveal() + "\n").getBytes(UTF_8),
+                    new byte[0],
+                    64 * 1024,
+                    factor.scale(GRACE)));
+            if (isRejected(execution)) {
+                passwordError = password.reject();
+            } else if (execution.exit().orElse(-1) != 0) {
+                passwordError = notStarted(execution);
+            } else if (new String(execution.stderr(), UTF_8).contains(Become.PROMPT)) {
+                become = Become.SUDO_WITH_PROMPT;
+            }
+        } finally {
+            attempt.unlock();
+        }
+    }
+
+    /** A second prompt shows a rejection in every language. With passwd_tries=1, there is only sudo's message. */
+    private static boolean isRejected(Execution execution) {
+        String stderr = new String(execution.stderr(), UTF_8);
+        return stderr.indexOf(Become.PROMPT) != stderr.lastIndexOf(Become.PROMPT) || isIncorrect(stderr);
+    }
+
+    private static boolean isIncorrect(String stderr) {
+        return stderr.contains("incorrect password")
+                || stderr.contains("Sorry, try again")
+                || stderr.contains("no password was")
+                || stderr.contains("Authentication failed")
+                || stderr.contains("incorrect authentication attempt");
+    }
+
     private NodeException sudoError(String stderr) {
         String user = connection.user();
         if (stderr.contains("password is required")
                 || stderr.contains("a terminal is required")
                 || stderr.contains("authentication is required")) {
+            if (passwordError != null) {
+                return passwordError;
+            }
             return new NodeException(
                     Phase.BECOME, "missing sudo password for %s: use -K, or grant %s NOPASSWD in sudoers", user, user);
         }
-        if (stderr.contains("incorrect password")
-                || stderr.contains("Sorry, try again")
-                || stderr.contains("no password was")
-                || stderr.contains("Authentication failed")
-                || stderr.contains("incorrect authentication attempt")) {
+        if (isIncorrect(stderr)) {
             return new NodeException(Phase.BECOME, "incorrect sudo password for %s (entered with -K)", user);
         }
         if (stderr.contains("not in the sudoers")

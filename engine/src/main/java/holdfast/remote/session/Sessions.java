@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * Opens root sessions on the nodes of a run.
  *
  * @param connector opens the connections; closed by {@link #close}
- * @param sudoPassword the password entered with -K; empty if sudo gets no password
+ * @param sudoPassword the password entered with -K, which takes precedence over a target's own
  * @param time the controller's clock, against which node clocks are compared
  * @param factor scales the limits of probes and queries
  */
