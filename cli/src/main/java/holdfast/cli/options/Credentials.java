@@ -24,6 +24,9 @@ public record Credentials(Optional<Path> directory) {
     /** The password for {@code -K}. */
     public static final String SUDO_PASSWORD = "holdfast.sudo-password";
 
+    /** The password of Ansible Vault. */
+    public static final String VAULT_PASSWORD = "holdfast.vault-password";
+
     private static final long LIMIT = 64 * 1024;
 
     static Credentials ofProcess() {

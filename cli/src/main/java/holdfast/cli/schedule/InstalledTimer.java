@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.cli.options.Credentials;
 import holdfast.base.text.Shell;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.SettingKey;
@@ -65,6 +66,11 @@ record InstalledTimer(String name, boolean userUnit, String service, String time
                 .ifPresent(when -> command.append(" --on-calendar ").append(Shell.word(when)));
         InstalledService.line(service, "Environment=SSH_AUTH_SOCK=")
                 .ifPresent(socket -> command.append(" --agent-socket ").append(Shell.word(socket)));
+        for (String kind : List.of("", "Encrypted")) {
+            InstalledService.line(service, "LoadCredential%s=%s:".formatted(kind, Credentials.VAULT_PASSWORD))
+                    .ifPresent(file -> command.append(kind.isEmpty() ? " --credential " : " --encrypted-credential ")
+                            .append(Shell.word(Credentials.VAULT_PASSWORD + "=" + file)));
+        }
         return command + (userUnit ? " --user-unit" : "");
     }
 

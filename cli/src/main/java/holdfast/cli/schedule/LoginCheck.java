@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import java.nio.file.Files;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -51,9 +52,12 @@ final class LoginCheck implements Prompter {
         List<Target> targets = scan.inventory().select(scan.inventory().load()).stream()
                 .map(host -> host.target(ssh.login()))
                 .toList();
+        // Only the timer can read such a credential, so its first run tests the sudo passwords.
+        boolean isVaultLocked = schedule.credentials().stream()
+                .anyMatch(one -> one.id().equals(Credentials.VAULT_PASSWORD) && (one.encrypted() || !Files.isReadable(one.file())));
         List<Failure> failures;
         try (Sessions sessions = ssh.unattendedSessions(notices, schedule.agentSocket(), this)) {
-            failures = Parallel.map(FORKS, targets, target -> login(sessions, target)).stream()
+            failures = Parallel.map(FORKS, targets, target -> login(sessions, target, isVaultLocked)).stream()
                     .flatMap(Optional::stream)
                     .toList();
         }
@@ -76,14 +80,19 @@ final class LoginCheck implements Prompter {
         throw new UsageError("the timer could not log in; nothing was installed"
                 + (locked == null && lasting.stream().anyMatch(failure -> failure.phase() == Phase.AUTHENTICATE)
                         ? ". A timer cannot use this session's SSH agent: set private_key in holdfast.yml to a key file that the nodes accept, or name a permanent agent with --agent-socket"
+                        : "")
+                + (lasting.stream().anyMatch(failure -> failure.phase() == Phase.BECOME)
+                        ? ". If the sudo password is in Ansible Vault, give the timer the vault password with --credential %s=FILE".formatted(Credentials.VAULT_PASSWORD)
                         : ""));
     }
 
     private record Failure(Phase phase, String why) {}
 
-    private static Optional<Failure> login(Sessions sessions, Target target) {
+    private static Optional<Failure> login(Sessions sessions, Target target, boolean isVaultLocked) {
         try (RootSession session = sessions.open(target)) {
-            session.run("true", Duration.ofSeconds(20), 1024);
+            if (!isVaultLocked) {
+                session.run("true", Duration.ofSeconds(20), 1024);
+            }
             return Optional.empty();
         } catch (NodeException e) {
             return Optional.of(new Failure(e.phase(), target.name() + ": " + e.why()));

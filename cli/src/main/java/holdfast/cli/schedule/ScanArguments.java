@@ -54,6 +54,7 @@ import picocli.CommandLine.ParseResult;
 record ScanArguments(List<ScanArguments.Argument> words) {
 
     private static final String CREDENTIAL = "%d/";
+    private static final Argument VAULT_PASSWORD = new Argument.Credential("", Credentials.VAULT_PASSWORD);
     private static final Pattern FAILED = Pattern.compile("@[0-9A-Za-z][0-9A-Za-z-]{0,63}\\.failed");
 
     /** The settings that a scan takes only if it is that of a project. */
@@ -183,6 +184,15 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                 all.add(new Argument.Text("--ansible-config"));
                 all.add(file(FileUse.CONFIGURATION, "", found.toString()));
             });
+        }
+        return new ScanArguments(all);
+    }
+
+    /** Returns a copy that reads the vault password from its credential, if there is one. */
+    ScanArguments withVaultPassword(List<Schedule.Credential> credentials) {
+        List<Argument> all = new ArrayList<>(words);
+        if (!all.contains(VAULT_PASSWORD) && credentials.stream().anyMatch(one -> one.id().equals(Credentials.VAULT_PASSWORD))) {
+            all.addAll(List.of(new Argument.Text("--vault-password-file"), VAULT_PASSWORD));
         }
         return new ScanArguments(all);
     }
@@ -496,7 +506,11 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                 .flatMap(target -> Stream.concat(target.privateKey().stream(), filesAmong(target.sshArguments())))
                 .distinct()
                 .toList();
-        return new Requirements(files, inventory.ansible.consulted());
+        Set<String> variables = new LinkedHashSet<>(inventory.ansible.consulted());
+        if (has("--vault-password-file")) {
+            variables.remove("ANSIBLE_VAULT_PASSWORD_FILE");
+        }
+        return new Requirements(files, variables);
     }
 
     /** Returns the scan's command, parsed for use in this process. */

@@ -83,7 +83,7 @@ final class ScheduleOptions {
             names = "--credential",
             paramLabel = "NAME=FILE",
             description =
-                    "Pass FILE to the scan as a credential, available as %%d/NAME in its arguments. Special names: holdfast.passphrase (SSH key), holdfast.sudo-password (-K), pgpass (PostgreSQL) (repeatable)")
+                    "Pass FILE to the scan as a credential, available as %%d/NAME in its arguments. Special names: holdfast.passphrase (SSH key), holdfast.sudo-password (-K), holdfast.vault-password (Ansible Vault), pgpass (PostgreSQL) (repeatable)")
     private List<String> credentials = new ArrayList<>();
 
     @Option(
@@ -144,7 +144,7 @@ final class ScheduleOptions {
                 throw new UsageError("--user cannot be combined with --user-unit, which always runs as you");
             }
             ScanArguments scan =
-                    isProject() ? ScanArguments.ofProject(environment, more) : ScanArguments.of(environment, arguments);
+                    (isProject() ? ScanArguments.ofProject(environment, more) : ScanArguments.of(environment, arguments)).withVaultPassword(given);
             ScanArguments.Requirements needs = scan.check(environment, given);
             return new Planned(
                     new Schedule(

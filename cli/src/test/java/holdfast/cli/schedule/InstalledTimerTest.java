@@ -45,4 +45,12 @@ final class InstalledTimerTest {
                         .installCommand())
                 .endsWith(" install --name own --on-calendar '*-*-* 04:30:00' --agent-socket /run/a.sock --user-unit");
     }
+
+    @Test
+    void installCommandRepeatsVaultCredential() {
+        assertThat(timer(OWN + "LoadCredential=holdfast.vault-password:/a\n", DAILY).installCommand())
+                .contains(" --credential ", "holdfast.vault-password=/a");
+        assertThat(timer(OWN + "LoadCredentialEncrypted=holdfast.vault-password:/a\n", DAILY).installCommand())
+                .contains(" --encrypted-credential ", "holdfast.vault-password=/a");
+    }
 }

@@ -146,6 +146,16 @@ final class ScheduleTest {
     }
 
     @Test
+    void vaultCredentialBecomesPasswordFile() throws IOException {
+        Files.writeString(directory.resolve("vault"), "SECRET\n");
+        for (String option : new String[] {"--credential", "--encrypted-credential"}) {
+            Invocation printed = print(option + " holdfast.vault-password=DIR/vault", "-i", inventory.toString());
+            assertThat(start(printed)).containsOnlyOnce(" --vault-password-file %d/holdfast.vault-password");
+            assertThat(printed.out()).doesNotContain("SECRET");
+        }
+    }
+
+    @Test
     void credentialsReplaceKeyAndPassword() throws IOException {
         Path key = Files.writeString(directory.resolve("key"), "no key, but a file\n");
         Path hook = Files.writeString(directory.resolve("hook"), "https://hooks.example.com/T0/SECRET\n");
