@@ -64,6 +64,6 @@ final class LibraryTest {
         FakeSource node = new FakeSource()
                 .outputs("node.facts", "#: os-release\nPRETTY_NAME=\"Debian GNU/Linux 12\"\n#= 0\n#: packages\n#= 1\n");
         assertThat(Evaluator.node(check, node, FactBench.POLICY))
-                .isEqualTo(new Verdict.NotApplicable("applies to Debian 13 only"));
+                .isEqualTo(Verdict.skip(SkipReason.OTHER_RELEASE, "applies to Debian 13 only"));
     }
 }

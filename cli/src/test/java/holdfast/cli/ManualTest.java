@@ -66,7 +66,15 @@ final class ManualTest {
         List<String> outputs = files(Path.of("src/test/resources/golden")).map(file -> read(file).replaceAll("\\s+", " ")).toList();
 
         assertThat(guides().stream().flatMap(guide -> matches(EXCERPT, read(guide)).stream())).isNotEmpty().allMatch(excerpt -> outputs.stream()
-                .anyMatch(Pattern.compile(Stream.of(excerpt.split("…")).map(part -> Pattern.quote(part.strip().replaceAll("\\s+", " "))).collect(Collectors.joining(".*?"))).asPredicate()));
+                .anyMatch(output -> isExcerpt(excerpt, output)));
+    }
+
+    private static boolean isExcerpt(String excerpt, String output) {
+        int at = 0;
+        for (String part : excerpt.replaceAll("\\s+", " ").split("…", -1)) {
+            at = at < 0 ? at : output.indexOf(part.strip(), at);
+        }
+        return at >= 0;
     }
 
     @Test

@@ -1,5 +1,7 @@
 package holdfast.checks.host;
 
+import java.util.stream.Collectors;
+import java.util.Map;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 
@@ -37,8 +39,9 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
      *
      * @param count the number of programs that differ
      * @param programs the first of them, each with the key {@code changed} or {@code missing}
+     * @param digests by file, so that a waiver covers only one content
      */
-    record Facts(int packages, int count, List<FaultId> programs, List<String> unrecognized) implements Partial {
+    record Facts(int packages, int count, List<FaultId> programs, Map<String, String> digests, List<String> unrecognized) implements Partial {
 
         static Facts parse(String output) {
             Sections sections = Sections.parse(output).finished();
@@ -55,7 +58,10 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
             if (count > 0 && programs.isEmpty() && unrecognized.isEmpty()) {
                 throw new IllegalArgumentException("the list of changed programs is missing");
             }
-            return new Facts((int) sections.number("packages"), count, programs, unrecognized);
+            Map<String, String> digests = sections.section("digests").stream().flatMap(section -> section.text().lines())
+                    .filter(line -> line.matches("[0-9a-f]{64}  /.*"))
+                    .collect(Collectors.toMap(line -> line.substring(66), line -> "#" + line.substring(0, 32), (first, same) -> first));
+            return new Facts((int) sections.number("packages"), count, programs, digests, unrecognized);
         }
     }
 
@@ -89,7 +95,7 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
                                 "%s%s",
                                 String.join("; ", lines.stream().limit(10).toList()),
                                 Plural.moreClauses(facts.count(), Math.min(10, lines.size()))),
-                        facts.programs().stream())
+                        facts.programs().stream().map(program -> program.qualified(facts.digests().getOrDefault(program.value(), ""))))
                 .severity(isOnlyInterface ? Severity.LOW : Severity.HIGH)
                 .expected("no program differs from its package")
                 .actual(Plural.count(facts.count(), "program differs", "programs differ"))

@@ -24,6 +24,9 @@ for (split /\n/, $report) {
     next if $file !~ m{/(?:s?bin|libexec)/} && $file !~ /\.(?:so[.\d]*|pm|pl|py|sh|js)(?: \(.*\))?$/ && !(-f $file && -x _);
     push @changed, ($result eq "missing" ? "missing" : $result =~ /^.M|^..5/ ? "changed" : "unreadable") . " $file\n";
 }
+# The web interface is often patched again after each update.
+my @files = grep { !/[.]js$/ && -f } map { /^changed (.*)/ } @changed;
+section("digests", (output("sha256sum", splice @files, 0, 200))[0]) if @files;
 section("packages", scalar @packages);
 section("count", scalar @changed);
 section("programs", join "", splice(@changed, 0, 200), map { "$_\n" } splice @other, 0, 5);

@@ -1,5 +1,13 @@
 package holdfast.checks.host;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.stream.Stream;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Verdict;
+import java.util.List;
+
+import static holdfast.testkit.SectionOutput.section;
+import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.CheckBench.bench;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -69,5 +77,16 @@ final class PackageIntegrityTest {
         check(node.file("/var/lib/dpkg/info/tool.md5sums", "damaged\n")).isUnknown("md5sums");
         check(node.file("/var/lib/dpkg/status", STATUS.replace("ok installed", "ok unpacked")))
                 .isUnknown("dpkg --configure -a");
+    }
+
+    @Test
+    void otherContentIsAnotherSubjectForAWaiver() {
+        List<List<String>> identities = Stream.of("a", "b")
+                .map(digit -> section("digests", digit.repeat(64) + "  /usr/bin/tool\n") + section("packages", "1\n") + section("count", "1\n") + section("programs", "changed /usr/bin/tool\n") + finished())
+                .map(output -> ((Verdict.Fail) new PackageIntegrity().evaluate(PackageIntegrity.Facts.parse(output), Policies.builtIn().base())).identity())
+                .toList();
+
+        assertThat(identities).doesNotHaveDuplicates();
+        assertThat(identities.getFirst()).map(FaultId::unqualified).containsExactly("changed=/usr/bin/tool");
     }
 }

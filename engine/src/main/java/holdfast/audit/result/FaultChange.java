@@ -52,7 +52,7 @@ public record FaultChange(Basis before, Basis after) {
 
     private static List<String> only(Basis one, Basis other) {
         // The details of a fault that has begun or ended add nothing to it.
-        boolean hasOtherValues = one.subjects().equals(other.subjects())
+        boolean hasOtherValues = one.subjects().size() == other.subjects().size()
                 || !without(other.details(), one.details()).isEmpty();
         return Stream.concat(
                         without(one.subjects(), other.subjects()).stream(),

@@ -1,5 +1,7 @@
 package holdfast.audit.result;
 
+import java.util.stream.Stream;
+import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.model.policy.Waiver;
@@ -57,12 +59,16 @@ public record Subjects(List<String> faults, List<String> details) {
     private static final Pattern HARMLESS = Pattern.compile(
             "setting=.* (?:password|kbdinteractive)authentication no|(?:last-run-failed|issuer-missing)=false|(?:can-log-in|has-sudo)=true");
 
+    /** The address with which sshd is queried for an unrelated client. */
+    private static final String OUTSIDE = "203.0.113.77";
+
+    /** Attackers come and go, so they are one subject. A guessed password or a stopped jail is another. */
+    private static final Set<String> ATTACKERS = Set.of("logging.auth-failures address", "logging.auth-failures user", "logging.auth-failures invalid-token", "host.brute-force not-banned");
+
     private static final Set<String> CHANGING = Set.of(
             "updates.security",
             "updates.vulnerabilities",
             "updates.running",
-            "logging.auth-failures",
-            "host.brute-force",
             "access.root-daily-use",
             "cluster.latency",
             "time.skew");
@@ -72,7 +78,7 @@ public record Subjects(List<String> faults, List<String> details) {
         return CHANGING.contains(check);
     }
 
-    public static Subjects of(String check, List<String> identity) {
+    public static Subjects of(String check, List<String> identity, Severity severity) {
         Set<String> circumstances = CIRCUMSTANCES.getOrDefault(check.split("\\.", 2)[0], Set.of());
         List<String> faults = new ArrayList<>();
         List<String> details = new ArrayList<>();
@@ -80,8 +86,15 @@ public record Subjects(List<String> faults, List<String> details) {
             String[] parts = entry.split("=", 2);
             String value = parts.length == 1 ? "" : parts[1];
             boolean hasAttributes = check.startsWith("access.") && ("\t" + value).contains("\tsubject=");
-            (circumstances.contains(parts[0]) || HARMLESS.matcher(entry).matches() ? details : faults)
-                    .add(parts[0] + " " + (hasAttributes ? withAttributes(value, details) : readable(check, value)));
+            String text = parts[0] + " " + (hasAttributes ? withAttributes(value, details) : readable(check, value));
+            if (ATTACKERS.contains(check + " " + parts[0])) {
+                faults.add("failed-logins");
+                details.add(text);
+            } else if (circumstances.contains(parts[0]) || HARMLESS.matcher(entry).matches()) {
+                details.add(text);
+            } else if (!(check.startsWith("sshd.") && isImplied(entry, identity))) {
+                faults.add(text + (isUpperLevel(parts[0], severity) ? " " + Waiver.URGENT : ""));
+            }
         }
         return new Subjects(faults.isEmpty() ? List.of("failure") : lines(faults), lines(details));
     }
@@ -98,12 +111,26 @@ public record Subjects(List<String> faults, List<String> details) {
         return Basis.of(faults, details, used);
     }
 
+    /** A setting of sshd for any address or user implies that for a member, an admin network or an administrator. */
+    private static boolean isImplied(String entry, List<String> identity) {
+        String[] words = entry.split(" ", 3);
+        return words.length == 3 && entry.startsWith("setting=")
+                && Stream.of("setting=nobody", words[0]).map(user -> user + " " + OUTSIDE + " " + words[2])
+                        .anyMatch(general -> !general.equals(entry) && identity.contains(general));
+    }
+
+    /** These faults keep their key when they pass a second threshold. */
+    private static boolean isUpperLevel(String key, Severity severity) {
+        return key.endsWith("-full") ? severity == Severity.CRITICAL : key.equals("expires-soon") && severity != Severity.LOW;
+    }
+
     private static String readable(String check, String value) {
         return switch (check) {
             case "firewall.exposure" -> value.replace(" false ", " IPv4 ").replace(" true ", " IPv6 ");
             // A migration must not end the waiver for a guest.
             case "backup.guests", "ha.fencing", "ha.state" -> value.replaceFirst("^((?:vm|ct):\\d+) \\S+", "$1");
-            default -> value;
+            case "guest.isolation" -> value.replace(" pending:", " ");
+            default -> check.startsWith("sshd.") ? value.replace("nobody " + OUTSIDE, "any-user " + OUTSIDE).replace(OUTSIDE, "any-address") : value;
         };
     }
 
@@ -117,10 +144,10 @@ public record Subjects(List<String> faults, List<String> details) {
         StringBuilder fault = new StringBuilder(subject);
         for (String field : fields) {
             String name = field.split("=", 2)[0];
-            if (ATTRIBUTES.contains(name) || ATTRIBUTES.contains(field)) {
+            if ((ATTRIBUTES.contains(name) && !field.equals("expire=0")) || ATTRIBUTES.contains(field)) {
                 details.add(subject + " " + dated(name, field));
             } else if (!name.equals("subject")) {
-                fault.append(' ').append(field);
+                fault.append(' ').append(dated(name, field));
             }
         }
         return fault.toString();

@@ -106,7 +106,8 @@ final class Findings {
     }
 
     private Finding failure(FindingKey key, Verdict.Fail found, List<Waiver> waivers) {
-        Basis basis = Subjects.of(key.check().id(), found.identity())
+Severity severity = found.severity().orElse(key.check().definition().severity());
+ Basis basis = Subjects.of(key.check().id(), found.identity(), severity)
                 .under(waivers.stream()
                         .filter(waiver -> !waiver.expiredOn(today()))
                         .toList());
@@ -120,11 +121,10 @@ final class Findings {
                         .then(steps))
                 : found;
         Optional<Waiver> waiver = open.isEmpty()
-                ? basis.waivers().stream().min(Comparator.comparing(Waiver::expires))
+                ? Optional.of(Waiver.joined(basis.waivers()))
                 : waivers.stream()
                         .filter(expired -> open.stream().anyMatch(expired::covers))
                         .max(Comparator.comparing(Waiver::expires));
-        Severity severity = fail.severity().orElse(key.check().definition().severity());
         return new Finding(
                 key.check().id(),
                 key.check().definition().title(),

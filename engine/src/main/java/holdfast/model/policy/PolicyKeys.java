@@ -711,7 +711,7 @@ public final class PolicyKeys {
                     "access.unused_days",
                     DAYS,
                     p -> p.access().unusedDays(),
-                    "A user or token that has not been used for this many days counts as unused. The checks are skipped until the logs and stored scans cover that period."),
+                    "A user or token that has not been used for this many days counts as unused. The checks are skipped until the logs and stored scans cover that period. 0 exempts all accounts."),
             new Key(
                     "access.review_days",
                     DAYS,

@@ -1,5 +1,6 @@
 package holdfast.model.policy;
 
+import java.util.Comparator;
 import holdfast.base.text.Glob;
 import holdfast.base.text.Plural;
 import java.time.LocalDate;
@@ -22,6 +23,9 @@ public record Waiver(
 
     /** The subject of an unknown result. */
     public static final String UNKNOWN = "unknown-result";
+
+    /** Ends a fault that has passed its second threshold. */
+ public static final String URGENT = "urgent";
 
     /** The subjects of a waiver that explicitly accepts any fault. */
     public static final List<String> ALL = List.of("*");
@@ -46,18 +50,32 @@ public record Waiver(
                 || subjects.stream().anyMatch(subject -> includes(subject, fault));
     }
 
-    /** Whether a fault is the accepted one, or what remains of it after an attribute or an item of a list is gone. */
+    /**
+     * Whether a fault is the accepted one or less. Only an account can lose an attribute, and only algorithms and
+     * networks can leave a list: elsewhere a shorter list, such as that of a bond's members, may be worse.
+     */
     public static boolean includes(String accepted, String fault) {
+        String[] all = accepted.split(" ", -1);
+        boolean isAccount = all.length > 1 && all[1].contains("@");
+        boolean hasLists = isAccount || all[0].equals("weak-algorithms") || all[0].equals("open-to-networks");
         Iterator<String> words = List.of(fault.split(" ", -1)).iterator();
         String wanted = words.next();
-        for (String word : accepted.split(" ", -1)) {
-            if (!wanted.isEmpty() && List.of(word.split(",", -1)).containsAll(List.of(wanted.split(",", -1)))) {
+        for (String word : all) {
+            if (word.equals(wanted) || (hasLists && List.of(word.split(",", -1)).containsAll(List.of(wanted.split(",", -1))))) {
                 wanted = words.hasNext() ? words.next() : "";
-            } else if (!word.contains("=")) {
+            } else if (!word.equals(URGENT) && !(isAccount && word.contains("="))) {
                 return false;
             }
         }
         return wanted.isEmpty();
+    }
+
+    /** Combines the waivers of one finding for reports that have room for one, and keeps each reason with its owner. */
+    public static Waiver joined(List<Waiver> waivers) {
+        Waiver first = waivers.stream().min(Comparator.comparing(Waiver::expires)).orElseThrow();
+        return waivers.size() == 1 ? first : new Waiver(first.check, first.nodes, describe(waivers),
+                waivers.stream().map(Waiver::owner).distinct().collect(Collectors.joining(", ")), first.expires,
+                waivers.stream().flatMap(one -> one.subjects.stream()).toList());
     }
 
     /** Names what the waiver accepts. */

@@ -78,7 +78,8 @@ sub summary {
     my %next = ($pending // "") =~ /^([a-z][\w.-]*)[ \t]*[:=][ \t]*(.*?)\s*$/amg;
     for my $key (sort keys %next) {
         my $kind = host_access($key, $next{$key});
-        $fields{ "host=$kind pending:$key " . checksum($next{$key}) } = 1 if $kind && !grep { /^host=$kind \Q$key\E / } keys %fields;
+        my $sum = checksum($next{$key});
+        $fields{"host=$kind pending:$key $sum"} = 1 if $kind && !$fields{"host=$kind $key $sum"};
     }
     # A container without "cores" can use all of the node's; that is printed as 0.
     my $cores = $type eq "ct" ? $number->("cores", 0) : $number->("vcpus", $number->("sockets", 1) * $number->("cores", 1));

@@ -1,5 +1,6 @@
 package holdfast.output.evidence;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.framework.Control;
 import holdfast.audit.framework.Framework;
 import holdfast.audit.result.Finding;
@@ -149,9 +150,9 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
     private Table passes() {
         return Table.of(
                 "passes",
-                "Check, Result, Where, First seen, Last seen, Latest message and values",
+                "Check, Result, Where, First seen, Last seen, Latest message and values, Reason",
                 checks().flatMap(check -> check.kinds.values().stream()
-                        .map(kind -> Stream.concat(Stream.of(check.id), row(kind, 200, 100).stream())
+                        .map(kind -> Stream.of(Stream.of(check.id, Result.of(kind.latest.finding()).label()), row(kind, 200, 100).stream().skip(1), Stream.of(reason(kind.latest.finding()))).<Object>flatMap(cells -> cells)
                                 .toList())));
     }
 
@@ -182,7 +183,7 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
     private Table latest() {
         return Table.of(
                 "latest",
-                "Check, Title, Node or cluster, Day, Run, Result, Message and values",
+                "Check, Title, Node or cluster, Day, Run, Result, Message and values, Reason",
                 checks().flatMap(check -> check.latest().stream())
                         .map(seen -> List.of(
                                 seen.finding().check(),
@@ -190,9 +191,13 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                                 seen.subject(),
                                 Period.day(seen.at()),
                                 seen.run(),
-                                Result.label(seen.finding()),
-                                values(seen.finding(), 100))));
-    }
+                                Result.of(seen.finding()).label(),
+                                values(seen.finding(), 100), reason(seen.finding()))));
+}
+
+private static String reason(Finding finding) {
+return finding.reason().map(SkipReason::label).orElse("");
+}
 
     private Table results() {
         return Table.of(

@@ -135,7 +135,7 @@ final class Episode {
     String since(Period period) {
         return switch (start) {
             case FOUND -> days().from().toString();
-            case FIRST_SCAN -> days().from() + "\nfirst scan";
+            case FIRST_SCAN -> days().from() + "\nor earlier (first scan)";
             case UNKNOWN -> days().from() + "\nor earlier";
             case EARLIER -> "before " + period.from();
         };
@@ -145,7 +145,9 @@ final class Episode {
     End passedIn(Run.Context run) {
         return context.filter(before -> result == Result.FAILED
                         && before.limit().equals(run.limit())
-                        && !before.policyDigest().equals(run.policyDigest()))
+                        && !before.policyDigest().equals(run.policyDigest())
+// Another waiver or node changes the digest too.
+&& (before.policy().requirements().isEmpty() || !before.policy().requirements().equals(run.policy().requirements())))
                 .map(before -> End.ALLOWED)
                 .orElse(End.PASSED);
     }

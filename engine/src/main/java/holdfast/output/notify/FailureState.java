@@ -23,7 +23,8 @@ final class FailureState {
         finding.basis()
                 .details()
                 .forEach(detail -> state.append('\n').append(DETAIL).append(detail));
-        return state.toString();
+        // Most nodes of a large fleet have the same failures.
+return state.toString().intern();
     }
 
     /** Returns the fingerprint of a failure, and any other state unchanged. */

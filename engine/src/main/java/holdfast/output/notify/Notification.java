@@ -1,5 +1,7 @@
 package holdfast.output.notify;
 
+import holdfast.base.text.Plural;
+import holdfast.audit.result.FaultChange;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.result.Finding;
@@ -225,7 +227,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             if (!after.containsKey(key)) {
                 Optional<Condition.Key> missing = Condition.Key.of(key);
                 switch (missing.map(known::statusOf).orElse(ConditionStatus.NOT_KNOWN)) {
-                    case ENDED -> missing.ifPresent(ended -> add(events, ended(ended, run), wanted));
+                    case ENDED -> missing.ifPresent(ended -> add(events, ended(ended, state, run), wanted));
                     case GONE -> {}
                     // Keep the state that was last delivered.
                     case NOT_KNOWN -> after.put(key, state);
@@ -383,9 +385,13 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 detail);
     }
 
-    private static Event ended(Condition.Key key, Run run) {
+    private static Event ended(Condition.Key key, String former, Run run) {
         Optional<String> accepted = accepted(key, run);
         Optional<Finding> finding = finding(key, run);
+        String repaired = finding.filter(one -> one.status() == Finding.Status.WAIVED && !one.undetermined())
+                .map(one -> new FaultChange(one.basis(), FailureState.basis(former)).added())
+                .filter(gone -> !gone.isEmpty())
+                .map(gone -> "no longer fails: %s; the rest is waived ".formatted(Plural.list(gone, 3))).orElse("");
         Optional<String> unchecked = finding.filter(Finding::unchecked).map(Finding::explained);
         Topic topic = switch (key.kind()) {
             case FAILING, WAIVED, UNTOLD, LOST, PRESENT -> Topic.DRIFT;
@@ -399,7 +405,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 key.check(),
                 Optional.empty(),
                 EnumSet.of(topic),
-                accepted.or(() -> unchecked).orElse(""),
+                repaired + accepted.or(() -> unchecked).orElse(""),
                 finding.flatMap(Finding::exemption).isPresent()
                         ? Detail.EXEMPTED
                         : unchecked.isPresent() ? Detail.UNCHECKED : Detail.NONE);

@@ -366,7 +366,7 @@ final class OscalReport {
 
     /** A check that was not evaluated has no finding. Its observation, if any, gives the reason. */
     private static boolean applies(List<SubjectFinding> all) {
-        return all.stream().anyMatch(evaluated -> evaluated.finding().status() != Finding.Status.SKIP);
+        return all.stream().anyMatch(evaluated -> !evaluated.finding().unchecked());
     }
 
     private ObjectNode finding(String check, List<SubjectFinding> all) {
@@ -418,7 +418,7 @@ final class OscalReport {
         ObjectNode observation = JsonMapper.shared().createObjectNode();
         observation.put("uuid", uuid);
         observation.put("title", markup(check) + ": " + status.label());
-        observation.put("description", status == Finding.Status.PASS ? "The check passed." : "The check was skipped.");
+        observation.put("description", status == Finding.Status.SKIP ? "The check was skipped." : sameStatus.stream().allMatch(one -> one.finding().reason().isPresent()) ? "The check found no fault, but gave no evidence." : "The check passed.");
         observed(observation, "control-objective", sameStatus);
         List<String> messages = sameStatus.stream()
                 .map(evaluated -> evaluated.finding().explained())

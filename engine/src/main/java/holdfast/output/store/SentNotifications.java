@@ -91,7 +91,7 @@ public final class SentNotifications {
                     connection,
                     "SELECT name, digest FROM remembered WHERE series = ? AND channel = ? AND name <> ?",
                     List.of(series, channel, CLAIM),
-                    row -> states.put(row.getString(1), row.getString(2)));
+                    row -> states.put(row.getString(1), row.getString(2).intern()));
             return states;
         });
     }

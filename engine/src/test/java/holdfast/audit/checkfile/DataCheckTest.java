@@ -104,7 +104,7 @@ final class DataCheckTest {
         DataCheck check = bench.load("vars: {server: }\nrequire: [{command: ping $server, exit_code: 0}]");
         assertThat(FactBench.commands(check, FactBench.POLICY)).isEmpty();
         assertThat(run(check, FactBench.POLICY))
-                .isEqualTo(new Verdict.NotApplicable("not configured: set vars.server in the policy"));
+                .isEqualTo(Verdict.notConfigured("not configured: set vars.server in the policy"));
     }
 
     @Test

@@ -57,11 +57,11 @@ class DriftTest {
             nullValues = "none",
             value = {
                 "PASS, PASS, none", "PASS, FAIL, FAILING", "PASS, SKIP, CHANGED", "PASS, UNKNOWN, UNTOLD",
-                "PASS, WAIVED, ACCEPTED", "FAIL, PASS, FIXED", "FAIL, FAIL, none", "FAIL, SKIP, FIXED",
+                "PASS, WAIVED, ACCEPTED", "FAIL, PASS, FIXED", "FAIL, FAIL, none", "FAIL, SKIP, UNCHECKED",
                 "FAIL, UNKNOWN, UNTOLD", "FAIL, WAIVED, ACCEPTED", "SKIP, PASS, CHANGED", "SKIP, FAIL, FAILING",
                 "SKIP, SKIP, none", "SKIP, UNKNOWN, UNTOLD", "SKIP, WAIVED, ACCEPTED", "UNKNOWN, PASS, TOLD",
                 "UNKNOWN, FAIL, FAILING", "UNKNOWN, SKIP, TOLD", "UNKNOWN, UNKNOWN, none", "UNKNOWN, WAIVED, ACCEPTED",
-                "WAIVED, PASS, FIXED", "WAIVED, FAIL, FAILING", "WAIVED, SKIP, FIXED", "WAIVED, UNKNOWN, UNTOLD",
+                "WAIVED, PASS, FIXED", "WAIVED, FAIL, FAILING", "WAIVED, SKIP, UNCHECKED", "WAIVED, UNKNOWN, UNTOLD",
                 "WAIVED, WAIVED, none"
             })
     void everyStatusChangeIsReported(Status before, Status after, Difference.Kind expected) {

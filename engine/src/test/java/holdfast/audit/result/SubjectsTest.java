@@ -1,5 +1,6 @@
 package holdfast.audit.result;
 
+import holdfast.audit.check.Severity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.policy.Waiver;
@@ -21,6 +22,13 @@ final class SubjectsTest {
             sshd.crypto           | weak-algorithms=MACs a,b                    | weak-algorithms=MACs b                          | true
             sshd.crypto           | weak-algorithms=MACs a,b                    | weak-algorithms=MACs b,c                        | false
             cluster.member-login  | login-failed=pve1 pve2                      | login-failed=pve2 pve1                          | false
+            access.root-tokens    | root-token=expire=9;subject=root@pam!a      | root-token=expire=0;subject=root@pam!a          | false
+            cluster.links         | link=pve1 0 10.0.0.1 2,3                    | link=pve1 0 10.0.0.1 2                          | false
+            network.bonds         | members=bond0 a=down,b=up                   | members=bond0 a=down                            | false
+            logging.auth-failures | address=192.0.2.1                           | address=192.0.2.2&user=root                     | true
+            logging.auth-failures | address=192.0.2.1                           | password-guessed=root pve1 192.0.2.1            | false
+            sshd.root-login       | setting=root 203.0.113.77 k v               | setting=root 203.0.113.77 k v&setting=root ::2 k v | true
+            sshd.root-login       | setting=root ::2 k v                        | setting=root 203.0.113.77 k v&setting=root ::2 k v | false
             backup.guests         | no-backup=vm:100 pve1                       | no-backup=vm:100 pve2                           | true
             firewall.exposure     | open-to-networks=TCP 80 nginx               | open-to-internet=TCP 80 nginx                   | false
             """)
@@ -37,21 +45,30 @@ final class SubjectsTest {
     }
 
     @Test
+    void secondThresholdIsAFurtherFault() {
+        String high = of("storage.redundancy", "pool-full=tank").faults().getFirst();
+        String critical = Subjects.of("storage.redundancy", List.of("pool-full=tank"), Severity.CRITICAL).faults().getFirst();
+
+        assertThat(Waiver.includes(high, critical)).isFalse();
+        assertThat(Waiver.includes(critical, high)).isTrue();
+    }
+
+    @Test
     void longFaultsRemainDistinct() {
         assertThat(of("a.b", "k=" + "x".repeat(500) + 1)).isNotEqualTo(of("a.b", "k=" + "x".repeat(500) + 2));
     }
 
     @Test
     void changedExpiryIsShownAsDates() {
-        Basis before = of("access.root-tokens", "root-token=expire=0;subject=t").under(List.of());
+        Basis before = of("access.root-tokens", "root-token=expire=1;subject=t").under(List.of());
         Basis after =
                 of("access.root-tokens", "root-token=expire=86400;subject=t").under(List.of());
 
         assertThat(new FaultChange(before, after).describe())
-                .isEqualTo("was: t expire=never; now: t expire=1970-01-02T00:00:00Z");
+                .isEqualTo("was: t expire=1970-01-01T00:00:01Z; now: t expire=1970-01-02T00:00:00Z");
     }
 
     private static Subjects of(String check, String entry) {
-        return Subjects.of(check, List.of(entry.replace(';', '\t')));
+        return Subjects.of(check, List.of(entry.replace(';', '\t').split("&")), Severity.HIGH);
     }
 }

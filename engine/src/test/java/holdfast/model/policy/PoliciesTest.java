@@ -201,7 +201,7 @@ final class PoliciesTest {
                 "`waivers: [{check: a.b, nodes: [x], reason: r, owner: o, expires: 2027-02-30}]` | `p:1:66: waivers.expires: invalid date 2027-02-30`",
                 "`waivers: [{check: a.b, nodes: [x], reason: r, owner: o, expires: soon}]` | `p:1:66: waivers.expires must be a date such as 2026-12-31, not \"soon\"`",
                 "`waivers: [{check: a.b, nodes: [], reason: r, owner: o, expires: 2027-01-01}]` | `p:1:31: waivers.nodes is empty: list the nodes, or use [\"*\"] for all nodes`",
-                "`waivers: {}` | `p:1:10: waivers must be a list of maps, each with check, nodes, reason, owner, expires, not a map`",
+                "`waivers: {}` | `p:1:10: waivers must be a list of maps, each with check, nodes, reason, owner, expires, and optionally subjects, not a map`",
                 "`[sshd]` | `p:1:1: a policy must be a map with keys such as 'sshd', not a list`",
             })
     void errorStatesExpectedValue(String yaml, String message) {

@@ -60,7 +60,7 @@ final class LineCodecTest {
             {"type":"planned","at":"2026-12-17T20:11:09Z","target":"cluster lab","node":"pve1","members":["pve1","pve2"],\
             "checks":["firewall.enabled"],"guarded":true,"files":[{"path":"/etc/x","before":null,"after":"YQ==",\
             "existed":false,"exists":true,"beforeDigest":null,"afterDigest":"ca97","live":true,"keptOnNode":false,\
-            "diff":"+a"}],"commands":[{"command":"do","purpose":"why","undo":"undo","touches":["/etc/y"]}],\
+            "diff":"+a"}],"commands":[{"command":"do","purpose":"why","undo":"undo","touches":["/etc/y"],"kind":"other"}],\
             "validations":[{"command":"test","purpose":"valid"}],"reloads":[{"command":"reload","purpose":"read"}]""",
             new Entry.Step(AT, "pve1", "validate", "well"),
             """

@@ -85,11 +85,12 @@ final class ConnectionContext {
         if (errors == null) {
             return reason;
         }
-        String printed = errors.get();
+String place = host.proxyCommand().orElseThrow().line().where();
+String printed = place.equals(SshConfigs.SECRET_PLACE) ? "its error output is hidden" : errors.get();
         return "%s (ProxyCommand in %s%s)"
                 .formatted(
                         reason,
-                        host.proxyCommand().orElseThrow().line().where(),
+                        place,
                         printed.isEmpty() ? ", without error output" : ": " + printed);
     }
 

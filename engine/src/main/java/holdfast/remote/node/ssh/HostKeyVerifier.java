@@ -1,5 +1,6 @@
 package holdfast.remote.node.ssh;
 
+import java.nio.file.Files;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
 import holdfast.base.text.Reasons;
@@ -279,7 +280,9 @@ final class HostKeyVerifier {
 
     private List<KnownHosts.Entry> ownEntries(HostSettings host, String name) throws UntrustedKeyException {
         List<KnownHosts.Entry> entries = new ArrayList<>();
-        for (List<Path> paths : List.of(host.userKnownHosts(), host.globalKnownHosts())) {
+// As ssh does, skip a global file that only root can read, as on a Proxmox VE node.
+List<Path> global = host.globalKnownHosts().stream().filter(Files::isReadable).toList();
+ for (List<Path> paths : List.of(host.userKnownHosts(), global)) {
             for (Path path : paths) {
                 entries.addAll(file(path).find(name));
             }

@@ -44,6 +44,11 @@ record SshArguments(
         return new Reader(words, place, environment).read();
     }
 
+    SshArguments withProxyCommandAt(String place) {
+        return new SshArguments(settings.stream().map(line -> line.keyword().equals("proxycommand") ? new SshConfigLine(line.keyword(), line.words(), line.rest(), place) : line).toList(),
+                configFiles, operands, forward, notes);
+    }
+
     SshArguments withNotes(List<String> others) {
         return new SshArguments(settings, configFiles, operands, forward, others);
     }

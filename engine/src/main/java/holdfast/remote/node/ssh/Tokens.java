@@ -26,7 +26,7 @@ record Tokens(
     private static final String OF_PROXY = "hknpr";
 
     /** What a host or user name may contain if it becomes part of a command. */
-    private static final Pattern SAFE = Pattern.compile("(?![-=])[\\p{L}\\p{N}_.:@%+=,/-]*");
+    private static final Pattern SAFE = Pattern.compile("(?![-=])[\\p{L}\\p{N}_.:@%+=/-]*");
 
     Tokens withPort(int other) {
         return new Tokens(original, host, other, user, keyAlias, jump, environment);
