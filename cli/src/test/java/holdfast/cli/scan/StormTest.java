@@ -160,7 +160,7 @@ final class StormTest extends OwnState {
 
     @Test
     void runningCollectionThreadIsDetected() throws InterruptedException {
-        List<List<String>> seen = Parallel.onNodes(1, List.of("pve1"), (node, ticket) -> {
+        List<List<String>> seen = Parallel.onNodes(1, List.of(), List.of("pve1"), (node, ticket) -> {
             try {
                 return collectionThreads();
             } catch (IOException e) {

@@ -113,6 +113,7 @@ public final class NodeReader {
         }
         return Parallel.onNodes(
                 forks,
+                due.isEmpty() ? List.of() : due.getFirst().commands(),
                 due,
                 (one, ticket) ->
                         then.apply(readAll(one.assignment(), one.commands(), logins.apply(one.assignment()), ticket)));

@@ -21,12 +21,16 @@ final class Admission {
      */
     private static final Duration SCRIPT = Duration.ofMillis(500);
 
+    /** A script that has not started after this long is held up by its node, not by the link. */
+    private static final Duration LONGEST_UPLOAD = Duration.ofSeconds(15);
+
     /** The number of responses that fit in memory while they are being parsed. */
     private static final int MAX_ACTIVE = 250;
 
     private final int maximum;
     private final LongSupplier clock;
     private final LoginLimit pace = new LoginLimit();
+    private final UploadLimit uploads;
     private final Set<Slot> slots = new HashSet<>();
 
     /** Whether the last caller had to wait only because of the login limit. */
@@ -35,6 +39,9 @@ final class Admission {
     /** The start time of the latest successful login. Everything sent before then has been transmitted. */
     private long drained = Long.MIN_VALUE;
 
+    /** When a script last arrived. Until then, logins may have been queued behind it. */
+    private long lastArrival = Long.MIN_VALUE;
+
     /** When the current load began. Only logins started later show whether the link can sustain more. */
     private long loaded = Long.MAX_VALUE;
 
@@ -42,9 +49,10 @@ final class Admission {
      * Creates a limiter.
      *
      * @param maximum the maximum number of concurrent connections, at least 1
+     * @param scriptBytes the approximate size of what each node is sent
      */
-    Admission(int maximum) {
-        this(maximum, System::nanoTime);
+    Admission(int maximum, int scriptBytes) {
+        this(maximum, scriptBytes, System::nanoTime);
     }
 
     /**
@@ -52,8 +60,9 @@ final class Admission {
      *
      * @param clock in nanoseconds
      */
-    Admission(int maximum, LongSupplier clock) {
+    Admission(int maximum, int scriptBytes, LongSupplier clock) {
         this.maximum = Math.max(1, maximum);
+        this.uploads = new UploadLimit(scriptBytes);
         this.clock = clock;
     }
 
@@ -89,7 +98,12 @@ final class Admission {
         @Override
         public void scriptArrived() {
             synchronized (Admission.this) {
-                hasScript = true;
+                if (!hasScript) {
+                    hasScript = true;
+                    lastArrival = clock.getAsLong();
+                    uploads.recordArrival(lastArrival);
+                    Admission.this.notifyAll();
+                }
             }
         }
 
@@ -113,6 +127,10 @@ final class Admission {
             drained = Math.max(drained, begun);
         }
 
+        private boolean awaitsScript() {
+            return isLogin() || (!hasScript && clock.getAsLong() - lastProgress < LONGEST_UPLOAD.toNanos());
+        }
+
         private boolean mayBeSending() {
             return !isLogin() && !hasScript && !hasWaited && lastProgress > drained;
         }
@@ -124,10 +142,11 @@ final class Admission {
          */
         private boolean counts(int scripts) {
             long gracePeriod = GRACE_PERIOD.toNanos() + (lastProgress < drained ? 0 : scripts * SCRIPT.toNanos());
+            long since = lastProgress < drained ? lastProgress : Math.max(lastProgress, lastArrival);
             return phase != Phase.WAIT
                     && !(isLogin()
                             && lastProgress != Long.MAX_VALUE
-                            && clock.getAsLong() - lastProgress >= gracePeriod);
+                            && clock.getAsLong() - since >= gracePeriod);
         }
     }
 
@@ -146,13 +165,20 @@ final class Admission {
         int scripts = (int) slots.stream().filter(Slot::mayBeSending).count();
         int active = 0;
         int logins = 0;
+        int pending = 0;
+        int unresponsive = 0;
         for (Slot slot : slots) {
             if (slot.counts(scripts)) {
                 active++;
                 logins += slot.isLogin() ? 1 : 0;
+                pending += slot.awaitsScript() ? 1 : 0;
+            } else if (slot.phase != Phase.WAIT) {
+                unresponsive++;
             }
         }
-        boolean belowMaximum = slots.size() < maximum && active < MAX_ACTIVE;
+        // While a site is down, no script arrives that could raise the limit.
+        boolean linkHasRoom = pending < Math.max(uploads.limit(clock.getAsLong()), unresponsive);
+        boolean belowMaximum = slots.size() < maximum && active < MAX_ACTIVE && linkHasRoom;
         isFull = belowMaximum && logins >= pace.limit();
         return belowMaximum && !isFull;
     }

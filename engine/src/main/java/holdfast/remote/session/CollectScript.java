@@ -70,6 +70,15 @@ record CollectScript(String nonce, List<ProbeCommand> commands, TimeFactor facto
         return new CollectScript(RootSession.nonce(), ProbeCommand.merge(commands), factor);
     }
 
+    /** Estimates the bytes that are sent for these commands. Compression leaves about a third. */
+    static int estimatedSize(Collection<ProbeCommand> commands) {
+        int probes = ProbeCommand.merge(commands).stream()
+                .map(ProbeCommand::command)
+                .mapToInt(command -> Perl.words(command).orElse(command).length())
+                .sum();
+        return (COLLECT.length() + SCRIPTS.length() + Perl.COMMON.length() + probes) / 3;
+    }
+
     /** The first bytes of the script's output. Their arrival time is used to measure the node's clock offset. */
     byte[] marker() {
         return (nonce + " hello ").getBytes(StandardCharsets.UTF_8);

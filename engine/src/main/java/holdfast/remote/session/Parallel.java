@@ -1,6 +1,7 @@
 package holdfast.remote.session;
 
 import holdfast.remote.node.Phase;
+import holdfast.remote.probe.ProbeCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -75,12 +76,13 @@ public final class Parallel {
      * sustain.
      *
      * @param maxParallel the maximum number of concurrent connections
+     * @param typical the commands that a typical node is sent
      * @return the results, in the order of the nodes
      * @throws InterruptedException if the thread is interrupted; running tasks are canceled
      */
-    public static <T, R> List<R> onNodes(int maxParallel, List<T> nodes, NodeTask<T, R> task)
+    public static <T, R> List<R> onNodes(int maxParallel, List<ProbeCommand> typical, List<T> nodes, NodeTask<T, R> task)
             throws InterruptedException {
-        Admission admission = new Admission(Math.min(maxParallel, sockets()));
+        Admission admission = new Admission(Math.min(maxParallel, sockets()), CollectScript.estimatedSize(typical));
         ExecutorService threads = Executors.newThreadPerTaskExecutor(factory());
         return done(threads, () -> {
             List<Future<R>> futures = new ArrayList<>();

@@ -3,15 +3,23 @@ package holdfast.remote.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.remote.node.Phase;
+import holdfast.remote.node.ssh.Timeouts;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class AdmissionTest {
+
+    private static final int SMALL_SCRIPT = 1000;
+    private static final int SCAN_SCRIPT = 90_000;
 
     private final AtomicLong now = new AtomicLong();
 
@@ -29,7 +37,7 @@ final class AdmissionTest {
 
     @Test
     void connectionsNeverExceedConfiguredLimit() throws Exception {
-        Admission admission = new Admission(3, now::get);
+        Admission admission = new Admission(3, SMALL_SCRIPT, now::get);
         List<Admission.Slot> places = fill(admission);
         assertThat(places).hasSize(3);
         places.forEach(place -> place.reached(Phase.PROBE));
@@ -40,7 +48,7 @@ final class AdmissionTest {
 
     @Test
     void completedLoginFreesSlotForNextLogin() throws Exception {
-        Admission admission = new Admission(1000, now::get);
+        Admission admission = new Admission(1000, SMALL_SCRIPT, now::get);
         List<Admission.Slot> places = fill(admission);
         assertThat(places).hasSizeBetween(8, 100);
         places.get(0).reached(Phase.PROBE);
@@ -49,7 +57,7 @@ final class AdmissionTest {
 
     @Test
     void unreachableAndQueuedNodesDoNotBlockLogins() throws Exception {
-        Admission admission = new Admission(1000, now::get);
+        Admission admission = new Admission(1000, SMALL_SCRIPT, now::get);
         List<Admission.Slot> places = fill(admission);
         int logins = places.size();
         places.get(0).reached(Phase.WAIT);
@@ -73,7 +81,7 @@ final class AdmissionTest {
 
     @Test
     void loginLimitGrowsOnlyAfterFastLoginsUnderLoad() throws Exception {
-        Admission admission = new Admission(1000, now::get);
+        Admission admission = new Admission(1000, SMALL_SCRIPT, now::get);
         for (int expected : List.of(32, 32, 48, 72)) {
             assertThat(loggedIn(admission)).hasSize(expected);
         }
@@ -81,7 +89,7 @@ final class AdmissionTest {
 
     @Test
     void loginsDelayedByScriptUploadsAreNotConsideredDead() throws Exception {
-        Admission admission = new Admission(1000, now::get);
+        Admission admission = new Admission(1000, SMALL_SCRIPT, now::get);
         List<Admission.Slot> sending = loggedIn(admission);
         fill(admission).forEach(place -> place.reached(Phase.CONNECT));
         pass(Duration.ofSeconds(3));
@@ -92,7 +100,7 @@ final class AdmissionTest {
 
     @Test
     void longRunningScriptsDoNotExcuseStalledLogins() throws Exception {
-        Admission admission = new Admission(1000, now::get);
+        Admission admission = new Admission(1000, SMALL_SCRIPT, now::get);
         loggedIn(admission).forEach(Admission.Slot::scriptArrived);
         fill(admission).forEach(place -> place.reached(Phase.CONNECT));
         pass(Duration.ofSeconds(2));
@@ -101,7 +109,7 @@ final class AdmissionTest {
 
     @Test
     void stalledLoginIsDeadIfLaterOneSucceeds() throws Exception {
-        Admission admission = new Admission(1000, now::get);
+        Admission admission = new Admission(1000, SMALL_SCRIPT, now::get);
         admission.enter().reached(Phase.CONNECT);
         pass(Duration.ofMillis(1));
         assertThat(loggedIn(admission)).hasSize(31);
@@ -109,9 +117,87 @@ final class AdmissionTest {
         assertThat(fill(admission)).hasSize(32);
     }
 
+    /** A connection in {@link #longestLogin}, with the number of its messages that the link has carried. */
+    private record Message(Admission.Slot slot, long begun, int number) {}
+
+    /** Simulates 300 nodes behind one queue. Each sends five small messages to log in, and then its script. */
+    private Duration longestLogin(int mbits, int scriptBytes) throws InterruptedException {
+        Admission admission = new Admission(1000, scriptBytes, now::get);
+        Deque<Message> link = new ArrayDeque<>();
+        long longest = 0;
+        for (int done = 0; done < 300; ) {
+            for (Admission.Slot slot : fill(admission)) {
+                slot.reached(Phase.CONNECT);
+                link.add(new Message(slot, now.get(), 0));
+            }
+            Message next = link.remove();
+            now.addAndGet((next.number() == 5 ? scriptBytes : 500) * 8000L / mbits);
+            if (next.number() == 5) {
+                next.slot().scriptArrived();
+                next.slot().close();
+                done++;
+                continue;
+            }
+            if (next.number() == 4) {
+                next.slot().reached(Phase.PROBE);
+                longest = Math.max(longest, now.get() - next.begun());
+            }
+            link.add(new Message(next.slot(), next.begun(), next.number() + 1));
+        }
+        return Duration.ofNanos(longest);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 90000", "2, 90000", "4, 90000", "1, 150000", "1, 30000"})
+    void scriptsNeverDelayLoginUntilItsTimeout(int mbits, int scriptBytes) throws Exception {
+        assertThat(longestLogin(mbits, scriptBytes)).isLessThan(Timeouts.standard().connect());
+    }
+
+    @Test
+    void uploadLimitFollowsWhatTheLinkRecentlyCarried() throws Exception {
+        Admission admission = new Admission(1000, SCAN_SCRIPT, now::get);
+        for (int expected : List.of(6, 6, 12, 24)) {
+            List<Admission.Slot> sending = loggedIn(admission);
+            assertThat(sending).hasSize(expected);
+            assertThat(admission.hasRoom()).isFalse();
+            sending.forEach(Admission.Slot::scriptArrived);
+        }
+        pass(Duration.ofSeconds(6));
+        assertThat(fill(admission)).hasSize(6);
+    }
+
+    @Test
+    void loginBehindScriptThatJustArrivedIsNotConsideredDead() throws Exception {
+        Admission admission = new Admission(1000, SMALL_SCRIPT, now::get);
+        List<Admission.Slot> sending = loggedIn(admission);
+        fill(admission).forEach(place -> place.reached(Phase.CONNECT));
+        pass(Duration.ofSeconds(4));
+        sending.forEach(Admission.Slot::scriptArrived);
+        assertThat(admission.hasRoom()).isFalse();
+    }
+
+    @Test
+    void hungLoginShellsDoNotBlockOtherNodes() throws Exception {
+        Admission admission = new Admission(1000, SCAN_SCRIPT, now::get);
+        loggedIn(admission);
+        pass(Duration.ofSeconds(15));
+        assertThat(fill(admission)).hasSize(6);
+    }
+
+    @Test
+    void unreachableSiteIsNotTreatedAsSlowLink() throws Exception {
+        Admission admission = new Admission(1000, SCAN_SCRIPT, now::get);
+        for (int expected : List.of(6, 6, 12, 24, 32)) {
+            List<Admission.Slot> places = fill(admission);
+            assertThat(places).hasSize(expected);
+            places.forEach(place -> place.reached(Phase.CONNECT));
+            pass(Duration.ofSeconds(2));
+        }
+    }
+
     @Test
     void limitOfOneIsStrict() throws Exception {
-        Admission admission = new Admission(1, now::get);
+        Admission admission = new Admission(1, SMALL_SCRIPT, now::get);
         Admission.Slot place = admission.enter();
         place.reached(Phase.CONNECT);
         pass(Duration.ofSeconds(60));
@@ -122,7 +208,7 @@ final class AdmissionTest {
 
     @Test
     void noOtherLoginStartsDuringPasswordPrompt() throws Exception {
-        Admission admission = new Admission(1000, now::get);
+        Admission admission = new Admission(1000, SMALL_SCRIPT, now::get);
         fill(admission);
         pass(Duration.ofMinutes(5));
         assertThat(admission.hasRoom()).isFalse();
@@ -130,7 +216,7 @@ final class AdmissionTest {
 
     @Test
     void unreachableNodesCountTowardLimit() throws Exception {
-        Admission admission = new Admission(500, now::get);
+        Admission admission = new Admission(500, SMALL_SCRIPT, now::get);
         int all = 0;
         for (int i = 0; i < 100; i++) {
             List<Admission.Slot> places = fill(admission);
@@ -162,7 +248,7 @@ final class AdmissionTest {
 
     @Test
     void clusterMembersAreQueriedConcurrently() throws Exception {
-        assertThat(fill(new Admission(500, now::get))).hasSize(32);
+        assertThat(fill(new Admission(500, SMALL_SCRIPT, now::get))).hasSize(32);
     }
 
     @Test
@@ -179,7 +265,7 @@ final class AdmissionTest {
         AtomicInteger running = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         List<Integer> nodes = IntStream.range(0, 1000).boxed().toList();
-        List<Integer> results = Parallel.onNodes(40, nodes, (node, ticket) -> {
+        List<Integer> results = Parallel.onNodes(40, List.of(), nodes, (node, ticket) -> {
             most.accumulateAndGet(running.incrementAndGet(), Math::max);
             ticket.reached(Phase.CONNECT);
             Thread.sleep(1);

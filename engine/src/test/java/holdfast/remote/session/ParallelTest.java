@@ -24,9 +24,10 @@ final class ParallelTest {
         public static void main(String[] args) throws InterruptedException {
             List<Integer> nodes = IntStream.range(0, 200).boxed().toList();
             CountDownLatch all = new CountDownLatch(nodes.size());
-            List<Boolean> together = Parallel.onNodes(1000, nodes, (node, ticket) -> {
+            List<Boolean> together = Parallel.onNodes(1000, List.of(), nodes, (node, ticket) -> {
                 try (SocketChannel socket = SocketChannel.open()) {
                     ticket.reached(Phase.PROBE);
+                    ticket.scriptArrived();
                     all.countDown();
                     return all.await(Long.parseLong(args[0]), TimeUnit.MILLISECONDS) && socket.isOpen();
                 } catch (IOException e) {
