@@ -5,6 +5,7 @@ import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ record Apt(
     static final Probe<Apt> PROBE = Probe.recalling(
             Probe.command(
                     "updates.apt",
-                    Perl.command(ScriptFile.beside(Apt.class, "apt.pl")),
+                    Perl.command(SourceReader.code(SourceReader.APT) + ScriptFile.beside(Apt.class, "apt.pl")),
                     Duration.ofSeconds(60),
                     output -> parse(output.stdout())),
             new CacheMode.Daily(output -> true, /* isDated= */ true));

@@ -1,5 +1,5 @@
 # Reads apt's repositories, their keys and priorities, when each last responded, and the pending updates. Changes none of
-# apt's state. Requires sections.pl.
+# apt's state. Requires sections.pl and apt-query.pl.
 my $lists = "/var/lib/apt/lists";
 
 sub entries { my ($directory) = @_; opendir(my $all, $directory) or return; return map { "$directory/$_" } sort grep { !/^\./ } readdir $all }
@@ -13,10 +13,10 @@ sub is_updating {
     return $known && unpack("s", $query) != 2;
 }
 
-# Without these options, apt would rewrite its outdated caches. An error can quote a line with credentials.
+# An error can quote a line with credentials.
 sub apt {
     my ($program, @arguments) = @_;
-    my ($text, $status) = output($program, "-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkgcache=", @arguments);
+    my ($text, $status) = apt_query($program, @arguments);
     return $text if !$status;
     my ($file) = $text =~ m{^E: .*?\s(/etc/apt/[\w./-]+)}m;
     return give_up("$program failed with exit status $status" . ($file ? " because of $file" : "") . "; see the output of: apt-cache policy");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.audit.check.Severity;
+import holdfast.model.vulnerability.InstalledPackages;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Sections;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the probe with the real apt. */
 final class AptTest {
@@ -70,6 +72,63 @@ final class AptTest {
         FakeSource source = apt.read();
         bench(new Possible(), source).fails(fault);
         bench(new Security(), source).isUnknown("priorities hide");
+    }
+
+    /** Returns the output of both probes that query apt, and verifies that they change no file. */
+    private static String query(AptNode apt) {
+        apt.node
+                .file("/etc/os-release", "VERSION_CODENAME=trixie\n")
+                .program("dpkg-query", "printf 'installed\\t%s\\t1\\t%s\\t1\\tnobody\\n' dpkg dpkg openssl openssl");
+        String state = "find '/var/' '/etc/' -printf '%p %C@\\n'";
+        String before = apt.sh(state);
+        Apt updates = Apt.parse(apt.probe().stdout());
+        Output packages = apt.node.run(InstalledPackages.probe("", sections -> sections)
+                .commands()
+                .findFirst()
+                .orElseThrow());
+        assertThat(apt.sh(state)).isEqualTo(before);
+        return updates.pending() + " " + InstalledPackages.parse(Sections.parse(packages.stdout())).sources();
+    }
+
+    /** A node with current caches and no processes. */
+    private static AptNode cached(Path root) {
+        AptNode apt = healthy(root);
+        apt.node.moving("proc").file("/proc/sys/kernel/osrelease", "6.14.8-2-pve").file("/proc/stat", "btime 1\n");
+        apt.sh("apt-cache gencaches && test -s '/var/cache/apt/srcpkgcache.bin'");
+        return apt;
+    }
+
+    @Test
+    void currentCacheIsUsedInsteadOfTheLists(@TempDir Path root) {
+        AptNode apt = cached(root);
+        String expected = query(apt);
+        // Only a call that parses the lists can notice this: their sizes and times stay the same.
+        apt.sh("""
+                cd '/var/lib/apt/lists' && for list in *_Packages; do
+                    sed s/openssl/renamed/ "$list" >new && touch -r "$list" new && mv new "$list" || exit
+                done""");
+        assertThat(query(apt)).contains("openssl").isEqualTo(expected);
+        apt.sh("rm '/var/cache/apt/'*.bin");
+        assertThat(query(apt)).isNotEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "sed -i 's/^Version: 2/Version: 2.1/' lib/apt/lists/*_Packages",
+                "rm '/etc/apt/sources.list.d/security.list'",
+                "printf 'Package: openssl\\nPin: version 1\\nPin-Priority: 1000\\n' >'/etc/apt/preferences'",
+                "cd lib/dpkg; sed 's/^Version: 1/Version: 2/' status >new; touch -r status new; mv new status",
+                "sed -i s/openssl/damaged/g cache/apt/*.bin",
+                "truncate -s 1000 cache/apt/*.bin",
+                "truncate -s 0 cache/apt/*.bin"
+            })
+    void outdatedOrDamagedCacheGivesTheSameResultAsNone(String change, @TempDir Path root) {
+        AptNode apt = cached(root);
+        apt.sh("set -e; cd '/var/'; " + change);
+        String result = query(apt);
+        apt.sh("rm -r '/var/cache/apt'");
+        assertThat(result).isEqualTo(query(apt));
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
  */
 public enum SourceReader {
     ACCOUNT_FILES("lines", "account-files"),
+    APT("apt-query"),
     DATACENTER("datacenter"),
     INTERFACES("interfaces"),
     LINES("lines"),
