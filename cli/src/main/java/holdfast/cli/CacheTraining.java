@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.settings.Settings;
@@ -23,7 +24,7 @@ public final class CacheTraining {
      */
     public static void main(String[] args) {
         System.setProperty(Settings.PROPERTY, "none");
-        System.exit(run(args[0], args[1], args[2]) ? 0 : 1);
+        System.exit(run(args[0], args[1], args[2]) ? ExitCode.OK : ExitCode.NEGATIVE);
     }
 
     /** Returns whether every command completed, so that the cache can be used. */
@@ -39,6 +40,6 @@ public final class CacheTraining {
 
     /** Whether a scan completed. The nodes have findings (1), and on a busy machine a probe may time out (3). */
     private static boolean scanCompleted(int code) {
-        return code == 1 || code == 3;
+        return code == ExitCode.NEGATIVE || code == ExitCode.INCOMPLETE;
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.options.Choice;
@@ -60,13 +61,13 @@ final class CompletionCommand implements Callable<Integer> {
     public Integer call() {
         if (candidates) {
             terminal.out().print(Completion.of(environment, words).text());
-            return 0;
+            return ExitCode.OK;
         }
         if (words.size() != 1) {
             throw new ParameterException(spec.commandLine(), "specify exactly one shell: bash, zsh or fish");
         }
         terminal.out().print(script(new Shells().convert(words.get(0))));
-        return 0;
+        return ExitCode.OK;
     }
 
     private static String script(String shell) {

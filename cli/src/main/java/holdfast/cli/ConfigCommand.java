@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -81,11 +82,11 @@ final class ConfigCommand implements Callable<Integer> {
                             .orElseThrow(
                                     () -> new UsageError(
                                             "there is no holdfast.yml in this directory or its parents; change to the directory of the project")));
-            return 0;
+            return ExitCode.OK;
         }
         if (format.json()) {
             terminal.out().println(json(settings));
-            return 0;
+            return ExitCode.OK;
         }
         List<Row> rows = new ArrayList<>();
         for (SettingKey key : SettingKey.values()) {
@@ -119,7 +120,7 @@ final class ConfigCommand implements Callable<Integer> {
                 .println(
                         "Precedence: command-line options, HOLDFAST_… variables, holdfast.local.yml, project file, user file.");
         settings.ignored().forEach(new Notices(environment, false));
-        return 0;
+        return ExitCode.OK;
     }
 
     private void setUp(Path project) throws IOException {

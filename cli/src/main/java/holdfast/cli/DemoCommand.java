@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -79,7 +80,7 @@ final class DemoCommand implements Callable<Integer> {
             int code = Main.run(environment, words.toArray(String[]::new));
             terminal.out().println();
             // On a busy machine a check may time out, but the nodes are still usable.
-            if (code > 1 && !(keep && code == 3)) {
+            if (code > ExitCode.NEGATIVE && !(keep && code == ExitCode.INCOMPLETE)) {
                 return code;
             }
             if (keep) {
@@ -88,7 +89,7 @@ final class DemoCommand implements Callable<Integer> {
                 Thread.currentThread().join();
             }
             nextSteps(program);
-            return 0;
+            return ExitCode.OK;
         }
     }
 

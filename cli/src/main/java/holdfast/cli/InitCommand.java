@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -172,8 +173,8 @@ final class InitCommand implements Callable<Integer> {
         new OutputFile("--directory", project.policy()).check(replace);
         new OutputFile("--directory", project.inventory()).check(replace);
         // After a fix, the member's address may name a user that can no longer log in.
-        int found = approved ? 0 : continues ? discoverAgain(seedHost, project) : discover(seedHost, project);
-        if (found == 2 || !Files.exists(project.inventory())) {
+        int found = approved ? ExitCode.OK : continues ? discoverAgain(seedHost, project) : discover(seedHost, project);
+        if (found == ExitCode.USAGE || !Files.exists(project.inventory())) {
             return found;
         }
         if (continues) {
@@ -202,13 +203,13 @@ final class InitCommand implements Callable<Integer> {
             println(Trust.add(project.settings()));
         }
         println("");
-        int scanned = approved ? 0 : baseline(project, baseline);
-        if (scanned != 0
-                && !(scanned == 3 && baseline.exists(List.of(project.inventory().toString())))) {
+        int scanned = approved ? ExitCode.OK : baseline(project, baseline);
+        if (scanned != ExitCode.OK
+                && !(scanned == ExitCode.INCOMPLETE && baseline.exists(List.of(project.inventory().toString())))) {
             return scanned;
         }
         next(project);
-        return scanned == 3 || found == 3 ? 3 : 0;
+        return scanned == ExitCode.INCOMPLETE || found == ExitCode.INCOMPLETE ? ExitCode.INCOMPLETE : ExitCode.OK;
     }
 
     private static String host(String text) {
@@ -374,7 +375,7 @@ final class InitCommand implements Callable<Integer> {
         // Suppress the scan's next-step hint; init prints its own.
         scan.addAll(List.of("--called-as", ""));
         int scanned = run(environment, scan);
-        if (scanned == 2 || scanned > 3) {
+        if (scanned == ExitCode.USAGE || scanned > ExitCode.INCOMPLETE) {
             return scanned;
         }
         println("");
@@ -388,24 +389,24 @@ final class InitCommand implements Callable<Integer> {
             println("next: resolve the errors above, then run init again to continue");
             println("  If this machine reaches a member only at another address, add: --force --address NODE=ADDRESS");
             println("  --force writes the policy and the settings again too.");
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
         List<String> timedOut = Baseline.timedOut(run);
         if (!timedOut.isEmpty()) {
             println("baseline not approved: %s timed out, and would appear as drift later"
                     .formatted(Plural.list(timedOut, 5)));
             println("next: run init again to continue; " + TimeFactor.ADVICE);
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
         List<String> approve = new ArrayList<>(List.of("approve", run.id(), "--why", why));
         approve.addAll(store.arguments());
         int approved = run(environment, approve);
         println("");
-        if (scanned == 3) {
+        if (scanned == ExitCode.INCOMPLETE) {
             println(
                     "exit code 3: the baseline has unknown results, which are listed above; approve a new scan once they are resolved");
         }
-        return approved != 0 ? approved : scanned == 3 ? 3 : 0;
+        return approved != ExitCode.OK ? approved : scanned == ExitCode.INCOMPLETE ? ExitCode.INCOMPLETE : ExitCode.OK;
     }
 
     private void next(Project project) {

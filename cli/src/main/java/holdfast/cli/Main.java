@@ -7,7 +7,7 @@ import holdfast.cli.backup.BackupCommand;
 import holdfast.cli.checks.ChecksCommand;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.UsageErrorListener;
@@ -104,7 +104,7 @@ public final class Main implements Runnable {
         if (args.length == 1 && (args[0].equals("--version") || args[0].equals("-V"))) {
             // Handled before picocli is loaded, which halves the startup time.
             terminal.out().println(Version.line());
-            code = 0;
+            code = ExitCode.OK;
         } else {
             HeapTrimmer.start();
             code = runCatchingOutOfMemory(environment, args);
@@ -232,7 +232,7 @@ public final class Main implements Runnable {
         }
         if (problem instanceof InterruptedException) {
             err.println("holdfast: interrupted");
-            return 130;
+            return ExitCode.INTERRUPTED;
         }
         err.println("holdfast: internal error: " + Clean.line(problem.toString(), 300));
         log(problem).forEach(err::println);

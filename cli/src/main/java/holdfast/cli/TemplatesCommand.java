@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problems;
 import holdfast.base.template.Snippet;
 import holdfast.base.template.Templates;
@@ -54,7 +55,7 @@ final class TemplatesCommand implements Callable<Integer> {
         } else {
             show(templates, find(wanted));
         }
-        return 0;
+        return ExitCode.OK;
     }
 
     private static Snippet find(String wanted) {

@@ -1,5 +1,6 @@
 package holdfast.cli.access;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessRun;
 import holdfast.audit.poll.WhatIf;
 import holdfast.cli.console.Terminal;
@@ -102,12 +103,12 @@ public final class AccessCanCommand implements Callable<Integer> {
         }
         // A script that reads the output must not mistake an empty file for success.
         if (screen.checkWriteError()) {
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
         return switch (decision) {
-            case ALLOWED -> 0;
-            case DENIED -> 1;
-            case CANNOT_TELL -> 3;
+            case ALLOWED -> ExitCode.OK;
+            case DENIED -> ExitCode.NEGATIVE;
+            case CANNOT_TELL -> ExitCode.INCOMPLETE;
         };
     }
 

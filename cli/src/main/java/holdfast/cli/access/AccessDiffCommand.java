@@ -4,7 +4,7 @@ import holdfast.audit.poll.AccessRun;
 import holdfast.audit.poll.WhatIf;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
-import holdfast.cli.console.ExitCode;
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -122,9 +122,9 @@ public final class AccessDiffCommand implements Callable<Integer> {
             return ExitCode.USAGE;
         }
         if (!written || !run.complete()) {
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
-        return found.stream().allMatch(one -> one.differences().isEmpty()) ? 0 : 1;
+        return found.stream().allMatch(one -> one.differences().isEmpty()) ? ExitCode.OK : ExitCode.NEGATIVE;
     }
 
     private int whatIf(Path list, Terminal screen, String outputFormat, Optional<OutputFile> file)
@@ -157,8 +157,8 @@ public final class AccessDiffCommand implements Callable<Integer> {
             new AccessView(screen).printProblems(changed.run());
         }
         if (!written || !changed.run().complete()) {
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
-        return changed.impacts().stream().allMatch(AccessImpact::isEmpty) ? 0 : 1;
+        return changed.impacts().stream().allMatch(AccessImpact::isEmpty) ? ExitCode.OK : ExitCode.NEGATIVE;
     }
 }

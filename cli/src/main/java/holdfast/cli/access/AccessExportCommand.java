@@ -1,5 +1,6 @@
 package holdfast.cli.access;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessRun;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
@@ -100,15 +101,15 @@ public final class AccessExportCommand implements Callable<Integer> {
         }
         if (lists.isEmpty()) {
             screen.err().println("holdfast: nothing was written: no cluster could be read");
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
         String text = AccessReport.policy(run, lists, json);
         Optional<String> validate = validate(text, json, lists);
         if (validate.isPresent()) {
             screen.err().println("holdfast: nothing was written: " + Clean.line(validate.get(), 1000));
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
-        return result.put(screen, file, text) && complete ? 0 : 3;
+        return result.put(screen, file, text) && complete ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 
     /**

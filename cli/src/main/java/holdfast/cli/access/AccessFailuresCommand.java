@@ -1,5 +1,6 @@
 package holdfast.cli.access;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.FailedLoginsPoll;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
@@ -108,9 +109,9 @@ public final class AccessFailuresCommand implements Callable<Integer> {
             show(screen, nodes, hours);
         }
         if (screen.checkWriteError()) {
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
-        return nodes.stream().allMatch(node -> node.logins().isKnown()) ? 0 : 3;
+        return nodes.stream().allMatch(node -> node.logins().isKnown()) ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 
     private static void show(Terminal screen, List<FailedLoginsPoll.OfNode> nodes, int hours) {

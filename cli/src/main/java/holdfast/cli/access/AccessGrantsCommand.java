@@ -1,5 +1,6 @@
 package holdfast.cli.access;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -86,7 +87,7 @@ public final class AccessGrantsCommand implements Callable<Integer> {
         }
         unread.forEach(
                 (name, why) -> notices.error(Clean.line("the grants on %s are unknown: %s".formatted(name, why), 500)));
-        return unread.isEmpty() ? 0 : 3;
+        return unread.isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 
     private static List<Row> rows(String cluster, UserConfig config) {

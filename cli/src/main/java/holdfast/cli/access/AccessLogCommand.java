@@ -1,5 +1,6 @@
 package holdfast.cli.access;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.audit.poll.ActivityPoll;
 import holdfast.base.text.Cidr;
@@ -117,7 +118,7 @@ public final class AccessLogCommand implements Callable<Integer> {
                         return show(new ActivityView(screen, format), poll, polled);
                     } catch (UncheckedIOException e) {
                         screen.err().println("holdfast: failed to write the output");
-                        return 3;
+                        return ExitCode.INCOMPLETE;
                     }
                 });
     }
@@ -139,7 +140,7 @@ public final class AccessLogCommand implements Callable<Integer> {
             }
         }
         view.end(gaps, notes);
-        return gaps.isEmpty() ? 0 : 3;
+        return gaps.isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 
     private static String account(String text) {

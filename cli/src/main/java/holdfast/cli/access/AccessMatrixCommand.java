@@ -1,5 +1,6 @@
 package holdfast.cli.access;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessRun;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
@@ -118,7 +119,7 @@ public final class AccessMatrixCommand implements Callable<Integer> {
         }
         boolean complete =
                 run.complete() && found.stream().noneMatch(one -> one.matrix().truncated());
-        return written && complete ? 0 : 3;
+        return written && complete ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 
     private AccessRun.MatrixFilter wanted() {

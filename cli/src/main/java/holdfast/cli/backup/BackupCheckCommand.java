@@ -1,5 +1,6 @@
 package holdfast.cli.backup;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
@@ -71,9 +72,9 @@ public final class BackupCheckCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Terminal screen = view.on(terminal);
-        int code = 0;
+        int code = ExitCode.OK;
         for (Path file : files) {
-            code = Math.max(code, check(screen, file));
+            code = ExitCode.combine(code, check(screen, file));
         }
         return code;
     }
@@ -83,20 +84,20 @@ public final class BackupCheckCommand implements Callable<Integer> {
         try {
             ConfigBackupSummary copy = BackupDecryptor.read(file, identity);
             show(screen, name, copy);
-            return copy.isIntact() ? 0 : 1;
+            return copy.isIntact() ? ExitCode.OK : ExitCode.NEGATIVE;
         } catch (InvalidBackupException e) {
             screen.out()
                     .println(
                             "%s: %s: %s".formatted(screen.paint("not a backup", "31"), name, Clean.line(e.why(), 500)));
-            return 1;
+            return ExitCode.NEGATIVE;
         } catch (BackupDecryptor.DecryptionException e) {
             screen.err().println("holdfast: %s: %s".formatted(name, Clean.line(e.why(), 500)));
-            return 3;
+            return ExitCode.INCOMPLETE;
         } catch (SqliteImage.Unavailable e) {
             screen.err()
                     .println("holdfast: cannot verify %s: %s"
                             .formatted(name, Clean.line(String.valueOf(e.getMessage()), 500)));
-            return 3;
+            return ExitCode.INCOMPLETE;
         } catch (IOException e) {
             screen.err()
                     .println("holdfast: cannot read %s: %s"
@@ -105,7 +106,7 @@ public final class BackupCheckCommand implements Callable<Integer> {
                                     e instanceof NoSuchFileException
                                             ? "file not found"
                                             : Clean.line(String.valueOf(e.getMessage()), 300)));
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
     }
 

@@ -1,5 +1,6 @@
 package holdfast.cli.checks;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.base.text.Clean;
@@ -67,7 +68,7 @@ public final class ChecksCommand implements Callable<Integer> {
             } else {
                 new CoverageView(environment.terminal()).show(registry.frameworks());
             }
-            return 0;
+            return ExitCode.OK;
         }
         if (format.json()) {
             throw new UsageError(
@@ -84,12 +85,12 @@ public final class ChecksCommand implements Callable<Integer> {
                                 check instanceof Check.OfCluster ? "cluster" : "node",
                                 Clean.line(check.definition().title())));
             }
-            return 0;
+            return ExitCode.OK;
         }
         Check<?> check = registry.find(wanted)
                 .orElseThrow(() -> new UsageError("unknown check '%s' (see 'holdfast checks')%s"
                         .formatted(wanted, CheckSelection.hint(wanted, registry))));
         out.println(Clean.block(Pages.text(registry, check)).stripTrailing());
-        return 0;
+        return ExitCode.OK;
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.cli.checks;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.checkfile.CheckFile;
 import holdfast.audit.checkfile.CheckSchema;
@@ -108,7 +109,7 @@ final class ChecksNewCommand implements Callable<Integer> {
                         ? "edit it before the next scan or fix, which load it automatically"
                         : "scan and fix load it with --checks-dir " + Shell.word(directory.toString())));
         out.println(Clean.line("next: %s checks test %s".formatted(RunOptions.program(), Shell.word(file.toString()))));
-        return 0;
+        return ExitCode.OK;
     }
 
     private static Path directory(Settings settings) {

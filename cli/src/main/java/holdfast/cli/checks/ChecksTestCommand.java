@@ -1,5 +1,6 @@
 package holdfast.cli.checks;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.checkfile.CaseResult;
@@ -109,7 +110,7 @@ final class ChecksTestCommand implements Callable<Integer> {
         if (checks.isEmpty()
                 && on.isEmpty()
                 && files.frameworks().size() + files.advisories().size() > 0) {
-            return 0;
+            return ExitCode.OK;
         }
         if (checks.isEmpty()) {
             throw new UsageError("no checks were found; name a check file, or a directory with *.yml or *.yaml files");
@@ -121,7 +122,7 @@ final class ChecksTestCommand implements Callable<Integer> {
         List<Host> hosts = inventory.select(HostArguments.of("--on", on).load(inventory, builtIn));
         CheckSources.validate(checks, hosts);
         int cases = runCases(checks);
-        return Math.max(cases, runOn(hosts, checks));
+        return ExitCode.combine(cases, runOn(hosts, checks));
     }
 
     private void validate(List<FrameworkFile.Source> sources, CheckRegistry builtIn, Stream<DataCheck> checks) {
@@ -166,7 +167,7 @@ final class ChecksTestCommand implements Callable<Integer> {
             print("%s, %s passed, %d failed"
                     .formatted(Plural.count(checks.size(), "check"), Plural.count(passed, "test case"), failed));
         }
-        return failed == 0 ? 0 : 1;
+        return failed == 0 ? ExitCode.OK : ExitCode.NEGATIVE;
     }
 
     private int runOn(List<Host> hosts, List<DataCheck> checks) throws InterruptedException {
@@ -183,9 +184,9 @@ final class ChecksTestCommand implements Callable<Integer> {
                     .forFix()
                     .run(ssh.assignments(hosts, notices, notices.once(false)));
         }
-        int code = 0;
+        int code = ExitCode.OK;
         for (int i = 0; i < result.nodes().size(); i++) {
-            code = Math.max(code, show(result.nodes().get(i), result.seen().get(i), result.clusters(), checks));
+            code = ExitCode.combine(code, show(result.nodes().get(i), result.seen().get(i), result.clusters(), checks));
         }
         return code;
     }
@@ -198,7 +199,7 @@ final class ChecksTestCommand implements Callable<Integer> {
                     .formatted(
                             node.name(),
                             node.error().map(NodeResult.NodeError::message).orElse("no output")));
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
         List<Finding> findings = Stream.concat(
                         node.findings().stream(),
@@ -206,7 +207,7 @@ final class ChecksTestCommand implements Callable<Integer> {
                                 .filter(cluster -> cluster.members().contains(node.name()))
                                 .flatMap(cluster -> cluster.findings().stream()))
                 .toList();
-        int code = 0;
+        int code = ExitCode.OK;
         for (DataCheck check : checks) {
             print("");
             print("%s on %s".formatted(check.check().id(), node.name()));
@@ -215,11 +216,11 @@ final class ChecksTestCommand implements Callable<Integer> {
                 if (finding.check().equals(check.check().id())) {
                     print("  result: %s: %s".formatted(finding.status().label(), finding.message()));
                     finding.advice().forEach(step -> print("  fix: " + step));
-                    code = Math.max(
+                    code = ExitCode.combine(
                             code,
                             finding.status() == Finding.Status.UNKNOWN
-                                    ? 3
-                                    : finding.status() == Finding.Status.FAIL ? 1 : 0);
+                                    ? ExitCode.INCOMPLETE
+                                    : finding.status() == Finding.Status.FAIL ? ExitCode.NEGATIVE : ExitCode.OK);
                 }
             }
         }

@@ -1,5 +1,6 @@
 package holdfast.cli.firewall;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.FirewallPoll;
 import holdfast.audit.poll.FirewallPoll.Decision;
 import holdfast.base.text.Cidr;
@@ -95,12 +96,12 @@ public final class FirewallCanCommand implements Callable<Integer> {
         }
         // A consumer must not interpret empty output as "blocked".
         if (screen.checkWriteError()) {
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
         return switch (FirewallPoll.overall(results)) {
-            case YES -> 0;
-            case NO -> 1;
-            case CANNOT_TELL -> 3;
+            case YES -> ExitCode.OK;
+            case NO -> ExitCode.NEGATIVE;
+            case CANNOT_TELL -> ExitCode.INCOMPLETE;
         };
     }
 

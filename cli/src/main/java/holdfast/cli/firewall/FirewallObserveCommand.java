@@ -1,5 +1,6 @@
 package holdfast.cli.firewall;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.scan.NodeReader;
 import holdfast.base.text.Clean;
 import holdfast.cli.access.AccessOptions;
@@ -136,7 +137,7 @@ public final class FirewallObserveCommand implements Callable<Integer> {
                         "counting has started. The next plan of '%s fix' names the clients that the firewall would block"
                                 .formatted(program));
             }
-            return run.finish(done.exitCode(plan.unread().isEmpty() ? 0 : 3), archive);
+            return run.finish(done.exitCode(plan.unread().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE), archive);
         }
     }
 }

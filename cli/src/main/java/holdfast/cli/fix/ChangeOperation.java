@@ -1,5 +1,6 @@
 package holdfast.cli.fix;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
@@ -47,12 +48,12 @@ public final class ChangeOperation {
         /** Combines the outcomes with the exit code for the state after the change. */
         public int exitCode(int ofState) {
             if (outcomes.stream().anyMatch(outcome -> outcome.state() == State.UNCONFIRMED)) {
-                return 5;
+                return ExitCode.UNCONFIRMED;
             }
             if (outcomes.stream().anyMatch(outcome -> outcome.state() == State.ROLLED_BACK)) {
-                return 4;
+                return ExitCode.CHANGE_FAILED;
             }
-            return ofState == 0 && (declined || !isAllApplied()) ? 1 : ofState;
+            return ofState == ExitCode.OK && (declined || !isAllApplied()) ? ExitCode.NEGATIVE : ofState;
         }
     }
 

@@ -1,5 +1,6 @@
 package holdfast.cli.fix;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.poll.RecordsPoll;
 import holdfast.audit.result.NodeResult;
@@ -227,9 +228,9 @@ public final class UndoCommand implements Callable<Integer> {
                 List.of(),
                 nodes(plan, done.outcomes()),
                 List.of());
-        int code = done.exitCode(Math.max(
+        int code = done.exitCode(ExitCode.combine(
                 result.exitCode(options.failOn),
-                !unread.isEmpty() ? 3 : plan.refusals().isEmpty() ? 0 : 1));
+                !unread.isEmpty() ? ExitCode.INCOMPLETE : plan.refusals().isEmpty() ? ExitCode.OK : ExitCode.NEGATIVE));
         return report.finish(result, code, archive, in.files(), () -> report.afterUndo(done, result, undone));
     }
 

@@ -1,5 +1,6 @@
 package holdfast.cli.grant;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -62,16 +63,16 @@ final class AccessChangeView {
     /** Prints each result once, with its nodes, and returns the exit code. */
     int verifications(List<Verification.Result> results) {
         Map<List<String>, List<String>> nodes = new LinkedHashMap<>();
-        int code = 0;
+        int code = ExitCode.OK;
         for (Verification.Result result : results) {
             List<String> key = List.of("verified:    ", result.claim(), "");
             if (result.problem() instanceof Reading.Unknown<Optional<String>>(var why)) {
                 key = List.of(terminal.paint("UNKNOWN:     ", "1;33"), result.claim(), ": " + why);
-                code = Math.max(code, 3);
+                code = ExitCode.combine(code, ExitCode.INCOMPLETE);
             } else if (result.problem() instanceof Reading.Known<Optional<String>>(var problem)
                     && problem.isPresent()) {
                 key = List.of(terminal.paint("FAILED:      ", "1;31"), result.claim(), ": " + problem.get());
-                code = 5;
+                code = ExitCode.UNCONFIRMED;
             }
             nodes.computeIfAbsent(key, unused -> new ArrayList<>()).add(result.node());
         }

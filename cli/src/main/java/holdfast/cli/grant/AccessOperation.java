@@ -1,5 +1,6 @@
 package holdfast.cli.grant;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.audit.scan.Progress;
 import holdfast.cli.access.AccessOptions;
@@ -51,7 +52,7 @@ record AccessOperation(
                 view.preview(plan);
                 if (!plan.refusals().isEmpty()) {
                     view.refusals(plan);
-                    return 1;
+                    return ExitCode.NEGATIVE;
                 }
                 if (!options.confirmation().isDryRun() && !plan.targets().isEmpty()) {
                     view.announce(plan, accept.isPresent());
@@ -79,13 +80,13 @@ record AccessOperation(
             ChangeOperation.Result done = execute(run, options, plan);
             view.outcomes(run.id(), done);
             int verified = options.confirmation().isDryRun() || done.declined()
-                    ? 0
+                    ? ExitCode.OK
                     : view.verifications(Verification.run(due(plan, done), fleet.sessions(), forks));
             // The person could log in and make changes until now.
             AccessPlan left = change.canBeRepeated() && done.touched()
                     ? plan.updatedBy(plan(fleet.sessions(), nodes, forks, Progress.NONE))
                     : plan;
-            int code = Math.max(verified, code(left, done, accept.isPresent()));
+            int code = ExitCode.combine(verified, code(left, done, accept.isPresent()));
             view.remaining(left, accept);
             return run.finish(code, archive);
         }
@@ -113,15 +114,14 @@ record AccessOperation(
     private static int code(AccessPlan plan, ChangeOperation.Result done, boolean unreviewed) {
         int outcome = done.outcomes().stream()
                 .mapToInt(one -> switch (one.state()) {
-                    case UNCONFIRMED -> 5;
-                    case ROLLED_BACK -> 4;
-                    case REFUSED, NOT_TOUCHED -> 1;
-                    case APPLIED, UNCHANGED -> 0;
+                    case UNCONFIRMED -> ExitCode.UNCONFIRMED;
+                    case ROLLED_BACK -> ExitCode.CHANGE_FAILED;
+                    case REFUSED, NOT_TOUCHED -> ExitCode.NEGATIVE;
+                    case APPLIED, UNCHANGED -> ExitCode.OK;
                 })
-                .max()
-                .orElse(0);
+                .reduce(ExitCode.OK, ExitCode::combine);
         boolean unknown = !plan.skipped().isEmpty() || plan.leaves(FollowUp.Kind.UNKNOWN);
         boolean manual = plan.leaves(FollowUp.Kind.STEP) || (unreviewed && plan.leaves(FollowUp.Kind.REVIEW));
-        return Math.max(outcome, unknown ? 3 : done.declined() || manual ? 1 : 0);
+        return ExitCode.combine(outcome, unknown ? ExitCode.INCOMPLETE : done.declined() || manual ? ExitCode.NEGATIVE : ExitCode.OK);
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
@@ -90,7 +91,7 @@ public final class ApproveCommand implements Callable<Integer> {
             Optional<Instant> until = Optional.ofNullable(valid).map(environment.now()::plus);
             archive.store().approve(run.id(), name, why, environment.now(), until);
             show(run, name, until);
-            return 0;
+            return ExitCode.OK;
         } catch (StoreException e) {
             throw new UsageError(e.why());
         }

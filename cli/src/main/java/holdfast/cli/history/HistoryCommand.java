@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.result.TrendPoint;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
@@ -115,7 +116,7 @@ public final class HistoryCommand implements Callable<Integer> {
         } catch (StoreException e) {
             throw new UsageError(e.why());
         }
-        return 0;
+        return ExitCode.OK;
     }
 
     private static String newest(JournalDirectory runs, Optional<Store> opened)

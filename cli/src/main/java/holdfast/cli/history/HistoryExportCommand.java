@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -77,7 +78,7 @@ final class HistoryExportCommand implements Callable<Integer> {
                 terminal.err()
                         .println("note: no runs are stored in "
                                 + options.address().text());
-                return 0;
+                return ExitCode.OK;
             }
             try (Store store = existing.get()) {
                 List<StoredRun> runs = store.list(new RunFilter(
@@ -99,7 +100,7 @@ final class HistoryExportCommand implements Callable<Integer> {
         } catch (IOException | UncheckedIOException e) {
             throw new UsageError("cannot write the export: " + e.getMessage());
         }
-        return 0;
+        return ExitCode.OK;
     }
 
     /** Carries a failure to read a run out of the write callback. */

@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
@@ -78,7 +79,7 @@ final class HistoryPruneCommand implements Callable<Integer> {
             if (existing.isEmpty()) {
                 terminal.out()
                         .println("no runs are stored in " + options.address().text());
-                return 0;
+                return ExitCode.OK;
             }
             try (Store store = existing.get()) {
                 return prune(store, rule, now);
@@ -92,7 +93,7 @@ final class HistoryPruneCommand implements Callable<Integer> {
         List<StoredRun> runs = store.pruner().prunable(rule);
         if (runs.isEmpty()) {
             terminal.out().println("nothing to remove");
-            return 0;
+            return ExitCode.OK;
         }
         terminal.out()
                 .println("%s, from %s to %s"
@@ -110,12 +111,12 @@ final class HistoryPruneCommand implements Callable<Integer> {
             }
             if (!answer.equalsIgnoreCase("y") && !answer.equalsIgnoreCase("yes")) {
                 terminal.out().println("nothing was removed");
-                return 0;
+                return ExitCode.OK;
             }
         }
         int removed = store.pruner().prune(rule, Operator.name(), now).size();
         terminal.out().println(Plural.count(removed, "run removed", "runs removed"));
-        return 0;
+        return ExitCode.OK;
     }
 
     private Retention rule(Instant now) {

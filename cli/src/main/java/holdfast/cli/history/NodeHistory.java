@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.RecordsPoll;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -115,7 +116,7 @@ final class NodeHistory {
         found.unread()
                 .forEach((node, why) ->
                         notices.error("the records of %s could not be read: %s".formatted(node, Clean.line(why, 400))));
-        return found.unread().isEmpty() ? 0 : 3;
+        return found.unread().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 
     /** Returns what each run did not complete, according to any node. */

@@ -1,5 +1,6 @@
 package holdfast.cli.inventory;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.scan.Discovery;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
@@ -135,7 +136,7 @@ public final class DiscoverCommand implements Callable<Integer> {
             screen.err()
                     .println("holdfast: %s: %s: %s"
                             .formatted(Clean.line(first.host(), 100), e.phase().label(), Clean.line(e.why(), 1000)));
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
         return write(screen, found, inventory, keys);
     }
@@ -176,7 +177,7 @@ public final class DiscoverCommand implements Callable<Integer> {
             next(messages, found, keys);
         }
         int code = found.exitCode();
-        return code == 0 && !conflicts.isEmpty() ? 1 : code;
+        return code == ExitCode.OK && !conflicts.isEmpty() ? ExitCode.NEGATIVE : code;
     }
 
     private void next(PrintStream messages, Discovered found, Optional<KeyFile> keys) {

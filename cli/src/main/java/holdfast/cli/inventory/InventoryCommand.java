@@ -1,5 +1,6 @@
 package holdfast.cli.inventory;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
 import holdfast.cli.console.Terminal;
@@ -81,7 +82,7 @@ public final class InventoryCommand implements Runnable {
                             .println("note: omitted the values of variables that look like secrets: "
                                     + Clean.line(String.join(", ", loaded.withheld())));
                 }
-                return 0;
+                return ExitCode.OK;
             }
             int width =
                     hosts.stream().mapToInt(host -> host.name().length()).max().orElse(4);
@@ -94,7 +95,7 @@ public final class InventoryCommand implements Runnable {
                         .ifPresent(why ->
                                 terminal.out().println("%s  cannot be used: %s".formatted(Text.pad("", width), why)));
             }
-            return 0;
+            return ExitCode.OK;
         }
 
         private static String address(Host host) {
@@ -153,7 +154,7 @@ public final class InventoryCommand implements Runnable {
                         "graph always shows the entire inventory; to filter hosts, use 'inventory list -l PATTERN'");
             }
             terminal.out().println(inventory.load().graph().stripTrailing());
-            return 0;
+            return ExitCode.OK;
         }
     }
 }

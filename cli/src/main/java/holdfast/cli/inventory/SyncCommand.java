@@ -1,5 +1,6 @@
 package holdfast.cli.inventory;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.InventoryGap;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.scan.Discovery;
@@ -165,7 +166,7 @@ final class SyncCommand implements Callable<Integer> {
             }
             differs |= !isConfirmed || !apply(plans, loaded, keys, view);
         }
-        return isIncomplete ? 3 : differs ? 1 : 0;
+        return isIncomplete ? ExitCode.INCOMPLETE : differs ? ExitCode.NEGATIVE : ExitCode.OK;
     }
 
     /** Returns whether the operator confirmed the new key, and it was stored. */

@@ -1,5 +1,6 @@
 package holdfast.cli.maintain;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
 import holdfast.operation.maintenance.LockTakeover;
@@ -50,7 +51,7 @@ record ForeignAbort(LockTakeover takeover, String run, MaintainView console, Not
 
     /** Returns 1 unless the run can be aborted everywhere. */
     int exitCode() {
-        return !takeover.locks().isEmpty() && isComplete() ? 0 : 1;
+        return !takeover.locks().isEmpty() && isComplete() ? ExitCode.OK : ExitCode.NEGATIVE;
     }
 
     private boolean isComplete() {

@@ -1,5 +1,6 @@
 package holdfast.cli.maintain;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Plural;
@@ -288,16 +289,16 @@ public final class MaintainCommand implements Callable<Integer> {
             foreign.ifPresentOrElse(
                     ForeignAbort::show, () -> earlier.ifPresentOrElse(console::remaining, () -> console.plan(plans)));
             int code = foreign.map(ForeignAbort::exitCode)
-                    .orElse(plans.stream().anyMatch(plan -> !plan.refusals().isEmpty()) ? 1 : 0);
+                    .orElse(plans.stream().anyMatch(plan -> !plan.refusals().isEmpty()) ? ExitCode.NEGATIVE : ExitCode.OK);
             boolean isFinished = confirmation.isDryRun() || state.nodes().isEmpty();
             if (isFinished
                     || !confirmation.confirmsAction(screen, abort == null ? "continue" : "abort the run")
                     || (foreign.isPresent() && !foreign.get().takeLocks(settings))) {
-                console.result(Optional.empty(), plans, List.of(), isFinished ? code : 1);
+                console.result(Optional.empty(), plans, List.of(), isFinished ? code : ExitCode.NEGATIVE);
                 if (request.inPlace() && state.nodes().isEmpty()) {
                     console.next(NextSteps.reboots(plans, List.of(), target()));
                 }
-                return isFinished ? code : 1;
+                return isFinished ? code : ExitCode.NEGATIVE;
             }
             guard.acquire();
             Run.Context context = new RunOptions().context(inventory, hosts, registry, "");

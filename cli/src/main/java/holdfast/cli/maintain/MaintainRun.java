@@ -1,5 +1,6 @@
 package holdfast.cli.maintain;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
@@ -79,15 +80,15 @@ final class MaintainRun implements Maintenance.Listener, Pacing {
                 outcomes.stream().filter(NodeOutcome::isPaused).findFirst();
         boolean failed = outcomes.stream().anyMatch(NodeOutcome::failed);
         int code = interrupted.getCount() == 0
-                ? 130
+                ? ExitCode.INTERRUPTED
                 : NextSteps.isUnfinished(state, outcomes)
-                        ? 4
-                        : paused.isPresent() ? 6 : failed || NextSteps.leftSomething(state, outcomes) ? 1 : ofPlan;
+                        ? ExitCode.CHANGE_FAILED
+                        : paused.isPresent() ? ExitCode.PAUSED : failed || NextSteps.leftSomething(state, outcomes) ? ExitCode.NEGATIVE : ofPlan;
         paused.ifPresent(outcome -> notifier.stopped(series, origin, outcome));
         if (code == ofPlan && !state.wasAborted() && !failed) {
             notifier.completed(series, origin, outcomes);
         }
-        code = notifier.hasFailed() ? Math.max(code, 3) : code;
+        code = notifier.hasFailed() ? ExitCode.combine(code, ExitCode.INCOMPLETE) : code;
         run.end(code).ifPresent(notices::error);
         return code;
     }

@@ -1,5 +1,6 @@
 package holdfast.cli.notify;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
@@ -54,7 +55,7 @@ final class NotifyTestCommand implements Callable<Integer> {
             throw new UsageError(
                     "no notification channel is configured: add --notify mail=ops@example.com, or set notify in ~/.config/holdfast/config.yml");
         }
-        int code = 0;
+        int code = ExitCode.OK;
         for (Channel channel : channels) {
             try {
                 channel.send(Notice.test(Operator.machine(), environment.now()));
@@ -62,7 +63,7 @@ final class NotifyTestCommand implements Callable<Integer> {
                         .println("%s %s: test notification accepted"
                                 .formatted(screen.paint(screen.unicode() ? "✓" : "ok", "32"), channel.name()));
             } catch (NotifyException e) {
-                code = 3;
+                code = ExitCode.INCOMPLETE;
                 Text.wrap(screen.paint(screen.unicode() ? "✗" : "x", "31") + " ", e.why(), screen.columns())
                         .forEach(screen.out()::println);
             }

@@ -1,5 +1,6 @@
 package holdfast.cli.operation;
 
+import holdfast.base.problem.ExitCode;
 import com.google.errorprone.annotations.CheckReturnValue;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.NodeResult;
@@ -144,7 +145,7 @@ public final class JournaledRun implements AutoCloseable {
     public Optional<String> end(int code) {
         try (Journal open = Objects.requireNonNull(journal, "the run has begun and not ended")) {
             journal = null;
-            open.add(new Entry.Ended(fleet.environment().now(), isInterrupted() ? 130 : code));
+            open.add(new Entry.Ended(fleet.environment().now(), isInterrupted() ? ExitCode.INTERRUPTED : code));
             return Optional.empty();
         } catch (JournalException e) {
             return Optional.of(e.why());
@@ -177,7 +178,7 @@ public final class JournaledRun implements AutoCloseable {
 
     /** Returns the process's exit code for an outcome that has been printed and stored. */
     public int exitCode(int code, Archive archive) {
-        return isInterrupted() ? 130 : archive.broken() ? Math.max(code, 3) : code;
+        return isInterrupted() ? ExitCode.INTERRUPTED : archive.broken() ? ExitCode.combine(code, ExitCode.INCOMPLETE) : code;
     }
 
     /** Releases a pending shutdown, however the run ended. */

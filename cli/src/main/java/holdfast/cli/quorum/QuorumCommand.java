@@ -1,5 +1,6 @@
 package holdfast.cli.quorum;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.CephPoll;
 import holdfast.audit.poll.QuorumPoll;
 import holdfast.audit.poll.QuorumRun;
@@ -134,7 +135,7 @@ public final class QuorumCommand implements Callable<Integer> {
         }
         // A consumer must not interpret empty output as GO.
         if (screen.checkWriteError()) {
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
         return run.exitCode();
     }

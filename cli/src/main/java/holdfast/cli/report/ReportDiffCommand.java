@@ -1,5 +1,6 @@
 package holdfast.cli.report;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
@@ -90,7 +91,7 @@ final class ReportDiffCommand implements Callable<Integer> {
                 screen.out().println("run " + Clean.line(after.id(), 64));
                 new DriftView(screen, verbose).show(drift, after);
             }
-            return failOn != null && failOn.reached(drift) ? 1 : 0;
+            return failOn != null && failOn.reached(drift) ? ExitCode.NEGATIVE : ExitCode.OK;
         }
     }
 }

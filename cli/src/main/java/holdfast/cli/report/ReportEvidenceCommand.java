@@ -1,5 +1,6 @@
 package holdfast.cli.report;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.framework.Framework;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
@@ -162,7 +163,7 @@ final class ReportEvidenceCommand implements Callable<Integer> {
                                     RunOptions.program(),
                                     options.typed()));
         }
-        return verification.intact() ? 0 : 1;
+        return verification.intact() ? ExitCode.OK : ExitCode.NEGATIVE;
     }
 
     /** Days after today are cut off, because they would count as gaps. */

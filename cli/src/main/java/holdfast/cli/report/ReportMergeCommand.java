@@ -1,5 +1,6 @@
 package holdfast.cli.report;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.ShardMerge;
@@ -122,10 +123,10 @@ final class ReportMergeCommand implements Callable<Integer> {
                             "these reports were created up to %d hours apart; check that they belong to the same run, and use the same --round for all shards"
                                     .formatted(span.toHours()));
         }
-        int exitCode = 0;
+        int exitCode = ExitCode.OK;
         if (!merge.split().isEmpty()) {
             new Notices(environment, view.quiet).error(ShardedRun.splitClustersWarning(merge.split()));
-            exitCode = 3;
+            exitCode = ExitCode.INCOMPLETE;
         }
         Optional<ReportFormat> reportFormat = ReportFormat.of(format);
         if (reportFormat.isEmpty()) {
@@ -134,6 +135,6 @@ final class ReportMergeCommand implements Callable<Integer> {
         }
         ReportModel reported = heading.on(ReportData.of(registry, merge.run(), reportFormat.get())
                 .withCheckOptions(sources.typedFor(merge.run())));
-        return result.put(screen, file, reportFormat.get(), reported) ? exitCode : 1;
+        return result.put(screen, file, reportFormat.get(), reported) ? exitCode : ExitCode.NEGATIVE;
     }
 }

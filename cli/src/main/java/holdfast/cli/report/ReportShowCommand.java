@@ -1,5 +1,6 @@
 package holdfast.cli.report;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Run;
@@ -129,12 +130,12 @@ final class ReportShowCommand implements Callable<Integer> {
                                 all,
                                 TypedCommand.of(RunOptions.program(), "report show " + shown + sources.typed()))
                         .show(run, drift);
-                return 0;
+                return ExitCode.OK;
             }
             ReportFormat reportFormat = ReportFormat.of(format).orElseThrow();
             ReportModel report =
                     ReportData.of(registry, archive, run, drift, reportFormat).withCheckOptions(sources.typedFor(run));
-            return result.put(screen, file, reportFormat, heading.on(report)) ? 0 : 1;
+            return result.put(screen, file, reportFormat, heading.on(report)) ? ExitCode.OK : ExitCode.NEGATIVE;
         }
     }
 

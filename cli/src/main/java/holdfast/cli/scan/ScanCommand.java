@@ -1,5 +1,6 @@
 package holdfast.cli.scan;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.check.Severity;
@@ -243,7 +244,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                     : run.exitCode(threshold);
             boolean isAssessed = Assessment.of(run, registry.frameworks()).stream()
                     .allMatch(assessment -> assessment.unassessed().isEmpty());
-            return notified && isAssessed && !archive.broken() ? code : Math.max(code, 3);
+            return notified && isAssessed && !archive.broken() ? code : ExitCode.combine(code, ExitCode.INCOMPLETE);
         }
     }
 

@@ -1,5 +1,6 @@
 package holdfast.cli.scan;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.ClusterResult;
@@ -172,7 +173,7 @@ public final class WaiveCommand implements Callable<Integer> {
             new Notices(environment, false)
                     .accept("this waiver lasts more than a year, and nothing reminds you of it until then");
         }
-        return 0;
+        return ExitCode.OK;
     }
 
     private void write(WaiverChanges changes, PolicyFile file, List<Host> affected) {

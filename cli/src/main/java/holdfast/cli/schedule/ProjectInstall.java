@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
@@ -136,12 +137,12 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
                             + again);
         }
         if (!runOnce(systemd, schedule, again)) {
-            return 1;
+            return ExitCode.NEGATIVE;
         }
         if (!scan.store().none()) {
             baseline.last(sources).ifPresent(this::summarize);
         }
-        return 0;
+        return ExitCode.OK;
     }
 
     /** Returns the user who started this command through sudo, unless the settings are root's own. */

@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
@@ -120,7 +121,7 @@ final class ScheduleInstallCommand implements Callable<Integer> {
         if (options.userUnit) {
             terminal.out().println(LINGER);
         }
-        return 0;
+        return ExitCode.OK;
     }
 
     /** Other schedules share the history and are migrated with it. */

@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.template.Templates;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
@@ -78,7 +79,7 @@ final class SchedulePrintCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new UsageError(String.valueOf(e.getMessage()));
         }
-        return 0;
+        return ExitCode.OK;
     }
 
     private void note(String text) {

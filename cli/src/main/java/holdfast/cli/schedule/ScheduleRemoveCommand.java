@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -95,7 +96,7 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
         if (!dropIns.isEmpty()) {
             terminal.out().println("also retained: the drop-ins " + dropIns);
         }
-        return 0;
+        return ExitCode.OK;
     }
 
     private static void requireSuccess(Systemd.CommandOutcome result, String failure) {

@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
@@ -56,14 +57,14 @@ final class ScheduleStatusCommand implements Callable<Integer> {
             terminal.out()
                     .println("no schedules found in %s; install one with: holdfast schedule install"
                             .formatted(systemd.units()));
-            return 0;
+            return ExitCode.OK;
         }
         systemd.require();
         boolean healthy = true;
         for (String one : names) {
             healthy &= show(systemd, one);
         }
-        return healthy ? 0 : 1;
+        return healthy ? ExitCode.OK : ExitCode.NEGATIVE;
     }
 
     /**

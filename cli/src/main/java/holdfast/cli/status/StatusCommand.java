@@ -1,5 +1,6 @@
 package holdfast.cli.status;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.TrendPoint;
@@ -110,7 +111,7 @@ public final class StatusCommand implements Callable<Integer> {
         } else {
             new StatusView(environment.terminal(), status).show(next);
         }
-        return 0;
+        return ExitCode.OK;
     }
 
     /** A fix ends with a scan, so its results replace those of an earlier one. */

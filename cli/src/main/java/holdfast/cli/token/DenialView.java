@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.model.access.Principal;
 import holdfast.operation.token.ApiCall;
 import holdfast.operation.token.RevokedSecrets;
@@ -15,7 +16,7 @@ record DenialView(TokenView view) {
     /** Prints each result once, with its members, and returns the exit code. */
     int print(
             List<Principal> tokens, List<String> notRevoked, Map<String, Reading<RevokedSecrets.Responses>> responses) {
-        int code = 0;
+        int code = ExitCode.OK;
         for (int i = 0; i < tokens.size(); i++) {
             int index = i;
             String id = tokens.get(i).id();
@@ -34,11 +35,11 @@ record DenialView(TokenView view) {
                     case Reading.Known<ApiCall.Status>(var status) -> {
                         view.print("FAILED: status %s instead of 401 for %s; check its quorum and pveproxy"
                                 .formatted(status, call));
-                        code = Math.max(code, status.code() < 500 ? 5 : 3);
+                        code = ExitCode.combine(code, status.code() < 500 ? ExitCode.UNCONFIRMED : ExitCode.INCOMPLETE);
                     }
                     case Reading.Unknown<ApiCall.Status>(var why) -> {
                         view.print("not verified by a call with %s: %s".formatted(call, why));
-                        code = Math.max(code, 3);
+                        code = ExitCode.combine(code, ExitCode.INCOMPLETE);
                     }
                 }
             }

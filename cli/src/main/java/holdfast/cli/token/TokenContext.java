@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.base.text.Clean;
 import holdfast.cli.access.AccessOptions;
@@ -57,10 +58,10 @@ record TokenContext(FleetContext fleet, int forks, LiveProgress progress, List<A
                             nodes)));
         } catch (ClusterUnavailableException e) {
             screen.err().println("holdfast: " + Clean.line(String.valueOf(e.getMessage()), 1000));
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
         if (screen.checkWriteError()) {
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
         return code;
     }
@@ -124,7 +125,7 @@ record TokenContext(FleetContext fleet, int forks, LiveProgress progress, List<A
     /** Prints the failure and returns its exit code. */
     int failed(TokenException failure) {
         screen().err().println("holdfast: " + Clean.line(failure.why(), 1500));
-        return failure.changed() ? 5 : 4;
+        return failure.changed() ? ExitCode.UNCONFIRMED : ExitCode.CHANGE_FAILED;
     }
 
     /** The cluster's access files. */

@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.base.text.Clean;
 import holdfast.cli.access.AclPath;
@@ -240,7 +241,7 @@ final class TokenCreateCommand implements Callable<Integer> {
                             of.policy().pveproxy().port(),
                             (subject, secret) -> sink.deliver(context.screen(), subject, secret));
             new TokenView(context.screen()).created(created, request, sink.destination(token), operator.unreachable());
-            return 0;
+            return ExitCode.OK;
         });
     }
 

@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.base.text.Reasons;
 import holdfast.cli.access.AclPath;
@@ -159,13 +160,13 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
         } else {
             new TokenView(screen).diagnosis(token, endpoint.host(), steps);
         }
-        return screen.out().checkError() ? 3 : exitCode(steps);
+        return screen.out().checkError() ? ExitCode.INCOMPLETE : exitCode(steps);
     }
 
     private static int exitCode(List<Diagnosis.Step> steps) {
         return steps.stream().anyMatch(step -> step.state() == Diagnosis.State.WRONG)
-                ? 1
-                : steps.stream().anyMatch(step -> step.state() == Diagnosis.State.UNKNOWN) ? 3 : 0;
+                ? ExitCode.NEGATIVE
+                : steps.stream().anyMatch(step -> step.state() == Diagnosis.State.UNKNOWN) ? ExitCode.INCOMPLETE : ExitCode.OK;
     }
 
     private Principal nativeForm(AccessPoll.OfCluster cluster) {

@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
@@ -100,7 +101,7 @@ final class TokenDrillCommand implements Callable<Integer> {
                 TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(token, "token.drill");
                 Map<String, Duration> refused = refused(operator, token, created.secret(), port, start);
                 view.drilled(revoked, refused, of.members());
-                return refused.size() == of.members().size() ? 0 : 3;
+                return refused.size() == of.members().size() ? ExitCode.OK : ExitCode.INCOMPLETE;
             });
         });
     }

@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -99,7 +100,7 @@ final class TokenLeaksCommand implements Callable<Integer> {
                                 Plural.count(files.searched(), "file"),
                                 Plural.count(current, "current secret"),
                                 complete ? "" : "; the search is incomplete"));
-                return current > 0 ? 1 : complete ? 0 : 3;
+                return current > 0 ? ExitCode.NEGATIVE : complete ? ExitCode.OK : ExitCode.INCOMPLETE;
             }
         });
     }

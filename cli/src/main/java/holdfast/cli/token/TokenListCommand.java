@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.cli.console.Environment;
 import holdfast.cli.options.FormatOption;
@@ -82,7 +83,7 @@ final class TokenListCommand implements Callable<Integer> {
             } else {
                 new TokenView(context.screen()).list(polled, rows, now);
             }
-            return !complete || rows.size() < polled.clusters().size() ? 3 : 0;
+            return !complete || rows.size() < polled.clusters().size() ? ExitCode.INCOMPLETE : ExitCode.OK;
         });
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.audit.poll.ActivityPoll;
 import holdfast.cli.console.Environment;
@@ -106,7 +107,7 @@ final class TokenNarrowCommand implements Callable<Integer> {
                 throw noProposal("its entries overlap so that the token would gain privileges; edit them manually");
             }
             view.proposal(found, narrowing, impact);
-            return 0;
+            return ExitCode.OK;
         });
     }
 

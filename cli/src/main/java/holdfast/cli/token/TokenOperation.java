@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
@@ -66,7 +67,7 @@ final class TokenOperation {
             return OptionalInt.empty();
         }
         view.print("nothing was changed");
-        return OptionalInt.of(confirmation.isDryRun() ? 0 : 4);
+        return OptionalInt.of(confirmation.isDryRun() ? ExitCode.OK : ExitCode.CHANGE_FAILED);
     }
 
     /**

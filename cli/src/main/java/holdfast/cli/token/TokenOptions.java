@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
 import holdfast.cli.access.AccessOptions;
 import holdfast.cli.console.Environment;
@@ -52,7 +53,7 @@ final class TokenOptions {
             return now.plus(Duration.ofDays(limit)).getEpochSecond();
         }
         if (text.equals("never")) {
-            return 0;
+            return ExitCode.OK;
         }
         Matcher days = DAYS.matcher(text);
         if (days.matches()) {

@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.base.text.Clean;
 import holdfast.cli.access.ImpactView;
@@ -120,7 +121,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
                     environment.now().getEpochSecond());
             Optional<SeenFrom> seen = seenFrom.search(context, cluster);
             List<TokenRow> rows = seen.map(found -> found.among(all)).orElseGet(() -> List.of(named(all, cluster)));
-            int searched = seen.stream().allMatch(found -> found.gaps().isEmpty()) ? 0 : 3;
+            int searched = seen.stream().allMatch(found -> found.gaps().isEmpty()) ? ExitCode.OK : ExitCode.INCOMPLETE;
             if (rows.isEmpty()) {
                 context.screen().out().println("no existing token was used from there; nothing was changed");
                 return searched;
@@ -128,9 +129,9 @@ final class TokenRevokeCommand implements Callable<Integer> {
             show(context.screen(), rows, access.files().config());
             if (!new Confirmation(check, yes).confirms(context.screen(), prompt(rows, cluster))) {
                 context.screen().out().println("nothing was changed");
-                return check ? searched : 4;
+                return check ? searched : ExitCode.CHANGE_FAILED;
             }
-            return Math.max(searched, revoke(context, cluster, rows));
+            return ExitCode.combine(searched, revoke(context, cluster, rows));
         });
     }
 
@@ -176,7 +177,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
                 rows.stream().map(row -> Principal.token(row.token().id())).toList();
         UserConfig config = context.known(cluster).files().config();
         List<String> remaining = new ArrayList<>();
-        int worst = 0;
+        int worst = ExitCode.OK;
         try (TokenOperator reader = context.connect(cluster);
                 RevokedSecrets secrets = new RevokedSecrets(
                         reader, tokens.stream().map(config::nativeForm).toList())) {
@@ -185,7 +186,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
                     TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(one, "token.revoke");
                     view.revoked(revoked);
                     int result =
-                            view.unselected(cluster) && revoked.unverified().isEmpty() ? 0 : 3;
+                            view.unselected(cluster) && revoked.unverified().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
                     if (!one.equals(tokens.getLast())) {
                         return result;
                     }
@@ -195,13 +196,13 @@ final class TokenRevokeCommand implements Callable<Integer> {
                     responses.forEach((node, reading) -> {
                         reading.ifKnown(member -> since.replace(node, member.clock()));
                     });
-                    result = Math.max(result, new DenialView(view).print(tokens, remaining, responses));
-                    return Math.max(result, watchLog(operator, view, since, addresses, watch) ? 1 : 0);
+                    result = ExitCode.combine(result, new DenialView(view).print(tokens, remaining, responses));
+                    return ExitCode.combine(result, watchLog(operator, view, since, addresses, watch) ? ExitCode.NEGATIVE : ExitCode.OK);
                 });
-                if (code >= 4) {
+                if (code >= ExitCode.CHANGE_FAILED) {
                     remaining.add(one.id());
                 }
-                worst = Math.max(worst, code);
+                worst = ExitCode.combine(worst, code);
             }
         } catch (TokenException e) {
             return context.failed(e);
@@ -213,7 +214,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
                 .err()
                 .println(Clean.line(
                         "holdfast: not revoked: %s; run the command again".formatted(String.join(", ", remaining))));
-        return 5;
+        return ExitCode.UNCONFIRMED;
     }
 
     /** Whether a request was rejected from an address that had used the token. */

@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
@@ -143,7 +144,7 @@ final class TokenRotateCommand implements Callable<Integer> {
                 .forEach(id -> view.print(
                         "skipped %s: the age of its secret is unknown; set created in the access list, or rotate it by name"
                                 .formatted(id)));
-        int code = rotations.undated().isEmpty() ? 0 : 3;
+        int code = rotations.undated().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
         if (rotations.steps().isEmpty()) {
             view.print("no token is due on " + cluster.name());
             return code;
@@ -159,7 +160,7 @@ final class TokenRotateCommand implements Callable<Integer> {
                     rotations.after(),
                     environment.now());
             if (ended.isPresent()) {
-                return Math.max(code, ended.getAsInt());
+                return ExitCode.combine(code, ended.getAsInt());
             }
         } catch (TokenException e) {
             return context.failed(e);
@@ -169,12 +170,12 @@ final class TokenRotateCommand implements Callable<Integer> {
                 throw new InterruptedException();
             }
             try {
-                code = Math.max(code, rotate(context, step.token(), Optional.of(step)));
+                code = ExitCode.combine(code, rotate(context, step.token(), Optional.of(step)));
             } catch (UsageError | ClusterUnavailableException e) {
                 context.screen()
                         .err()
                         .println("holdfast: " + Clean.line(step.token() + " was not rotated: " + e.getMessage(), 1500));
-                code = Math.max(code, 4);
+                code = ExitCode.combine(code, ExitCode.CHANGE_FAILED);
             }
         }
         return code;
@@ -287,7 +288,7 @@ final class TokenRotateCommand implements Callable<Integer> {
                     operator.unreachable());
             view.next("%s still works. Once its clients use the new secret, repeat this command to revoke it"
                     .formatted(old.id()));
-            return 0;
+            return ExitCode.OK;
         });
     }
 
@@ -329,7 +330,7 @@ final class TokenRotateCommand implements Callable<Integer> {
             view.next("if you never received the secret of %s, do not finish; revoke it, then rotate again:"
                     .formatted(successor.id()));
             view.command("holdfast token revoke " + Shell.quote(successor.id()) + RunOptions.targetOptions(spec, true));
-            return 1;
+            return ExitCode.NEGATIVE;
         }
         boolean isUsed = cluster.logs(calls)
                 .matches(logs -> !Rotation.uses(TokenCalls.merge(logs), successor, cluster.ownAddresses())
@@ -342,7 +343,7 @@ final class TokenRotateCommand implements Callable<Integer> {
                                 "Revoke %s? Clients that still use it will fail."
                                         .formatted(Clean.line(old.id(), 200)))) {
             view.print("nothing was changed");
-            return 1;
+            return ExitCode.NEGATIVE;
         }
         return TokenOperation.run(context, "token rotate", cluster, (operator, of, access) -> {
             TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(Principal.token(old.id()), "token.rotate");
@@ -357,7 +358,7 @@ final class TokenRotateCommand implements Callable<Integer> {
                         .accept("the comment of %s still contains replaces=%s: %s"
                                 .formatted(successor.id(), old.name(), e.why()));
             }
-            return view.unselected(cluster) && revoked.unverified().isEmpty() ? 0 : 3;
+            return view.unselected(cluster) && revoked.unverified().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
         });
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.FormatOption;
@@ -74,7 +75,7 @@ final class TokenTraceCommand implements Callable<Integer> {
             } else {
                 new TokenView(context.screen()).trace(who, traces, last);
             }
-            return traces.unread().isEmpty() ? 0 : 3;
+            return traces.unread().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
         });
     }
 }

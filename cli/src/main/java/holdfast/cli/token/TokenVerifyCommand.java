@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
@@ -74,10 +75,10 @@ final class TokenVerifyCommand implements Callable<Integer> {
                     context.sessions(), cluster.name(), cluster.assignments(), context.progress(), entry -> {}, "")) {
                 int code = report(context, ApiCall.VERSION, 200, operator.call(own, secret, ApiCall.VERSION, port));
                 // Authorization can be tested only if authentication succeeded.
-                if (code == 0 && forbidden.isPresent()) {
+                if (code == ExitCode.OK && forbidden.isPresent()) {
                     code = report(context, forbidden.get(), 403, operator.call(own, secret, forbidden.get(), port));
                 }
-                return code == 0 && !operator.unreachable().isEmpty() ? 3 : code;
+                return code == ExitCode.OK && !operator.unreachable().isEmpty() ? ExitCode.INCOMPLETE : code;
             } catch (TokenException e) {
                 throw new ClusterUnavailableException(e.why());
             }
@@ -87,14 +88,14 @@ final class TokenVerifyCommand implements Callable<Integer> {
     private static int report(
             TokenContext context, ApiCall call, int expected, Map<String, Reading<ApiCall.Status>> responses) {
         TokenView view = new TokenView(context.screen());
-        int code = 0;
+        int code = ExitCode.OK;
         List<String> matching = new ArrayList<>();
         for (Map.Entry<String, Reading<ApiCall.Status>> response : responses.entrySet()) {
             switch (response.getValue()) {
                 case Reading.Unknown<ApiCall.Status>(var why) -> {
                     view.print(
                             "%s: no response to the request for %s: %s".formatted(response.getKey(), call.path(), why));
-                    code = code == 1 ? 1 : 3;
+                    code = code == ExitCode.NEGATIVE ? ExitCode.NEGATIVE : ExitCode.INCOMPLETE;
                 }
                 case Reading.Known<ApiCall.Status>(var status) -> {
                     if (status.code() == expected) {
@@ -102,7 +103,7 @@ final class TokenVerifyCommand implements Callable<Integer> {
                     } else {
                         view.print("%s returned %s for %s; expected status %d"
                                 .formatted(response.getKey(), status, call.description(), expected));
-                        code = 1;
+                        code = ExitCode.NEGATIVE;
                     }
                 }
             }

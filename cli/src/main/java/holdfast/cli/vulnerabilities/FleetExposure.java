@@ -1,5 +1,6 @@
 package holdfast.cli.vulnerabilities;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.PackageVersion;
 import holdfast.model.vulnerability.Advisory;
 import holdfast.model.vulnerability.Answer;
@@ -152,6 +153,6 @@ final class FleetExposure {
 
     /** As in a scan, an unknown result takes precedence. */
     int exitCode() {
-        return !gaps.isEmpty() || has(Answer.State.UNKNOWN) ? 3 : isExposed() ? 1 : 0;
+        return !gaps.isEmpty() || has(Answer.State.UNKNOWN) ? ExitCode.INCOMPLETE : isExposed() ? ExitCode.NEGATIVE : ExitCode.OK;
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.cli.vulnerabilities;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.scan.NodeReader;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -155,6 +156,6 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
                             + (fleet.needsReboot ? "--reboot if-needed" : "--in-place")
                             + RunOptions.targetOptions(spec, true));
         }
-        return screen.out().checkError() ? 3 : fleet.exitCode();
+        return screen.out().checkError() ? ExitCode.INCOMPLETE : fleet.exitCode();
     }
 }

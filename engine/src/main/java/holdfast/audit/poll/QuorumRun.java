@@ -1,5 +1,6 @@
 package holdfast.audit.poll;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.quorum.CephCondition;
@@ -126,9 +127,9 @@ public record QuorumRun(
     /** Returns the exit code: 0 GO, 1 NO-GO, 3 unknown. */
     public int exitCode() {
         return switch (decision()) {
-            case GO -> 0;
-            case NO_GO -> 1;
-            case CANNOT_TELL -> 3;
+            case GO -> ExitCode.OK;
+            case NO_GO -> ExitCode.NEGATIVE;
+            case CANNOT_TELL -> ExitCode.INCOMPLETE;
         };
     }
 

@@ -1,5 +1,6 @@
 package holdfast.audit.result;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.Severity;
 import holdfast.inventory.discovery.Comparison;
 import holdfast.model.policy.PolicySummary;
@@ -181,12 +182,12 @@ public record Run(
      */
     public int exitCode(Severity failOn) {
         if (isUnknown()) {
-            return 3;
+            return ExitCode.INCOMPLETE;
         }
         boolean failed = findings()
                 .anyMatch(finding -> finding.status() == Finding.Status.FAIL
                         && (finding.severity().compareTo(failOn) >= 0 || finding.waiverExpired()));
-        return failed || discovery.filter(Comparison::differs).isPresent() ? 1 : 0;
+        return failed || discovery.filter(Comparison::differs).isPresent() ? ExitCode.NEGATIVE : ExitCode.OK;
     }
 
     /**
@@ -195,12 +196,12 @@ public record Run(
      */
     public int exitCodeByDrift(boolean drifted) {
         return isUnknown()
-                ? 3
+                ? ExitCode.INCOMPLETE
                 : drifted
                                 || findings().anyMatch(Finding::waiverExpired)
                                 || discovery.filter(Comparison::differs).isPresent()
-                        ? 1
-                        : 0;
+                        ? ExitCode.NEGATIVE
+                        : ExitCode.OK;
     }
 
     private boolean isUnknown() {

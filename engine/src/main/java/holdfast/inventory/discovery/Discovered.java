@@ -1,5 +1,6 @@
 package holdfast.inventory.discovery;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.remote.node.HostKey;
@@ -83,7 +84,7 @@ public record Discovered(Roster roster, String address, String user, List<Member
                         .anyMatch(member -> member.check().state() == KeyCheck.State.UNVERIFIED
                                 || member.check().state() == KeyCheck.State.UNANSWERED);
         boolean wrong = members.stream().anyMatch(member -> member.check().state() == KeyCheck.State.MISMATCH);
-        return unknown ? 3 : wrong ? 1 : 0;
+        return unknown ? ExitCode.INCOMPLETE : wrong ? ExitCode.NEGATIVE : ExitCode.OK;
     }
 
     /** How many members are in a state. */
