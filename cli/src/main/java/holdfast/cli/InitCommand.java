@@ -1,7 +1,7 @@
 package holdfast.cli;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.result.Run;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
@@ -205,7 +205,8 @@ final class InitCommand implements Callable<Integer> {
         println("");
         int scanned = approved ? ExitCode.OK : baseline(project, baseline);
         if (scanned != ExitCode.OK
-                && !(scanned == ExitCode.INCOMPLETE && baseline.exists(List.of(project.inventory().toString())))) {
+                && !(scanned == ExitCode.INCOMPLETE
+                        && baseline.exists(List.of(project.inventory().toString())))) {
             return scanned;
         }
         next(project);

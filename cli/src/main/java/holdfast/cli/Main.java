@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -7,7 +8,6 @@ import holdfast.cli.backup.BackupCommand;
 import holdfast.cli.checks.ChecksCommand;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
-import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.UsageErrorListener;

@@ -40,7 +40,9 @@ final class ManualTest {
     @MethodSource("guides")
     void guideIsShortAndStartsWithCommands(Path guide) {
         String text = read(guide);
-        assertThat(EXCERPT.matcher(text).replaceAll("").split("\\s+").length).as("words").isLessThanOrEqualTo(1200);
+        assertThat(EXCERPT.matcher(text).replaceAll("").split("\\s+").length)
+                .as("words")
+                .isLessThanOrEqualTo(1200);
         assertThat(text.lines().limit(5)).anyMatch(line -> line.startsWith("    ") || line.startsWith("```"));
     }
 
@@ -63,10 +65,13 @@ final class ManualTest {
     /** An ellipsis stands for omitted text. Line breaks depend on the width of the terminal. */
     @Test
     void excerptsInGuidesAreRealOutput() {
-        List<String> outputs = files(Path.of("src/test/resources/golden")).map(file -> read(file).replaceAll("\\s+", " ")).toList();
+        List<String> outputs = files(Path.of("src/test/resources/golden"))
+                .map(file -> read(file).replaceAll("\\s+", " "))
+                .toList();
 
-        assertThat(guides().stream().flatMap(guide -> matches(EXCERPT, read(guide)).stream())).isNotEmpty().allMatch(excerpt -> outputs.stream()
-                .anyMatch(output -> isExcerpt(excerpt, output)));
+        assertThat(guides().stream().flatMap(guide -> matches(EXCERPT, read(guide)).stream()))
+                .isNotEmpty()
+                .allMatch(excerpt -> outputs.stream().anyMatch(output -> isExcerpt(excerpt, output)));
     }
 
     private static boolean isExcerpt(String excerpt, String output) {
@@ -117,8 +122,7 @@ final class ManualTest {
 
     /** Earlier versions have written these addresses to users' files. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {"custom-checks", "facts", "policy"})
+    @ValueSource(strings = {"custom-checks", "facts", "policy"})
     void formerAddressPointsToItsPage(String name) {
         assertThat(read(DOCS.resolve(name + ".md"))).startsWith("This page has moved to [");
     }

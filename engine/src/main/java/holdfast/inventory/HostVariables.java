@@ -9,7 +9,6 @@ import holdfast.base.yaml.Value.Sequence;
 import holdfast.inventory.ansible.Jinja;
 import holdfast.inventory.ansible.SpecialVariables;
 import holdfast.inventory.ansible.UnreadableValueException;
-import holdfast.inventory.ansible.Vault;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -224,8 +224,8 @@ public final class Inventory {
     /** The warnings that concern these hosts. */
     public List<String> notices(List<Host> selected) {
         Set<String> ignored = new TreeSet<>();
-        selected.forEach(host ->
-                host.vars().keySet().stream().filter(Variables::isIgnored)
+        selected.forEach(host -> host.vars().keySet().stream()
+                .filter(Variables::isIgnored)
                 .filter(name -> host.access().sudoPassword().isEmpty() || !SudoVariable.NAMES.contains(name))
                 .forEach(ignored::add));
         Set<String> uncheckedHostKeys = selected.stream()

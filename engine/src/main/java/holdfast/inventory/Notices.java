@@ -34,7 +34,9 @@ final class Notices {
         if (!passwords.isEmpty()) {
             notices.add("ignoring passwords in the inventory (" + String.join(", ", passwords)
                     + "): use -k to be prompted for the SSH password and -K for the sudo password"
-                    + (passwords.stream().anyMatch(SudoVariable.NAMES::contains) ? ", or encrypt the sudo password with ansible-vault" : ""));
+                    + (passwords.stream().anyMatch(SudoVariable.NAMES::contains)
+                            ? ", or encrypt the sudo password with ansible-vault"
+                            : ""));
         }
         if (!hostKeys.isEmpty()) {
             notices.add("ignoring " + String.join(", ", hostKeys)

@@ -213,7 +213,8 @@ final class Access {
         List<String> steps = new ArrayList<>(fail.advice());
         steps.replaceAll(step -> PveumAdvice.withExactNames(step, names));
         if (steps.stream().anyMatch(step -> step.contains("access list"))) {
-            steps.add("the access list is the key access.lists in your policy file, usually policy.yml; see docs/guides/access-and-tokens.md");
+            steps.add(
+                    "the access list is the key access.lists in your policy file, usually policy.yml; see docs/guides/access-and-tokens.md");
         }
         return fail.remedy()
                 .map(remedy -> fail.remedy(remedy.advising(steps)))

@@ -58,7 +58,8 @@ public final class ExpiredTokens implements AccessCheck {
                 .filter(token -> token.isExpired(access.now()))
                 .toList();
         if (tokens.isEmpty()) {
-            return pass("no API token has expired").examining(access.config().tokens().values());
+            return pass("no API token has expired")
+                    .examining(access.config().tokens().values());
         }
         return AdvisedRemedy.of(remedy(access, policy, tokens))
                 .on(failFor(

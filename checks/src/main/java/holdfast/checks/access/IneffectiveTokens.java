@@ -53,7 +53,8 @@ public final class IneffectiveTokens implements AccessCheck {
             withoutEffect(access, token).forEach(grant -> ineffective.add(violationOf(access, token, grant)));
         }
         if (ineffective.isEmpty()) {
-            return pass("no API token has an ACL entry that is ineffective because its user lacks the privileges").examining(access.config().tokens().values());
+            return pass("no API token has an ACL entry that is ineffective because its user lacks the privileges")
+                    .examining(access.config().tokens().values());
         }
         return failFor("token ACL entries that have no effect because the user lacks the privileges", ineffective)
                 .expected("the same permissions for a token and its user");

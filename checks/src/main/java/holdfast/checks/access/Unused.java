@@ -54,9 +54,9 @@ final class Unused {
 
     private static Verdict evaluate(
             LocalDate today, ApiUsageHistory known, int wanted, String all, List<Account> accounts) {
-if (wanted == 0) {
-return pass("the policy allows unused accounts");
-}
+        if (wanted == 0) {
+            return pass("the policy allows unused accounts");
+        }
         LocalDate limit = today.minusDays(wanted);
         LocalDate since = known.coverage().map(ApiUsageHistory.DateRange::first).orElse(today);
         Map<Account, Optional<LocalDate>> unused = new LinkedHashMap<>();

@@ -1,7 +1,5 @@
 package holdfast.checks.host;
 
-import java.util.stream.Collectors;
-import java.util.Map;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 
@@ -22,6 +20,8 @@ import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Checks the installed programs and libraries against dpkg's checksums. */
 @CheckInfo(
@@ -41,7 +41,9 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
      * @param programs the first of them, each with the key {@code changed} or {@code missing}
      * @param digests by file, so that a waiver covers only one content
      */
-    record Facts(int packages, int count, List<FaultId> programs, Map<String, String> digests, List<String> unrecognized) implements Partial {
+    record Facts(
+            int packages, int count, List<FaultId> programs, Map<String, String> digests, List<String> unrecognized)
+            implements Partial {
 
         static Facts parse(String output) {
             Sections sections = Sections.parse(output).finished();
@@ -58,9 +60,11 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
             if (count > 0 && programs.isEmpty() && unrecognized.isEmpty()) {
                 throw new IllegalArgumentException("the list of changed programs is missing");
             }
-            Map<String, String> digests = sections.section("digests").stream().flatMap(section -> section.text().lines())
+            Map<String, String> digests = sections.section("digests").stream()
+                    .flatMap(section -> section.text().lines())
                     .filter(line -> line.matches("[0-9a-f]{64}  /.*"))
-                    .collect(Collectors.toMap(line -> line.substring(66), line -> "#" + line.substring(0, 32), (first, same) -> first));
+                    .collect(Collectors.toMap(
+                            line -> line.substring(66), line -> "#" + line.substring(0, 32), (first, same) -> first));
             return new Facts((int) sections.number("packages"), count, programs, digests, unrecognized);
         }
     }
@@ -95,7 +99,9 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
                                 "%s%s",
                                 String.join("; ", lines.stream().limit(10).toList()),
                                 Plural.moreClauses(facts.count(), Math.min(10, lines.size()))),
-                        facts.programs().stream().map(program -> program.qualified(facts.digests().getOrDefault(program.value(), ""))))
+                        facts.programs().stream()
+                                .map(program ->
+                                        program.qualified(facts.digests().getOrDefault(program.value(), ""))))
                 .severity(isOnlyInterface ? Severity.LOW : Severity.HIGH)
                 .expected("no program differs from its package")
                 .actual(Plural.count(facts.count(), "program differs", "programs differ"))

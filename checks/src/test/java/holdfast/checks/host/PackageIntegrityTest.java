@@ -1,22 +1,21 @@
 package holdfast.checks.host;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.Stream;
-import holdfast.audit.check.FaultId;
-import holdfast.audit.check.Verdict;
-import java.util.List;
-
-import static holdfast.testkit.SectionOutput.section;
-import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policies;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,8 +81,16 @@ final class PackageIntegrityTest {
     @Test
     void otherContentIsAnotherSubjectForAWaiver() {
         List<List<String>> identities = Stream.of("a", "b")
-                .map(digit -> section("digests", digit.repeat(64) + "  /usr/bin/tool\n") + section("packages", "1\n") + section("count", "1\n") + section("programs", "changed /usr/bin/tool\n") + finished())
-                .map(output -> ((Verdict.Fail) new PackageIntegrity().evaluate(PackageIntegrity.Facts.parse(output), Policies.builtIn().base())).identity())
+                .map(digit -> section("digests", digit.repeat(64) + "  /usr/bin/tool\n")
+                        + section("packages", "1\n")
+                        + section("count", "1\n")
+                        + section("programs", "changed /usr/bin/tool\n")
+                        + finished())
+                .map(output -> ((Verdict.Fail) new PackageIntegrity()
+                                .evaluate(
+                                        PackageIntegrity.Facts.parse(output),
+                                        Policies.builtIn().base()))
+                        .identity())
                 .toList();
 
         assertThat(identities).doesNotHaveDuplicates();

@@ -87,13 +87,17 @@ final class AptTest {
                 .findFirst()
                 .orElseThrow());
         assertThat(apt.sh(state)).isEqualTo(before);
-        return updates.pending() + " " + InstalledPackages.parse(Sections.parse(packages.stdout())).sources();
+        return updates.pending() + " "
+                + InstalledPackages.parse(Sections.parse(packages.stdout())).sources();
     }
 
     /** A node with current caches and no processes. */
     private static AptNode cached(Path root) {
         AptNode apt = healthy(root);
-        apt.node.moving("proc").file("/proc/sys/kernel/osrelease", "6.14.8-2-pve").file("/proc/stat", "btime 1\n");
+        apt.node
+                .moving("proc")
+                .file("/proc/sys/kernel/osrelease", "6.14.8-2-pve")
+                .file("/proc/stat", "btime 1\n");
         apt.sh("apt-cache gencaches && test -s '/var/cache/apt/srcpkgcache.bin'");
         return apt;
     }

@@ -1,8 +1,8 @@
 package holdfast.cli.access;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessRun;
 import holdfast.audit.poll.WhatIf;
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.FormatOption;

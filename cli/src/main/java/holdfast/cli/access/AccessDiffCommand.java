@@ -2,9 +2,9 @@ package holdfast.cli.access;
 
 import holdfast.audit.poll.AccessRun;
 import holdfast.audit.poll.WhatIf;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
-import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;

@@ -1,7 +1,7 @@
 package holdfast.cli.access;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessRun;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.yaml.Json;

@@ -1,7 +1,7 @@
 package holdfast.cli.access;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.FailedLoginsPoll;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;

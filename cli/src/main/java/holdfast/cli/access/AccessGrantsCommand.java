@@ -1,7 +1,7 @@
 package holdfast.cli.access;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;

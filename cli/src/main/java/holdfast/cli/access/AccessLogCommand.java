@@ -1,8 +1,8 @@
 package holdfast.cli.access;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.audit.poll.ActivityPoll;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Cidr;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;

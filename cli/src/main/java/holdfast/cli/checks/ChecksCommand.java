@@ -1,8 +1,8 @@
 package holdfast.cli.checks;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.checks.Pages;
 import holdfast.cli.console.Environment;

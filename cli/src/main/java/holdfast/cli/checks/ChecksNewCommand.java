@@ -1,9 +1,9 @@
 package holdfast.cli.checks;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.checkfile.CheckFile;
 import holdfast.audit.checkfile.CheckSchema;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.Shell;

@@ -1,6 +1,5 @@
 package holdfast.cli.checks;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.checkfile.CaseResult;
@@ -11,6 +10,7 @@ import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Scan;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problems;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
@@ -186,7 +186,8 @@ final class ChecksTestCommand implements Callable<Integer> {
         }
         int code = ExitCode.OK;
         for (int i = 0; i < result.nodes().size(); i++) {
-            code = ExitCode.combine(code, show(result.nodes().get(i), result.seen().get(i), result.clusters(), checks));
+            code = ExitCode.combine(
+                    code, show(result.nodes().get(i), result.seen().get(i), result.clusters(), checks));
         }
         return code;
     }

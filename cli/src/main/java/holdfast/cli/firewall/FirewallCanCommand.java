@@ -1,8 +1,8 @@
 package holdfast.cli.firewall;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.FirewallPoll;
 import holdfast.audit.poll.FirewallPoll.Decision;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;

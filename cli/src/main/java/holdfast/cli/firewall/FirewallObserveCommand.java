@@ -1,7 +1,7 @@
 package holdfast.cli.firewall;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.scan.NodeReader;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.access.AccessOptions;
 import holdfast.cli.console.Environment;

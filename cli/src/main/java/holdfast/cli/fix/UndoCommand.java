@@ -1,10 +1,10 @@
 package holdfast.cli.fix;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.poll.RecordsPoll;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;

@@ -1,8 +1,8 @@
 package holdfast.cli.grant;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.audit.scan.Progress;
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.access.AccessOptions;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -122,6 +122,7 @@ record AccessOperation(
                 .reduce(ExitCode.OK, ExitCode::combine);
         boolean unknown = !plan.skipped().isEmpty() || plan.leaves(FollowUp.Kind.UNKNOWN);
         boolean manual = plan.leaves(FollowUp.Kind.STEP) || (unreviewed && plan.leaves(FollowUp.Kind.REVIEW));
-        return ExitCode.combine(outcome, unknown ? ExitCode.INCOMPLETE : done.declined() || manual ? ExitCode.NEGATIVE : ExitCode.OK);
+        return ExitCode.combine(
+                outcome, unknown ? ExitCode.INCOMPLETE : done.declined() || manual ? ExitCode.NEGATIVE : ExitCode.OK);
     }
 }

@@ -1,7 +1,7 @@
 package holdfast.cli.history;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.result.TrendPoint;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;

@@ -1,7 +1,7 @@
 package holdfast.cli.history;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.RecordsPoll;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;

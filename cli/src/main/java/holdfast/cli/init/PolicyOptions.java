@@ -173,7 +173,7 @@ public final class PolicyOptions {
                 out.println("That subnet is public. List it only if you trust every host in it.");
             }
         }
-warnOfSingleAddress(found.clients(), out);
+        warnOfSingleAddress(found.clients(), out);
         out.println("Include the networks of all other administrators too, separated by commas.");
         return prompts.optional(
                         "Admin networks, such as 203.0.113.0/24",
@@ -186,7 +186,8 @@ warnOfSingleAddress(found.clients(), out);
 
     private static void warnOfSingleAddress(List<String> proposed, PrintStream out) {
         if (proposed.size() == 1) {
-            out.println("warning: %s is a single address. If it changes, the firewall can lock you out.".formatted(proposed.getFirst()));
+            out.println("warning: %s is a single address. If it changes, the firewall can lock you out."
+                    .formatted(proposed.getFirst()));
             out.println("Prefer the network of your LAN or VPN; see docs/guides/one-server.md.");
         }
     }

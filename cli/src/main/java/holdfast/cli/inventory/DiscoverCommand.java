@@ -1,7 +1,7 @@
 package holdfast.cli.inventory;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.scan.Discovery;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
 import holdfast.base.text.Plural;

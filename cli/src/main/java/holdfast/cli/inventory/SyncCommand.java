@@ -1,12 +1,12 @@
 package holdfast.cli.inventory;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.InventoryGap;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.scan.Discovery;
 import holdfast.audit.scan.InventoryGaps;
 import holdfast.audit.scan.Progress;
 import holdfast.audit.scan.Scan;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.template.Templates;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;

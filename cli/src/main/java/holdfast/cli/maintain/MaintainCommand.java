@@ -1,8 +1,8 @@
 package holdfast.cli.maintain;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Run;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.checks.host.NextKernel;
@@ -289,7 +289,10 @@ public final class MaintainCommand implements Callable<Integer> {
             foreign.ifPresentOrElse(
                     ForeignAbort::show, () -> earlier.ifPresentOrElse(console::remaining, () -> console.plan(plans)));
             int code = foreign.map(ForeignAbort::exitCode)
-                    .orElse(plans.stream().anyMatch(plan -> !plan.refusals().isEmpty()) ? ExitCode.NEGATIVE : ExitCode.OK);
+                    .orElse(
+                            plans.stream().anyMatch(plan -> !plan.refusals().isEmpty())
+                                    ? ExitCode.NEGATIVE
+                                    : ExitCode.OK);
             boolean isFinished = confirmation.isDryRun() || state.nodes().isEmpty();
             if (isFinished
                     || !confirmation.confirmsAction(screen, abort == null ? "continue" : "abort the run")

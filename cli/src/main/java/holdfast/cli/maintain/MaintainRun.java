@@ -83,7 +83,9 @@ final class MaintainRun implements Maintenance.Listener, Pacing {
                 ? ExitCode.INTERRUPTED
                 : NextSteps.isUnfinished(state, outcomes)
                         ? ExitCode.CHANGE_FAILED
-                        : paused.isPresent() ? ExitCode.PAUSED : failed || NextSteps.leftSomething(state, outcomes) ? ExitCode.NEGATIVE : ofPlan;
+                        : paused.isPresent()
+                                ? ExitCode.PAUSED
+                                : failed || NextSteps.leftSomething(state, outcomes) ? ExitCode.NEGATIVE : ofPlan;
         paused.ifPresent(outcome -> notifier.stopped(series, origin, outcome));
         if (code == ofPlan && !state.wasAborted() && !failed) {
             notifier.completed(series, origin, outcomes);

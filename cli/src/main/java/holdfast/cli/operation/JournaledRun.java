@@ -1,10 +1,10 @@
 package holdfast.cli.operation;
 
-import holdfast.base.problem.ExitCode;
 import com.google.errorprone.annotations.CheckReturnValue;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OnInterrupt;
 import holdfast.cli.console.Operator;
@@ -178,7 +178,9 @@ public final class JournaledRun implements AutoCloseable {
 
     /** Returns the process's exit code for an outcome that has been printed and stored. */
     public int exitCode(int code, Archive archive) {
-        return isInterrupted() ? ExitCode.INTERRUPTED : archive.broken() ? ExitCode.combine(code, ExitCode.INCOMPLETE) : code;
+        return isInterrupted()
+                ? ExitCode.INTERRUPTED
+                : archive.broken() ? ExitCode.combine(code, ExitCode.INCOMPLETE) : code;
     }
 
     /** Releases a pending shutdown, however the run ended. */

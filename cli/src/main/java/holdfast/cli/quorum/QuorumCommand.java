@@ -1,9 +1,9 @@
 package holdfast.cli.quorum;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.CephPoll;
 import holdfast.audit.poll.QuorumPoll;
 import holdfast.audit.poll.QuorumRun;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Names;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;

@@ -1,8 +1,8 @@
 package holdfast.cli.report;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Run;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;

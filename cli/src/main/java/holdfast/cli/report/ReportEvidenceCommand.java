@@ -1,7 +1,7 @@
 package holdfast.cli.report;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.framework.Framework;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;

@@ -1,9 +1,9 @@
 package holdfast.cli.report;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.ShardMerge;
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;

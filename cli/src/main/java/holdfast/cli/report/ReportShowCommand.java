@@ -1,9 +1,9 @@
 package holdfast.cli.report;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Run;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;

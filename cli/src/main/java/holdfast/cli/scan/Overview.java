@@ -1,6 +1,5 @@
 package holdfast.cli.scan;
 
-import java.util.function.Consumer;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.check.Severity;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -124,8 +124,11 @@ final class Overview {
         List<FindingGroup> reasons = consequences.independent();
         AccountFindings accounts = new AccountFindings();
         List<CheckGroup> failing = new ArrayList<>();
-        for (CheckGroup group : failing(registry, reasons.stream().filter(reason -> !isPending(reason.finding())).toList())) {
-            if (!accounts.absorbs(group.reasons(), consequences.of(group.check()).isEmpty())) {
+        for (CheckGroup group : failing(
+                registry,
+                reasons.stream().filter(reason -> !isPending(reason.finding())).toList())) {
+            if (!accounts.absorbs(
+                    group.reasons(), consequences.of(group.check()).isEmpty())) {
                 failing.add(group);
             }
         }
@@ -151,7 +154,7 @@ final class Overview {
             }
             out.println();
         }
-reasons.stream().filter(reason -> isPending(reason.finding())).forEach(this::pending);
+        reasons.stream().filter(reason -> isPending(reason.finding())).forEach(this::pending);
         unknowns(run, reasons);
         notes(run);
         unreachable(run, consequences::ofAbsent);
@@ -177,16 +180,26 @@ reasons.stream().filter(reason -> isPending(reason.finding())).forEach(this::pen
     /** An account that the policy requests is no fault of the node. */
     private static boolean isPending(Finding finding) {
         List<String> faults = finding.basis().subjects();
-        return finding.check().equals("host.admin-account") && finding.fixable() && !faults.isEmpty()
+        return finding.check().equals("host.admin-account")
+                && finding.fixable()
+                && !faults.isEmpty()
                 && faults.stream().allMatch(fault -> fault.startsWith("no-account "));
     }
 
     private void pending(FindingGroup group) {
-        List<String> users = group.finding().basis().subjects().stream().map(fault -> fault.split(" ", 2)[1]).toList();
-        Text.wrap("  " + StepPrinter.bullet(terminal),
-                Clean.line("pending: 'holdfast fix' creates the administrator %s %s on %s (%s)".formatted(
-                        Plural.of(users.size(), "account", "accounts"), Plural.list(users, NAMES), group.names(NAMES), group.finding().check())),
-                terminal.columns()).forEach(out::println);
+        List<String> users = group.finding().basis().subjects().stream()
+                .map(fault -> fault.split(" ", 2)[1])
+                .toList();
+        Text.wrap(
+                        "  " + StepPrinter.bullet(terminal),
+                        Clean.line("pending: 'holdfast fix' creates the administrator %s %s on %s (%s)"
+                                .formatted(
+                                        Plural.of(users.size(), "account", "accounts"),
+                                        Plural.list(users, NAMES),
+                                        group.names(NAMES),
+                                        group.finding().check())),
+                        terminal.columns())
+                .forEach(out::println);
         out.println();
     }
 

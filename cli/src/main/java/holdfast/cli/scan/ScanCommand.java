@@ -1,6 +1,5 @@
 package holdfast.cli.scan;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.check.Severity;
@@ -11,6 +10,7 @@ import holdfast.audit.result.Shard;
 import holdfast.audit.scan.Alias;
 import holdfast.audit.scan.Candidates;
 import holdfast.audit.scan.Scan;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.template.Templates;
 import holdfast.checks.TemplatesIndex;

@@ -1,12 +1,12 @@
 package holdfast.cli.scan;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Scan;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problems;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;

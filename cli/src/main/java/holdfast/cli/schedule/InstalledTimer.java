@@ -1,7 +1,7 @@
 package holdfast.cli.schedule;
 
-import holdfast.cli.options.Credentials;
 import holdfast.base.text.Shell;
+import holdfast.cli.options.Credentials;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.SettingKey;
 import holdfast.output.schedule.Schedule;

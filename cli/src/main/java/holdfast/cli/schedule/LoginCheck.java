@@ -1,6 +1,5 @@
 package holdfast.cli.schedule;
 
-import java.nio.file.Files;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -16,6 +15,7 @@ import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +54,8 @@ final class LoginCheck implements Prompter {
                 .toList();
         // Only the timer can read such a credential, so its first run tests the sudo passwords.
         boolean isVaultLocked = schedule.credentials().stream()
-                .anyMatch(one -> one.id().equals(Credentials.VAULT_PASSWORD) && (one.encrypted() || !Files.isReadable(one.file())));
+                .anyMatch(one -> one.id().equals(Credentials.VAULT_PASSWORD)
+                        && (one.encrypted() || !Files.isReadable(one.file())));
         List<Failure> failures;
         try (Sessions sessions = ssh.unattendedSessions(notices, schedule.agentSocket(), this)) {
             failures = Parallel.map(FORKS, targets, target -> login(sessions, target, isVaultLocked)).stream()
@@ -82,7 +83,8 @@ final class LoginCheck implements Prompter {
                         ? ". A timer cannot use this session's SSH agent: set private_key in holdfast.yml to a key file that the nodes accept, or name a permanent agent with --agent-socket"
                         : "")
                 + (lasting.stream().anyMatch(failure -> failure.phase() == Phase.BECOME)
-                        ? ". If the sudo password is in Ansible Vault, give the timer the vault password with --credential %s=FILE".formatted(Credentials.VAULT_PASSWORD)
+                        ? ". If the sudo password is in Ansible Vault, give the timer the vault password with --credential %s=FILE"
+                                .formatted(Credentials.VAULT_PASSWORD)
                         : ""));
     }
 

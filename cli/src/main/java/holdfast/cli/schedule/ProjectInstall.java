@@ -1,9 +1,9 @@
 package holdfast.cli.schedule;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;

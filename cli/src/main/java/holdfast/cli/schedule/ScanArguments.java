@@ -191,7 +191,8 @@ record ScanArguments(List<ScanArguments.Argument> words) {
     /** Returns a copy that reads the vault password from its credential, if there is one. */
     ScanArguments withVaultPassword(List<Schedule.Credential> credentials) {
         List<Argument> all = new ArrayList<>(words);
-        if (!all.contains(VAULT_PASSWORD) && credentials.stream().anyMatch(one -> one.id().equals(Credentials.VAULT_PASSWORD))) {
+        if (!all.contains(VAULT_PASSWORD)
+                && credentials.stream().anyMatch(one -> one.id().equals(Credentials.VAULT_PASSWORD))) {
             all.addAll(List.of(new Argument.Text("--vault-password-file"), VAULT_PASSWORD));
         }
         return new ScanArguments(all);

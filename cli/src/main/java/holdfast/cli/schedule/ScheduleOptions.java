@@ -143,8 +143,10 @@ final class ScheduleOptions {
             if (userUnit && user != null) {
                 throw new UsageError("--user cannot be combined with --user-unit, which always runs as you");
             }
-            ScanArguments scan =
-                    (isProject() ? ScanArguments.ofProject(environment, more) : ScanArguments.of(environment, arguments)).withVaultPassword(given);
+            ScanArguments scan = (isProject()
+                            ? ScanArguments.ofProject(environment, more)
+                            : ScanArguments.of(environment, arguments))
+                    .withVaultPassword(given);
             ScanArguments.Requirements needs = scan.check(environment, given);
             return new Planned(
                     new Schedule(

@@ -1,9 +1,9 @@
 package holdfast.cli.status;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.TrendPoint;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problem;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;

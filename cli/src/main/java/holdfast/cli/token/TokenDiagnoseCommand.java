@@ -1,7 +1,7 @@
 package holdfast.cli.token;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Reasons;
 import holdfast.cli.access.AclPath;
 import holdfast.cli.access.PrivilegeName;
@@ -166,7 +166,9 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
     private static int exitCode(List<Diagnosis.Step> steps) {
         return steps.stream().anyMatch(step -> step.state() == Diagnosis.State.WRONG)
                 ? ExitCode.NEGATIVE
-                : steps.stream().anyMatch(step -> step.state() == Diagnosis.State.UNKNOWN) ? ExitCode.INCOMPLETE : ExitCode.OK;
+                : steps.stream().anyMatch(step -> step.state() == Diagnosis.State.UNKNOWN)
+                        ? ExitCode.INCOMPLETE
+                        : ExitCode.OK;
     }
 
     private Principal nativeForm(AccessPoll.OfCluster cluster) {

@@ -1,8 +1,8 @@
 package holdfast.cli.token;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.audit.poll.ActivityPoll;
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;

@@ -1,7 +1,7 @@
 package holdfast.cli.token;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.access.ImpactView;
 import holdfast.cli.console.Environment;
@@ -186,7 +186,9 @@ final class TokenRevokeCommand implements Callable<Integer> {
                     TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(one, "token.revoke");
                     view.revoked(revoked);
                     int result =
-                            view.unselected(cluster) && revoked.unverified().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
+                            view.unselected(cluster) && revoked.unverified().isEmpty()
+                                    ? ExitCode.OK
+                                    : ExitCode.INCOMPLETE;
                     if (!one.equals(tokens.getLast())) {
                         return result;
                     }
@@ -197,7 +199,9 @@ final class TokenRevokeCommand implements Callable<Integer> {
                         reading.ifKnown(member -> since.replace(node, member.clock()));
                     });
                     result = ExitCode.combine(result, new DenialView(view).print(tokens, remaining, responses));
-                    return ExitCode.combine(result, watchLog(operator, view, since, addresses, watch) ? ExitCode.NEGATIVE : ExitCode.OK);
+                    return ExitCode.combine(
+                            result,
+                            watchLog(operator, view, since, addresses, watch) ? ExitCode.NEGATIVE : ExitCode.OK);
                 });
                 if (code >= ExitCode.CHANGE_FAILED) {
                     remaining.add(one.id());

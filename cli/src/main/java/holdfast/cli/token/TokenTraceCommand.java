@@ -1,7 +1,7 @@
 package holdfast.cli.token;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.FormatOption;
 import holdfast.model.access.Principal;

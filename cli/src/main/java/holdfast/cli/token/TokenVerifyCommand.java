@@ -1,7 +1,7 @@
 package holdfast.cli.token;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.poll.AccessPoll;
+import holdfast.base.problem.ExitCode;
 import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;

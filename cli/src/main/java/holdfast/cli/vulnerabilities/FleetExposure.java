@@ -153,6 +153,8 @@ final class FleetExposure {
 
     /** As in a scan, an unknown result takes precedence. */
     int exitCode() {
-        return !gaps.isEmpty() || has(Answer.State.UNKNOWN) ? ExitCode.INCOMPLETE : isExposed() ? ExitCode.NEGATIVE : ExitCode.OK;
+        return !gaps.isEmpty() || has(Answer.State.UNKNOWN)
+                ? ExitCode.INCOMPLETE
+                : isExposed() ? ExitCode.NEGATIVE : ExitCode.OK;
     }
 }

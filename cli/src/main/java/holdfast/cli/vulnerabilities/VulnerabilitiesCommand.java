@@ -1,7 +1,7 @@
 package holdfast.cli.vulnerabilities;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.scan.NodeReader;
+import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;

@@ -159,7 +159,8 @@ final class OpenScapRealTest {
         boolean fails = theirs.contains("fail");
         boolean isMet = !theirs.isEmpty() && List.of("pass", "notapplicable").containsAll(theirs);
         return switch (ours) {
-            case PASS, PARTIAL, NOT_APPLICABLE -> fails ? Optional.of("lenient") : Optional.empty();
+            case PASS, PARTIAL, NOT_CONFIGURED, NOTHING_TO_EXAMINE, NOT_APPLICABLE ->
+                fails ? Optional.of("lenient") : Optional.empty();
             case FAIL -> isMet ? Optional.of("strict") : Optional.empty();
             case UNKNOWN, WAIVED -> fails || isMet ? Optional.of("undecided") : Optional.empty();
             // The framework file or the check gives the reason, and the reports show it.

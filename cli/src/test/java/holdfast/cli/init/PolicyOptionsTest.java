@@ -80,7 +80,9 @@ final class PolicyOptionsTest {
                         "203.0.113.7/32",
                         "to: /mnt/pve/nas/holdfast")
                 .doesNotContain(OWN);
-        assertThat(screen.toString(StandardCharsets.UTF_8)).doesNotContain("\033").contains("warning: 203.0.113.7/32 is a single address");
+        assertThat(screen.toString(StandardCharsets.UTF_8))
+                .doesNotContain("\033")
+                .contains("warning: 203.0.113.7/32 is a single address");
     }
 
     @Test

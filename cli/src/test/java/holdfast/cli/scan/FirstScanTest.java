@@ -1,18 +1,19 @@
 package holdfast.cli.scan;
 
-import tools.jackson.databind.json.JsonMapper;
-import holdfast.cli.replay.Replay;
-import org.junit.jupiter.api.io.TempDir;
-import holdfast.cli.Invocation;
-import org.junit.jupiter.api.Tag;
-import org.apache.sshd.common.config.keys.PublicKeyEntry;
-import java.nio.file.Path;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.replay.Replay;
 import holdfast.lab.embedded.SimulatedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.apache.sshd.common.config.keys.PublicKeyEntry;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 final class FirstScanTest {
 
@@ -22,30 +23,51 @@ final class FirstScanTest {
     @Test
     void findingsAboutOneTokenAreShownTogether() {
         Replay cluster = Replay.of(Replay.PVE9, directory);
-        Stream.of("pve1", "pve2", "pve3").forEach(node -> cluster.edit(node, "access.files",
-                text -> text.replaceFirst("(?m)^user:root@pam.*", "$0\ntoken:root@pam!a:0:0::\nuser:ci@pve:1:0::::::\ntoken:ci@pve!b:0:1::")));
+        Stream.of("pve1", "pve2", "pve3")
+                .forEach(node -> cluster.edit(
+                        node,
+                        "access.files",
+                        text -> text.replaceFirst(
+                                "(?m)^user:root@pam.*",
+                                "$0\ntoken:root@pam!a:0:0::\nuser:ci@pve:1:0::::::\ntoken:ci@pve!b:0:1::")));
         String checks = "access.root-tokens,access.token-expiry,access.token-ownership,access.token-rotation";
 
         String out = cluster.run("scan", "--checks", checks).out();
 
         assertThat(out.lines().filter(line -> line.contains("✗"))).hasSize(2);
-        assertThat(out).contains("also for root@pam!a: access.token-ownership", "also for ci@pve!b: access.token-ownership");
-        assertThat(cluster.run("scan", "--checks", checks, "--format", "json").with("fail")).hasSize(4);
-        assertThat(cluster.run("scan", "--checks", "access.token-privilege-separation").out()).contains("access.lists", "docs/guides/access-and-tokens.md");
+        assertThat(out)
+                .contains("also for root@pam!a: access.token-ownership", "also for ci@pve!b: access.token-ownership");
+        assertThat(cluster.run("scan", "--checks", checks, "--format", "json").with("fail"))
+                .hasSize(4);
+        assertThat(cluster.run("scan", "--checks", "access.token-privilege-separation")
+                        .out())
+                .contains("access.lists", "docs/guides/access-and-tokens.md");
     }
 
     @Test
     @Tag("integration")
     void requestedAccountIsAPendingStep() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
-            Path policy = Files.writeString(directory.resolve("policy.yml"),
-                    "host: {admin_user: ann, admin_keys: ['%s']}".formatted(PublicKeyEntry.toString(cluster.node(1).hostKey())));
+            Path policy = Files.writeString(
+                    directory.resolve("policy.yml"),
+                    "host: {admin_user: ann, admin_keys: ['%s']}"
+                            .formatted(PublicKeyEntry.toString(cluster.node(1).hostKey())));
 
-            Invocation scan = Invocation.of("scan", "--checks", "host.admin-account", "--policy", policy.toString(),
-                    "-i", cluster.inventory().toString(), "-F", cluster.sshConfig().toString());
+            Invocation scan = Invocation.of(
+                    "scan",
+                    "--checks",
+                    "host.admin-account",
+                    "--policy",
+                    policy.toString(),
+                    "-i",
+                    cluster.inventory().toString(),
+                    "-F",
+                    cluster.sshConfig().toString());
 
             assertThat(scan.code()).as(scan.err()).isEqualTo(1);
-            assertThat(scan.out()).contains("pending: 'holdfast fix' creates the administrator account ann").doesNotContain("✗", "worst:");
+            assertThat(scan.out())
+                    .contains("pending: 'holdfast fix' creates the administrator account ann")
+                    .doesNotContain("✗", "worst:");
         }
     }
 
@@ -59,7 +81,12 @@ final class FirstScanTest {
 
         cluster.fault("pve2", "time.").run(scan);
 
-        String text = JsonMapper.shared().readTree(Files.readString(notice)).get("text").asString();
-        assertThat(Path.of("../docs/guides/nightly-scans.md")).content().contains("```text\n" + text.substring(0, text.indexOf("series ")) + "```");
+        String text = JsonMapper.shared()
+                .readTree(Files.readString(notice))
+                .get("text")
+                .asString();
+        assertThat(Path.of("../docs/guides/nightly-scans.md"))
+                .content()
+                .contains("```text\n" + text.substring(0, text.indexOf("series ")) + "```");
     }
 }

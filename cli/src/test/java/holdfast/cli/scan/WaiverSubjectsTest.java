@@ -94,8 +94,8 @@ final class WaiverSubjectsTest {
 
         assertThat(scan().code()).isEqualTo(1);
         assertThat(mail()).startsWith("holdfast: MEDIUM newly failing: guest.isolation on pve1");
-guests(STICK);
-assertThat(mail()).contains("no longer fails: host-access", "the rest is waived");
+        guests(STICK);
+        assertThat(mail()).contains("no longer fails: host-access", "the rest is waived");
     }
 
     @Test
@@ -138,7 +138,8 @@ assertThat(mail()).contains("no longer fails: host-access", "the rest is waived"
 
         assertThat(scan().json().at("/nodes/0/findings/0/waivedBy").findValuesAsString("owner"))
                 .containsExactly("bea", "ann");
-assertThat(scan().json().at("/nodes/0/findings/0/waiver/reason").asString()).containsSubsequence("bea", "mount", "ct:200", "ann", "stick", "vm:101");
+        assertThat(scan().json().at("/nodes/0/findings/0/waiver/reason").asString())
+                .containsSubsequence("bea", "mount", "ct:200", "ann", "stick", "vm:101");
         assertThat(waive("--until 9d --why both").code()).isEqualTo(2);
         assertThat(waive("--until 9d --why typo --subject vm:10").code()).isEqualTo(2);
         waive("--until 9d --why dongle --subject vm:101");

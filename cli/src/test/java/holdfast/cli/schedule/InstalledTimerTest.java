@@ -48,9 +48,11 @@ final class InstalledTimerTest {
 
     @Test
     void installCommandRepeatsVaultCredential() {
-        assertThat(timer(OWN + "LoadCredential=holdfast.vault-password:/a\n", DAILY).installCommand())
+        assertThat(timer(OWN + "LoadCredential=holdfast.vault-password:/a\n", DAILY)
+                        .installCommand())
                 .contains(" --credential ", "holdfast.vault-password=/a");
-        assertThat(timer(OWN + "LoadCredentialEncrypted=holdfast.vault-password:/a\n", DAILY).installCommand())
+        assertThat(timer(OWN + "LoadCredentialEncrypted=holdfast.vault-password:/a\n", DAILY)
+                        .installCommand())
                 .contains(" --encrypted-credential ", "holdfast.vault-password=/a");
     }
 }

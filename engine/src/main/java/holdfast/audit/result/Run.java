@@ -1,7 +1,7 @@
 package holdfast.audit.result;
 
-import holdfast.base.problem.ExitCode;
 import holdfast.audit.check.Severity;
+import holdfast.base.problem.ExitCode;
 import holdfast.inventory.discovery.Comparison;
 import holdfast.model.policy.PolicySummary;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package holdfast.audit.result;
 
-import java.util.stream.Stream;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The entries of a failure's fingerprint in readable form. Waivers store the faults, so their format is permanent.
@@ -63,7 +63,11 @@ public record Subjects(List<String> faults, List<String> details) {
     private static final String OUTSIDE = "203.0.113.77";
 
     /** Attackers come and go, so they are one subject. A guessed password or a stopped jail is another. */
-    private static final Set<String> ATTACKERS = Set.of("logging.auth-failures address", "logging.auth-failures user", "logging.auth-failures invalid-token", "host.brute-force not-banned");
+    private static final Set<String> ATTACKERS = Set.of(
+            "logging.auth-failures address",
+            "logging.auth-failures user",
+            "logging.auth-failures invalid-token",
+            "host.brute-force not-banned");
 
     private static final Set<String> CHANGING = Set.of(
             "updates.security",
@@ -90,7 +94,8 @@ public record Subjects(List<String> faults, List<String> details) {
             if (ATTACKERS.contains(check + " " + parts[0])) {
                 faults.add("failed-logins");
                 details.add(text);
-            } else if (circumstances.contains(parts[0]) || HARMLESS.matcher(entry).matches()) {
+            } else if (circumstances.contains(parts[0])
+                    || HARMLESS.matcher(entry).matches()) {
                 details.add(text);
             } else if (!(check.startsWith("sshd.") && isImplied(entry, identity))) {
                 faults.add(text + (isUpperLevel(parts[0], severity) ? " " + Waiver.URGENT : ""));
@@ -114,14 +119,18 @@ public record Subjects(List<String> faults, List<String> details) {
     /** A setting of sshd for any address or user implies that for a member, an admin network or an administrator. */
     private static boolean isImplied(String entry, List<String> identity) {
         String[] words = entry.split(" ", 3);
-        return words.length == 3 && entry.startsWith("setting=")
-                && Stream.of("setting=nobody", words[0]).map(user -> user + " " + OUTSIDE + " " + words[2])
+        return words.length == 3
+                && entry.startsWith("setting=")
+                && Stream.of("setting=nobody", words[0])
+                        .map(user -> user + " " + OUTSIDE + " " + words[2])
                         .anyMatch(general -> !general.equals(entry) && identity.contains(general));
     }
 
     /** These faults keep their key when they pass a second threshold. */
     private static boolean isUpperLevel(String key, Severity severity) {
-        return key.endsWith("-full") ? severity == Severity.CRITICAL : key.equals("expires-soon") && severity != Severity.LOW;
+        return key.endsWith("-full")
+                ? severity == Severity.CRITICAL
+                : key.equals("expires-soon") && severity != Severity.LOW;
     }
 
     private static String readable(String check, String value) {
@@ -130,7 +139,11 @@ public record Subjects(List<String> faults, List<String> details) {
             // A migration must not end the waiver for a guest.
             case "backup.guests", "ha.fencing", "ha.state" -> value.replaceFirst("^((?:vm|ct):\\d+) \\S+", "$1");
             case "guest.isolation" -> value.replace(" pending:", " ");
-            default -> check.startsWith("sshd.") ? value.replace("nobody " + OUTSIDE, "any-user " + OUTSIDE).replace(OUTSIDE, "any-address") : value;
+            default ->
+                check.startsWith("sshd.")
+                        ? value.replace("nobody " + OUTSIDE, "any-user " + OUTSIDE)
+                                .replace(OUTSIDE, "any-address")
+                        : value;
         };
     }
 

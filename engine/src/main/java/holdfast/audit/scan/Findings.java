@@ -106,8 +106,8 @@ final class Findings {
     }
 
     private Finding failure(FindingKey key, Verdict.Fail found, List<Waiver> waivers) {
-Severity severity = found.severity().orElse(key.check().definition().severity());
- Basis basis = Subjects.of(key.check().id(), found.identity(), severity)
+        Severity severity = found.severity().orElse(key.check().definition().severity());
+        Basis basis = Subjects.of(key.check().id(), found.identity(), severity)
                 .under(waivers.stream()
                         .filter(waiver -> !waiver.expiredOn(today()))
                         .toList());

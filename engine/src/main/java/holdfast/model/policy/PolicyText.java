@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 public final class PolicyText {
 
     /** A command can contain credentials, and a variable can be misused for one. */
-    private static final String SECRET = "(?i)logging\\.verify_command|\\w*(password|passwd|passphrase|secret|token|_key|apikey)";
+    private static final String SECRET =
+            "(?i)logging\\.verify_command|\\w*(password|passwd|passphrase|secret|token|_key|apikey)";
 
     private PolicyText() {}
 

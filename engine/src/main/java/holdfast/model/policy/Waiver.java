@@ -1,9 +1,9 @@
 package holdfast.model.policy;
 
-import java.util.Comparator;
 import holdfast.base.text.Glob;
 import holdfast.base.text.Plural;
 import java.time.LocalDate;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -25,7 +25,7 @@ public record Waiver(
     public static final String UNKNOWN = "unknown-result";
 
     /** Ends a fault that has passed its second threshold. */
- public static final String URGENT = "urgent";
+    public static final String URGENT = "urgent";
 
     /** The subjects of a waiver that explicitly accepts any fault. */
     public static final List<String> ALL = List.of("*");
@@ -61,7 +61,8 @@ public record Waiver(
         Iterator<String> words = List.of(fault.split(" ", -1)).iterator();
         String wanted = words.next();
         for (String word : all) {
-            if (word.equals(wanted) || (hasLists && List.of(word.split(",", -1)).containsAll(List.of(wanted.split(",", -1))))) {
+            if (word.equals(wanted)
+                    || (hasLists && List.of(word.split(",", -1)).containsAll(List.of(wanted.split(",", -1))))) {
                 wanted = words.hasNext() ? words.next() : "";
             } else if (!word.equals(URGENT) && !(isAccount && word.contains("="))) {
                 return false;
@@ -72,10 +73,17 @@ public record Waiver(
 
     /** Combines the waivers of one finding for reports that have room for one, and keeps each reason with its owner. */
     public static Waiver joined(List<Waiver> waivers) {
-        Waiver first = waivers.stream().min(Comparator.comparing(Waiver::expires)).orElseThrow();
-        return waivers.size() == 1 ? first : new Waiver(first.check, first.nodes, describe(waivers),
-                waivers.stream().map(Waiver::owner).distinct().collect(Collectors.joining(", ")), first.expires,
-                waivers.stream().flatMap(one -> one.subjects.stream()).toList());
+        Waiver first =
+                waivers.stream().min(Comparator.comparing(Waiver::expires)).orElseThrow();
+        return waivers.size() == 1
+                ? first
+                : new Waiver(
+                        first.check,
+                        first.nodes,
+                        describe(waivers),
+                        waivers.stream().map(Waiver::owner).distinct().collect(Collectors.joining(", ")),
+                        first.expires,
+                        waivers.stream().flatMap(one -> one.subjects.stream()).toList());
     }
 
     /** Names what the waiver accepts. */

@@ -58,7 +58,8 @@ final class Logins {
      */
     Optional<String> breakGlass(Target target, String user, String self, long until) throws InterruptedException {
         String owner = self;
-        if (self.isEmpty() && (target.sudoPassword().isPresent() || sessions.sudoPassword().isPresent())) {
+        if (self.isEmpty()
+                && (target.sudoPassword().isPresent() || sessions.sudoPassword().isPresent())) {
             try (RootSession session = open(target, until)) {
                 owner = session.login().user();
             } catch (NodeException e) {

@@ -152,7 +152,13 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                 "passes",
                 "Check, Result, Where, First seen, Last seen, Latest message and values, Reason",
                 checks().flatMap(check -> check.kinds.values().stream()
-                        .map(kind -> Stream.of(Stream.of(check.id, Result.of(kind.latest.finding()).label()), row(kind, 200, 100).stream().skip(1), Stream.of(reason(kind.latest.finding()))).<Object>flatMap(cells -> cells)
+                        .map(kind -> Stream.of(
+                                        Stream.of(
+                                                check.id,
+                                                Result.of(kind.latest.finding()).label()),
+                                        row(kind, 200, 100).stream().skip(1),
+                                        Stream.of(reason(kind.latest.finding())))
+                                .<Object>flatMap(cells -> cells)
                                 .toList())));
     }
 
@@ -192,12 +198,13 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                                 Period.day(seen.at()),
                                 seen.run(),
                                 Result.of(seen.finding()).label(),
-                                values(seen.finding(), 100), reason(seen.finding()))));
-}
+                                values(seen.finding(), 100),
+                                reason(seen.finding()))));
+    }
 
-private static String reason(Finding finding) {
-return finding.reason().map(SkipReason::label).orElse("");
-}
+    private static String reason(Finding finding) {
+        return finding.reason().map(SkipReason::label).orElse("");
+    }
 
     private Table results() {
         return Table.of(

@@ -146,8 +146,11 @@ final class Episode {
         return context.filter(before -> result == Result.FAILED
                         && before.limit().equals(run.limit())
                         && !before.policyDigest().equals(run.policyDigest())
-// Another waiver or node changes the digest too.
-&& (before.policy().requirements().isEmpty() || !before.policy().requirements().equals(run.policy().requirements())))
+                        // Another waiver or node changes the digest too.
+                        && (before.policy().requirements().isEmpty()
+                                || !before.policy()
+                                        .requirements()
+                                        .equals(run.policy().requirements())))
                 .map(before -> End.ALLOWED)
                 .orElse(End.PASSED);
     }

@@ -24,7 +24,7 @@ final class FailureState {
                 .details()
                 .forEach(detail -> state.append('\n').append(DETAIL).append(detail));
         // Most nodes of a large fleet have the same failures.
-return state.toString().intern();
+        return state.toString().intern();
     }
 
     /** Returns the fingerprint of a failure, and any other state unchanged. */

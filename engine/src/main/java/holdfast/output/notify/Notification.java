@@ -1,13 +1,13 @@
 package holdfast.output.notify;
 
-import holdfast.base.text.Plural;
-import holdfast.audit.result.FaultChange;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.audit.result.FaultChange;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
+import holdfast.base.text.Plural;
 import holdfast.model.policy.Waiver;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -391,7 +391,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         String repaired = finding.filter(one -> one.status() == Finding.Status.WAIVED && !one.undetermined())
                 .map(one -> new FaultChange(one.basis(), FailureState.basis(former)).added())
                 .filter(gone -> !gone.isEmpty())
-                .map(gone -> "no longer fails: %s; the rest is waived ".formatted(Plural.list(gone, 3))).orElse("");
+                .map(gone -> "no longer fails: %s; the rest is waived ".formatted(Plural.list(gone, 3)))
+                .orElse("");
         Optional<String> unchecked = finding.filter(Finding::unchecked).map(Finding::explained);
         Topic topic = switch (key.kind()) {
             case FAILING, WAIVED, UNTOLD, LOST, PRESENT -> Topic.DRIFT;

@@ -418,7 +418,14 @@ final class OscalReport {
         ObjectNode observation = JsonMapper.shared().createObjectNode();
         observation.put("uuid", uuid);
         observation.put("title", markup(check) + ": " + status.label());
-        observation.put("description", status == Finding.Status.SKIP ? "The check was skipped." : sameStatus.stream().allMatch(one -> one.finding().reason().isPresent()) ? "The check found no fault, but gave no evidence." : "The check passed.");
+        observation.put(
+                "description",
+                status == Finding.Status.SKIP
+                        ? "The check was skipped."
+                        : sameStatus.stream()
+                                        .allMatch(one -> one.finding().reason().isPresent())
+                                ? "The check found no fault, but gave no evidence."
+                                : "The check passed.");
         observed(observation, "control-objective", sameStatus);
         List<String> messages = sameStatus.stream()
                 .map(evaluated -> evaluated.finding().explained())

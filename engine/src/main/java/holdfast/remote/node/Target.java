@@ -41,8 +41,29 @@ public record Target(
     }
 
     /** Creates a target without a sudo password. */
-    public Target(String name, String host, OptionalInt port, Optional<String> user, Optional<Path> privateKey, boolean become, boolean local, List<String> sshArguments, boolean secretArguments, Optional<String> unusable) {
-        this(name, host, port, user, privateKey, become, local, sshArguments, secretArguments, unusable, Optional.empty());
+    public Target(
+            String name,
+            String host,
+            OptionalInt port,
+            Optional<String> user,
+            Optional<Path> privateKey,
+            boolean become,
+            boolean local,
+            List<String> sshArguments,
+            boolean secretArguments,
+            Optional<String> unusable) {
+        this(
+                name,
+                host,
+                port,
+                user,
+                privateKey,
+                become,
+                local,
+                sshArguments,
+                secretArguments,
+                unusable,
+                Optional.empty());
     }
 
     /** Creates a target without SSH arguments. */
@@ -79,11 +100,13 @@ public record Target(
     }
 
     public Target withPrivateKey(Optional<Path> other) {
-        return new Target(name, host, port, user, other, become, local, sshArguments, secretArguments, unusable, sudoPassword);
+        return new Target(
+                name, host, port, user, other, become, local, sshArguments, secretArguments, unusable, sudoPassword);
     }
 
     public Target withSudoPassword(Optional<SudoPassword> other) {
-        return new Target(name, host, port, user, privateKey, become, local, sshArguments, secretArguments, unusable, other);
+        return new Target(
+                name, host, port, user, privateKey, become, local, sshArguments, secretArguments, unusable, other);
     }
 
     /** Omits the connection settings, which may contain values that are encrypted in the inventory. */

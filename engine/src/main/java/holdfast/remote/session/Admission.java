@@ -144,9 +144,7 @@ final class Admission {
             long gracePeriod = GRACE_PERIOD.toNanos() + (lastProgress < drained ? 0 : scripts * SCRIPT.toNanos());
             long since = lastProgress < drained ? lastProgress : Math.max(lastProgress, lastArrival);
             return phase != Phase.WAIT
-                    && !(isLogin()
-                            && lastProgress != Long.MAX_VALUE
-                            && clock.getAsLong() - since >= gracePeriod);
+                    && !(isLogin() && lastProgress != Long.MAX_VALUE && clock.getAsLong() - since >= gracePeriod);
         }
     }
 

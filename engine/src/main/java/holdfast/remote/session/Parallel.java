@@ -80,7 +80,8 @@ public final class Parallel {
      * @return the results, in the order of the nodes
      * @throws InterruptedException if the thread is interrupted; running tasks are canceled
      */
-    public static <T, R> List<R> onNodes(int maxParallel, List<ProbeCommand> typical, List<T> nodes, NodeTask<T, R> task)
+    public static <T, R> List<R> onNodes(
+            int maxParallel, List<ProbeCommand> typical, List<T> nodes, NodeTask<T, R> task)
             throws InterruptedException {
         Admission admission = new Admission(Math.min(maxParallel, sockets()), CollectScript.estimatedSize(typical));
         ExecutorService threads = Executors.newThreadPerTaskExecutor(factory());

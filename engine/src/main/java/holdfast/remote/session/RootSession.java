@@ -1,8 +1,5 @@
 package holdfast.remote.session;
 
-import java.util.concurrent.locks.Lock;
-import org.jspecify.annotations.Nullable;
-import holdfast.remote.node.SudoPassword;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,6 +11,7 @@ import holdfast.remote.node.HostKey;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Secret;
+import holdfast.remote.node.SudoPassword;
 import holdfast.remote.node.Target;
 import holdfast.remote.probe.ClockOffset;
 import holdfast.remote.probe.LoginUsed;
@@ -29,9 +27,11 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A session with root privileges on one node. Runs one script at a time. */
 public final class RootSession implements AutoCloseable {
@@ -85,7 +85,8 @@ public final class RootSession implements AutoCloseable {
             if (become == Become.SUDO_WITH_PASSWORD) {
                 progress.accept(Phase.BECOME);
                 session.tryPassword();
-            } else if (become == Become.SUDO_WITHOUT_PASSWORD && target.sudoPassword().isPresent()) {
+            } else if (become == Become.SUDO_WITHOUT_PASSWORD
+                    && target.sudoPassword().isPresent()) {
                 progress.accept(Phase.BECOME);
                 session.offer(target.sudoPassword().get());
             }

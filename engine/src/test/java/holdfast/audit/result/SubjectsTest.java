@@ -1,8 +1,8 @@
 package holdfast.audit.result;
 
-import holdfast.audit.check.Severity;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.Severity;
 import holdfast.model.policy.Waiver;
 import java.time.LocalDate;
 import java.util.List;
@@ -47,7 +47,9 @@ final class SubjectsTest {
     @Test
     void secondThresholdIsAFurtherFault() {
         String high = of("storage.redundancy", "pool-full=tank").faults().getFirst();
-        String critical = Subjects.of("storage.redundancy", List.of("pool-full=tank"), Severity.CRITICAL).faults().getFirst();
+        String critical = Subjects.of("storage.redundancy", List.of("pool-full=tank"), Severity.CRITICAL)
+                .faults()
+                .getFirst();
 
         assertThat(Waiver.includes(high, critical)).isFalse();
         assertThat(Waiver.includes(critical, high)).isTrue();

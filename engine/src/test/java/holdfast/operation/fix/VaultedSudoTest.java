@@ -76,20 +76,34 @@ final class VaultedSudoTest {
     private int sudoFailures;
 
     @ParameterizedTest
-    @ValueSource(strings = {INLINE, "ansible_become_pass: VAULTED", "ansible_sudo_pass: VAULTED\nansible_become_password: old",
-        "ansible_become_password: '{{ in_file }}'",
-        "ansible_become_password: '{{ each[inventory_hostname] }}'\neach:\n  pve1: VAULTED"})
+    @ValueSource(
+            strings = {
+                INLINE,
+                "ansible_become_pass: VAULTED",
+                "ansible_sudo_pass: VAULTED\nansible_become_password: old",
+                "ansible_become_password: '{{ in_file }}'",
+                "ansible_become_password: '{{ each[inventory_hostname] }}'\neach:\n  pve1: VAULTED"
+            })
     void encryptedPasswordWorksWithoutFailedSudoCall(String variables) throws IOException, InterruptedException {
-        assertThat(login(target(variables).onPort(2222).withPrivateKey(Optional.empty()))).isEmpty();
+        assertThat(login(target(variables).onPort(2222).withPrivateKey(Optional.empty())))
+                .isEmpty();
         assertThat(sudoFailures).isZero();
         assertThat(load(variables).notices()).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"s3cret", "'{{ vault_plain }}'\nvault_plain: s3cret", "\"{{ none_such | default('s3cret') }}\"",
-        "'{{ s3cret }}'", "\"{{ 'plain' | default(in_file) }}\"", "\"{{ in_file }}\\nmore\""})
+    @ValueSource(
+            strings = {
+                "s3cret",
+                "'{{ vault_plain }}'\nvault_plain: s3cret",
+                "\"{{ none_such | default('s3cret') }}\"",
+                "'{{ s3cret }}'",
+                "\"{{ 'plain' | default(in_file) }}\"",
+                "\"{{ in_file }}\\nmore\""
+            })
     void plainOrUnusablePasswordIsNeitherSentNorShown(String value) throws IOException, InterruptedException {
-        assertThat(login(target("ansible_become_password: " + value)).orElseThrow()).doesNotContain("s3cret", "incorrect");
+        assertThat(login(target("ansible_become_password: " + value)).orElseThrow())
+                .doesNotContain("s3cret", "incorrect");
         assertThat(receivers).isEmpty();
     }
 
@@ -98,7 +112,9 @@ final class VaultedSudoTest {
         required = "new";
         Target target = target(INLINE);
         for (int i = 0; i < 3; i++) {
-            assertThat(login(target).orElseThrow()).contains("incorrect", "pve1.yml:1").doesNotContain("s3cret");
+            assertThat(login(target).orElseThrow())
+                    .contains("incorrect", "pve1.yml:1")
+                    .doesNotContain("s3cret");
         }
         assertThat(receivers).hasSize(1);
     }
@@ -108,7 +124,8 @@ final class VaultedSudoTest {
         try (RootSession session = sessions().open(target(INLINE))) {
             required = "new";
             for (int i = 0; i < 3; i++) {
-                assertThatThrownBy(() -> session.run("true", Duration.ofSeconds(1), 1)).hasMessageContaining("incorrect");
+                assertThatThrownBy(() -> session.run("true", Duration.ofSeconds(1), 1))
+                        .hasMessageContaining("incorrect");
             }
         }
         assertThat(sudoFailures).isEqualTo(1);
@@ -155,9 +172,15 @@ final class VaultedSudoTest {
 
     private Inventory load(String variables) throws IOException {
         Files.writeString(Files.createDirectories(dir.resolve("group_vars")).resolve("all.yml"), FILE);
-        Files.writeString(Files.createDirectories(dir.resolve("host_vars")).resolve("pve1.yml"), variables.replace("VAULTED", "!vault |\n" + WORD.indent(4)));
+        Files.writeString(
+                Files.createDirectories(dir.resolve("host_vars")).resolve("pve1.yml"),
+                variables.replace("VAULTED", "!vault |\n" + WORD.indent(4)));
         Path hosts = Files.writeString(dir.resolve("hosts.yml"), "all: {hosts: {pve1: {ansible_become: true}}}");
-        return Inventory.load(List.of(hosts.toString()), List.of(), List.of(), new InventoryContext(dir, name -> Optional.empty(), AnsibleConfig.NONE, vault));
+        return Inventory.load(
+                List.of(hosts.toString()),
+                List.of(),
+                List.of(),
+                new InventoryContext(dir, name -> Optional.empty(), AnsibleConfig.NONE, vault));
     }
 
     private Target target(String variables) throws IOException {
@@ -192,7 +215,8 @@ final class VaultedSudoTest {
         @Override
         public Execution execute(Command command) {
             assertThat(command.line()).doesNotContain("s3cret");
-            List<String> input = new String(command.input().getFirst(), UTF_8).lines().toList();
+            List<String> input =
+                    new String(command.input().getFirst(), UTF_8).lines().toList();
             if (input.contains("s3cret")) {
                 receivers.add(user);
             }
@@ -204,12 +228,21 @@ final class VaultedSudoTest {
                 return result(1, "", "sudo: a password is required\n");
             }
             String prompt = command.line().replaceFirst(".* -p (\\S+) -- .*", "$1");
-            return input.getFirst().equals(required) ? result(0, output, prompt) : result(1, "", prompt + "Das hat nicht funktioniert.\n" + prompt);
+            return input.getFirst().equals(required)
+                    ? result(0, output, prompt)
+                    : result(1, "", prompt + "Das hat nicht funktioniert.\n" + prompt);
         }
 
         private Execution result(int exit, String out, String err) {
             sudoFailures += exit;
-            return new Execution(OptionalInt.of(exit), out.getBytes(UTF_8), err.getBytes(UTF_8), false, null, 0, OptionalLong.empty());
+            return new Execution(
+                    OptionalInt.of(exit),
+                    out.getBytes(UTF_8),
+                    err.getBytes(UTF_8),
+                    false,
+                    null,
+                    0,
+                    OptionalLong.empty());
         }
 
         @Override

@@ -98,9 +98,7 @@ final class NodeExporterTest {
     @Test
     void promtoolReportsNoProblems() throws Exception {
         Path promtool = Path.of("/usr/bin/promtool");
-        assumeTrue(
-                Files.isExecutable(promtool),
-                "promtool is not installed; ./verify installs it");
+        assumeTrue(Files.isExecutable(promtool), "promtool is not installed; ./verify installs it");
         Path file = Files.writeString(
                 directory.resolve("holdfast.prom"), PrometheusReport.render(ReportSamples.fleet(100, 60)));
         Process check = new ProcessBuilder(promtool.toString(), "check", "metrics")

@@ -150,7 +150,8 @@ final class AdmissionTest {
     @ParameterizedTest
     @CsvSource({"1, 90000", "2, 90000", "4, 90000", "1, 150000", "1, 30000"})
     void scriptsNeverDelayLoginUntilItsTimeout(int mbits, int scriptBytes) throws Exception {
-        assertThat(longestLogin(mbits, scriptBytes)).isLessThan(Timeouts.standard().connect());
+        assertThat(longestLogin(mbits, scriptBytes))
+                .isLessThan(Timeouts.standard().connect());
     }
 
     @Test

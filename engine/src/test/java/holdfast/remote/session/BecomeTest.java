@@ -29,8 +29,10 @@ final class BecomeTest {
     private String outputWithSudo(String script) throws IOException {
         Path sudo = Files.writeString(dir.resolve("sudo"), "#!/bin/sh\n" + script + "\n");
         Files.setPosixFilePermissions(sudo, PosixFilePermissions.fromString("rwx------"));
-        ProcessBuilder shell = new ProcessBuilder("/bin/sh", "-c", "echo s3cret | " + Become.PASSWORD_TEST + "; echo exit $?");
+        ProcessBuilder shell =
+                new ProcessBuilder("/bin/sh", "-c", "echo s3cret | " + Become.PASSWORD_TEST + "; echo exit $?");
         shell.environment().put("PATH", dir + ":/usr/bin:/bin");
-        return new String(shell.redirectErrorStream(true).start().getInputStream().readAllBytes(), UTF_8);
+        return new String(
+                shell.redirectErrorStream(true).start().getInputStream().readAllBytes(), UTF_8);
     }
 }

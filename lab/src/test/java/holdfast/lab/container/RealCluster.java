@@ -221,8 +221,8 @@ public final class RealCluster implements AutoCloseable {
     }
 
     private static RealCluster start(Builder wanted) {
-// ./verify counts these lines in the test reports.
-System.out.println("lab: booting a cluster");
+        // ./verify counts these lines in the test reports.
+        System.out.println("lab: booting a cluster");
         Release release = wanted.release;
         int size = wanted.size;
         boolean clustered = wanted.clustered;

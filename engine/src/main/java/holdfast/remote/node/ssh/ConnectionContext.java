@@ -85,13 +85,10 @@ final class ConnectionContext {
         if (errors == null) {
             return reason;
         }
-String place = host.proxyCommand().orElseThrow().line().where();
-String printed = place.equals(SshConfigs.SECRET_PLACE) ? "its error output is hidden" : errors.get();
+        String place = host.proxyCommand().orElseThrow().line().where();
+        String printed = place.equals(SshConfigs.SECRET_PLACE) ? "its error output is hidden" : errors.get();
         return "%s (ProxyCommand in %s%s)"
-                .formatted(
-                        reason,
-                        place,
-                        printed.isEmpty() ? ", without error output" : ": " + printed);
+                .formatted(reason, place, printed.isEmpty() ? ", without error output" : ": " + printed);
     }
 
     synchronized void offers(String description) {

@@ -1,6 +1,5 @@
 package holdfast.remote.node.ssh;
 
-import java.nio.file.Files;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
 import holdfast.base.text.Reasons;
@@ -8,6 +7,7 @@ import holdfast.base.text.Shell;
 import holdfast.remote.node.HostKeyScanner;
 import holdfast.remote.node.ScannedHostKeys;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.ArrayList;
@@ -280,9 +280,10 @@ final class HostKeyVerifier {
 
     private List<KnownHosts.Entry> ownEntries(HostSettings host, String name) throws UntrustedKeyException {
         List<KnownHosts.Entry> entries = new ArrayList<>();
-// As ssh does, skip a global file that only root can read, as on a Proxmox VE node.
-List<Path> global = host.globalKnownHosts().stream().filter(Files::isReadable).toList();
- for (List<Path> paths : List.of(host.userKnownHosts(), global)) {
+        // As ssh does, skip a global file that only root can read, as on a Proxmox VE node.
+        List<Path> global =
+                host.globalKnownHosts().stream().filter(Files::isReadable).toList();
+        for (List<Path> paths : List.of(host.userKnownHosts(), global)) {
             for (Path path : paths) {
                 entries.addAll(file(path).find(name));
             }

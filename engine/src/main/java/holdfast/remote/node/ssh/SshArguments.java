@@ -45,8 +45,16 @@ record SshArguments(
     }
 
     SshArguments withProxyCommandAt(String place) {
-        return new SshArguments(settings.stream().map(line -> line.keyword().equals("proxycommand") ? new SshConfigLine(line.keyword(), line.words(), line.rest(), place) : line).toList(),
-                configFiles, operands, forward, notes);
+        return new SshArguments(
+                settings.stream()
+                        .map(line -> line.keyword().equals("proxycommand")
+                                ? new SshConfigLine(line.keyword(), line.words(), line.rest(), place)
+                                : line)
+                        .toList(),
+                configFiles,
+                operands,
+                forward,
+                notes);
     }
 
     SshArguments withNotes(List<String> others) {

@@ -17,7 +17,7 @@ final class SshConfigs {
     private static final String HIDDEN = PLACE + ": %s; details are hidden because the arguments contain a secret";
 
     /** The location of a command whose error output could repeat a secret. */
- static final String SECRET_PLACE = PLACE + " with a secret";
+    static final String SECRET_PLACE = PLACE + " with a secret";
 
     private final List<Path> defaultFiles;
     private final SshConfigContext context;
@@ -78,7 +78,7 @@ final class SshConfigs {
                 target.host(),
                 target.user(),
                 target.port(),
-target.secretArguments() ? given.withProxyCommandAt(SECRET_PLACE) : given,
+                target.secretArguments() ? given.withProxyCommandAt(SECRET_PLACE) : given,
                 given.configFiles().orElse(defaultFiles)));
     }
 

@@ -146,7 +146,14 @@ final class ProxyCommandTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"HostName a$(id)", "HostName a*", "User \"a b\"", "User -x", "HostName a,fork", "HostKeyAlias a;b", "HostKeyAlias ~"
+            strings = {
+                "HostName a$(id)",
+                "HostName a*",
+                "User \"a b\"",
+                "User -x",
+                "HostName a,fork",
+                "HostKeyAlias a;b",
+                "HostKeyAlias ~"
             })
     void unsafeValueOfATokenStartsNothing(String setting) throws Exception {
         try (SshConnector connector = connector("touch started", setting)) {
@@ -157,10 +164,22 @@ final class ProxyCommandTest {
 
     @Test
     void errorOutputIsHiddenIfTheCommandContainsASecret() throws Exception {
-        Target target = new Target("node", "alias", OptionalInt.empty(), Optional.empty(), Optional.empty(), false, false,
-                List.of("-o", "ProxyCommand=ls /s3cret"), true, Optional.empty());
+        Target target = new Target(
+                "node",
+                "alias",
+                OptionalInt.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                false,
+                List.of("-o", "ProxyCommand=ls /s3cret"),
+                true,
+                Optional.empty());
         try (SshConnector connector = connector("", "")) {
-            assertThat(catchThrowableOfType(NodeException.class, () -> connector.open(target, phase -> {})).why()).contains("hidden").doesNotContain("s3cret");
+            assertThat(catchThrowableOfType(NodeException.class, () -> connector.open(target, phase -> {}))
+                            .why())
+                    .contains("hidden")
+                    .doesNotContain("s3cret");
         }
     }
 }
