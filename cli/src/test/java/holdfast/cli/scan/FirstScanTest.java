@@ -29,14 +29,18 @@ final class FirstScanTest {
                         "access.files",
                         text -> text.replaceFirst(
                                 "(?m)^user:root@pam.*",
-                                "$0\ntoken:root@pam!a:0:0::\nuser:ci@pve:1:0::::::\ntoken:ci@pve!b:0:1::")));
+                                "$0\ntoken:root@pam!old:0:0::\nuser:ci@pve:1:0::::::\ntoken:ci@pve!deploy:0:1::")));
         String checks = "access.root-tokens,access.token-expiry,access.token-ownership,access.token-rotation";
 
         String out = cluster.run("scan", "--checks", checks).out();
 
-        assertThat(out.lines().filter(line -> line.contains("✗"))).hasSize(2);
+        assertThat(out.lines().filter(line -> line.contains(" on cluster ")))
+                .as(out)
+                .hasSize(2);
         assertThat(out)
-                .contains("also for root@pam!a: access.token-ownership", "also for ci@pve!b: access.token-ownership");
+                .contains(
+                        "also for root@pam!old: access.token-ownership",
+                        "also for ci@pve!deploy: access.token-ownership");
         assertThat(cluster.run("scan", "--checks", checks, "--format", "json").with("fail"))
                 .hasSize(4);
         assertThat(cluster.run("scan", "--checks", "access.token-privilege-separation")
