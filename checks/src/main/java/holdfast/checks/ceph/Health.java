@@ -141,6 +141,11 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
                 .collect(Collectors.joining("; ", "when the maintenance is done: ", ""));
     }
 
+    /** A waiver for one flag or failed daemon must not cover others. */
+    private static String extent(CephStatus.HealthCheck check) {
+        return check.code().matches("OSDMAP_FLAGS|OSD_DOWN|OSD_HOST_DOWN|MON_DOWN") ? check.message().split(" ", 2)[0] : "";
+    }
+
     private static Verdict evaluate(Report report) {
         Faults faults = new Faults();
         for (CephStatus.HealthCheck check : report.checks()) {
@@ -149,7 +154,7 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
                     || (check.code().equals("OSDMAP_FLAGS") && check.message().contains("noout"));
             if (isFlag || !check.muted()) {
                 faults.add(
-                        FaultId.of("health", check.code()),
+                        FaultId.of("health", check.code()).qualified(extent(check)),
                         "%s: %s".formatted(check.code(), check.message()),
                         advice(check));
             }

@@ -1,5 +1,6 @@
 package holdfast.checks.certificate;
 
+import holdfast.model.policy.Waiver;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 
@@ -87,7 +88,7 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
             return notAfter.isBefore(now);
         }
 
-        FaultMessage fault(Instant now) {
+        FaultMessage fault(Instant now, int failDays) {
             if (!error.isEmpty()) {
                 return new FaultMessage(
                         FaultId.of("unusable", file, notAfter), "%s cannot be used: %s".formatted(file, error));
@@ -98,7 +99,7 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                             "%s expired %s ago, on %s"
                                     .formatted(file, Plural.count(-daysLeft - 1, "day"), day(notAfter)))
                     : new FaultMessage(
-                            FaultId.of("expires-soon", file, notAfter),
+                            FaultId.of("expires-soon", file, notAfter).qualified(daysLeft < failDays ? Waiver.URGENT : ""),
                             "%s expires in %s, on %s%s"
                                     .formatted(
                                             file,
@@ -159,9 +160,9 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
         if (!failing.isEmpty()) {
             CertificateFile worst = failing.getFirst();
             Verdict.Fail fail = Faults.of(
-                            failing.stream().map(one -> one.fault(now)),
+                            failing.stream().map(one -> one.fault(now, failDays)),
                             id -> failing.stream()
-                                    .anyMatch(one -> one.fault(now).id().equals(id)
+                                    .anyMatch(one -> one.fault(now, failDays).id().equals(id)
                                             && remedy(List.of(one), facts) instanceof Remedy.Steps))
                     .expected("readable certificates with more than %s left (a warning below %d)"
                             .formatted(Plural.count(failDays, "day"), warnDays))

@@ -1,5 +1,7 @@
 package holdfast.checks.certificate;
 
+import holdfast.model.policy.CaFile;
+
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.CertificateChain;
 import holdfast.model.proxmox.Certificates;
@@ -9,7 +11,6 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -100,8 +101,8 @@ record ReverseProxy(String port, String program, String unit, List<Handshake> ha
     }
 
     /** Returns an expired CA that clients with these further root CAs need. */
-    Optional<Certificate> expiredIssuer(List<X509Certificate> roots, Instant now) {
-        return inUse().flatMap(one -> one.chain().trusting(roots).limitingIssuer().stream())
+    Optional<Certificate> expiredIssuer(CaFile roots, Instant now) {
+        return inUse().flatMap(one -> one.chain().trusting(roots.authorities()).limitingIssuer().stream())
                 .filter(issuer -> issuer.notAfter().isBefore(now))
                 .findFirst();
     }

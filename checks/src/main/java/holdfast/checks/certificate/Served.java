@@ -84,7 +84,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
                                     old.notAfter().toString().substring(0, 10),
                                     manual),
                     proxy.advice()));
-            proxy.expiredIssuer(policy.certificates().caFile().authorities(), facts.now())
+            proxy.expiredIssuer(policy.certificates().caFile(), facts.now())
                     .filter(issuer -> !outdated.equals(Optional.of(issuer)))
                     .ifPresent(issuer -> faults.add(
                             FaultId.of("proxy-ca-expired", proxy.program(), proxy.port(), issuer.fingerprint()),

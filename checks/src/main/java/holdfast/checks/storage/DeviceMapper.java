@@ -1,5 +1,6 @@
 package holdfast.checks.storage;
 
+import holdfast.model.policy.Waiver;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
@@ -128,7 +129,7 @@ final class DeviceMapper {
     private static void usage(String name, String part, long percent, String option, Health health) {
         if (percent >= Health.FULL) {
             health.fault(
-                    FaultId.of("thin-pool-full", name, part),
+                    FaultId.of("thin-pool-full", name, part).qualified(percent >= Health.CRITICALLY_FULL ? Waiver.URGENT : ""),
                     percent >= Health.CRITICALLY_FULL ? Severity.CRITICAL : Severity.HIGH,
                     "thin pool %s has used %s%% of its %s space: guests can no longer write once it is full"
                             .formatted(name, percent, part),

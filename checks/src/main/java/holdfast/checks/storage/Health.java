@@ -1,5 +1,6 @@
 package holdfast.checks.storage;
 
+import holdfast.model.policy.Waiver;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.remote.probe.Partial;
@@ -34,7 +35,7 @@ final class Health implements Partial {
     void usage(FaultId id, String subject, long percent, String advice) {
         if (percent >= FULL) {
             fault(
-                    id,
+                    id.qualified(percent >= CRITICALLY_FULL ? Waiver.URGENT : ""),
                     percent >= CRITICALLY_FULL ? Severity.HIGH : Severity.MEDIUM,
                     "%s is %s%% full".formatted(subject, percent),
                     advice);

@@ -94,7 +94,7 @@ final class IsolationTest {
         assertThat(identity(root, "/mnt/stick,backup=0,mp=/data"))
                 .isEqualTo(stick)
                 .isNotEqualTo(host);
-        assertThat(stick).map(FaultId::unqualified).containsExactly("host-access=ct:200 mp0");
+        assertThat(FaultId.unqualified(stick)).containsExactly("host-access=ct:200 mp0");
     }
 
     private static List<String> identity(Path root, String mount) throws IOException {

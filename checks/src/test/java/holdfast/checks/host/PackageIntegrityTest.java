@@ -94,6 +94,6 @@ final class PackageIntegrityTest {
                 .toList();
 
         assertThat(identities).doesNotHaveDuplicates();
-        assertThat(identities.getFirst()).map(FaultId::unqualified).containsExactly("changed=/usr/bin/tool");
+        assertThat(FaultId.unqualified(identities.getFirst())).containsExactly("changed=/usr/bin/tool");
     }
 }

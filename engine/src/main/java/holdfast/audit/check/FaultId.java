@@ -1,5 +1,6 @@
 package holdfast.audit.check;
 
+import java.util.List;
 import java.util.Collection;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,9 +20,24 @@ public record FaultId(String key, String value) {
         return more.isEmpty() ? this : new FaultId(key, value + QUALIFIER + more);
     }
 
-    /** Returns a {@code key=value} entry without what {@link #qualified} has added. */
-    public static String unqualified(String entry) {
-        return entry.split(QUALIFIER, 2)[0];
+    /** Returns the {@code key=value} entries of a fingerprint: without what only waivers distinguish. */
+    public static List<String> unqualified(Collection<String> entries) {
+        return entries.stream().map(entry -> entry.split(QUALIFIER, 2)[0]).filter(entry -> !entry.isEmpty()).toList();
+    }
+
+    /**
+     * For a check that shows only its first fault: adds those of a later result, so that a waiver of the first does not
+     * cover them. The fingerprint stays as it is.
+     */
+    public static Verdict withFurther(Verdict first, Verdict later) {
+        if (!(first instanceof Verdict.Fail shown && later instanceof Verdict.Fail further)) {
+            return first;
+        }
+        Verdict.Fail all = shown;
+        for (String entry : further.identity()) {
+            all = all.comparedOn(QUALIFIER + entry.stripLeading());
+        }
+        return all;
     }
 
     /** Joins the parts into one value. The order within a collection does not matter. */

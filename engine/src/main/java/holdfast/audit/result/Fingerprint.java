@@ -30,8 +30,7 @@ public final class Fingerprint {
 
     /** The fingerprint of a result with these {@code key=value} entries. Their order and duplicates do not matter. */
     public static String of(Finding.Status status, Severity severity, Collection<String> identity) {
-        String entries = identity.stream()
-                .map(FaultId::unqualified)
+        String entries = FaultId.unqualified(identity).stream()
                 .distinct()
                 .sorted()
                 .map(entry -> entry.length() + ":" + entry)

@@ -62,6 +62,8 @@ public record Subjects(List<String> faults, List<String> details) {
     /** The address with which sshd is queried for an unrelated client. */
     private static final String OUTSIDE = "203.0.113.77";
 
+private static final String ANY_USER = "nobody";
+
     /** Attackers come and go, so they are one subject. A guessed password or a stopped jail is another. */
     private static final Set<String> ATTACKERS = Set.of(
             "logging.auth-failures address",
@@ -82,12 +84,12 @@ public record Subjects(List<String> faults, List<String> details) {
         return CHANGING.contains(check);
     }
 
-    public static Subjects of(String check, List<String> identity, Severity severity) {
+    public static Subjects of(String check, List<String> identity) {
         Set<String> circumstances = CIRCUMSTANCES.getOrDefault(check.split("\\.", 2)[0], Set.of());
         List<String> faults = new ArrayList<>();
         List<String> details = new ArrayList<>();
         for (String entry : identity) {
-            String[] parts = entry.split("=", 2);
+            String[] parts = entry.stripLeading().split("=", 2);
             String value = parts.length == 1 ? "" : parts[1];
             boolean hasAttributes = check.startsWith("access.") && ("\t" + value).contains("\tsubject=");
             String text = parts[0] + " " + (hasAttributes ? withAttributes(value, details) : readable(check, value));
@@ -98,7 +100,7 @@ public record Subjects(List<String> faults, List<String> details) {
                     || HARMLESS.matcher(entry).matches()) {
                 details.add(text);
             } else if (!(check.startsWith("sshd.") && isImplied(entry, identity))) {
-                faults.add(text + (isUpperLevel(parts[0], severity) ? " " + Waiver.URGENT : ""));
+                faults.add(text);
             }
         }
         return new Subjects(faults.isEmpty() ? List.of("failure") : lines(faults), lines(details));
@@ -121,16 +123,9 @@ public record Subjects(List<String> faults, List<String> details) {
         String[] words = entry.split(" ", 3);
         return words.length == 3
                 && entry.startsWith("setting=")
-                && Stream.of("setting=nobody", words[0])
+                && Stream.of("setting=" + ANY_USER, words[0])
                         .map(user -> user + " " + OUTSIDE + " " + words[2])
                         .anyMatch(general -> !general.equals(entry) && identity.contains(general));
-    }
-
-    /** These faults keep their key when they pass a second threshold. */
-    private static boolean isUpperLevel(String key, Severity severity) {
-        return key.endsWith("-full")
-                ? severity == Severity.CRITICAL
-                : key.equals("expires-soon") && severity != Severity.LOW;
     }
 
     private static String readable(String check, String value) {
@@ -141,7 +136,7 @@ public record Subjects(List<String> faults, List<String> details) {
             case "guest.isolation" -> value.replace(" pending:", " ");
             default ->
                 check.startsWith("sshd.")
-                        ? value.replace("nobody " + OUTSIDE, "any-user " + OUTSIDE)
+                        ? value.replace(ANY_USER + " " + OUTSIDE, "any-user " + OUTSIDE)
                                 .replace(OUTSIDE, "any-address")
                         : value;
         };

@@ -107,7 +107,7 @@ final class Findings {
 
     private Finding failure(FindingKey key, Verdict.Fail found, List<Waiver> waivers) {
         Severity severity = found.severity().orElse(key.check().definition().severity());
-        Basis basis = Subjects.of(key.check().id(), found.identity(), severity)
+        Basis basis = Subjects.of(key.check().id(), found.identity())
                 .under(waivers.stream()
                         .filter(waiver -> !waiver.expiredOn(today()))
                         .toList());
@@ -149,13 +149,11 @@ final class Findings {
                 status == Finding.Status.FAIL
                         ? Optional.of(new Finding.Triage(
                                 Resolution.of(fail),
-                                Causes.of(key.check().id(), fail.identity()).stream()
+                                Causes.of(key.check().id(), FaultId.unqualified(fail.identity())).stream()
                                         .map(cause -> Clean.line(cause, 400))
                                         .toList(),
                                 isForFix
-                                        ? fail.identity().stream()
-                                                .map(FaultId::unqualified)
-                                                .toList()
+                                        ? FaultId.unqualified(fail.identity())
                                         : List.of(),
                                 fail.remedy().orElse(null) instanceof Remedy.Refused refused
                                         ? Clean.line(refused.why(), 1000)

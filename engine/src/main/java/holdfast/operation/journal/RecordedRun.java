@@ -1,5 +1,6 @@
 package holdfast.operation.journal;
 
+import holdfast.base.problem.ExitCode;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -19,8 +20,7 @@ import java.util.stream.Stream;
  */
 public record RecordedRun(String id, List<Entry> entries, boolean torn) {
 
-    /** The exit code of a process that the user interrupted. */
-    private static final int INTERRUPTED = 130;
+
 
     public RecordedRun {
         entries = List.copyOf(entries);
@@ -107,7 +107,7 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
         }
         Optional<Entry.Ended> ended = ended();
         // A rollback after Ctrl-C is complete, so it is reported as one.
-        if (ended.isEmpty() || (ended.get().exitCode() == INTERRUPTED && !states.contains(Entry.State.ROLLED_BACK))) {
+        if (ended.isEmpty() || (ended.get().exitCode() == ExitCode.INTERRUPTED && !states.contains(Entry.State.ROLLED_BACK))) {
             return Outcome.INTERRUPTED;
         }
         if (started().check()) {

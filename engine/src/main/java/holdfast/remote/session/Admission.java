@@ -128,7 +128,7 @@ final class Admission {
         }
 
         private boolean awaitsScript() {
-            return isLogin() || (!hasScript && clock.getAsLong() - lastProgress < LONGEST_UPLOAD.toNanos());
+            return isLogin() || (!hasScript && lastProgress > drained && clock.getAsLong() - lastProgress < LONGEST_UPLOAD.toNanos());
         }
 
         private boolean mayBeSending() {
@@ -174,8 +174,9 @@ final class Admission {
                 unresponsive++;
             }
         }
-        // While a site is down, no script arrives that could raise the limit.
-        boolean linkHasRoom = pending < Math.max(uploads.limit(clock.getAsLong()), unresponsive);
+        // While a site is down, no script arrives that could raise the limit. One login may always start:
+        // if it succeeds, the earlier scripts have been sent, and only their nodes are slow.
+        boolean linkHasRoom = logins == 0 || pending < Math.max(uploads.limit(clock.getAsLong()), unresponsive);
         boolean belowMaximum = slots.size() < maximum && active < MAX_ACTIVE && linkHasRoom;
         isFull = belowMaximum && logins >= pace.limit();
         return belowMaximum && !isFull;

@@ -1,5 +1,7 @@
 package holdfast.audit.result;
 
+import holdfast.audit.check.Verdict;
+import holdfast.audit.check.FaultId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
@@ -45,11 +47,18 @@ final class SubjectsTest {
     }
 
     @Test
+    void faultBehindTheFirstIsASubjectButKeepsTheFingerprint() {
+        Verdict.Fail first = Verdict.fail("first").comparedOn("loopback-only", "127.0.0.1");
+        List<String> both = ((Verdict.Fail) FaultId.withFurther(first, Verdict.fail("later").comparedOn("http-status", 500))).identity();
+
+        assertThat(Subjects.of("pveproxy.listening", both).faults()).containsExactlyInAnyOrder("loopback-only 127.0.0.1", "http-status 500");
+        assertThat(FaultId.unqualified(both)).isEqualTo(first.identity());
+    }
+
+    @Test
     void secondThresholdIsAFurtherFault() {
         String high = of("storage.redundancy", "pool-full=tank").faults().getFirst();
-        String critical = Subjects.of("storage.redundancy", List.of("pool-full=tank"), Severity.CRITICAL)
-                .faults()
-                .getFirst();
+String critical = of("storage.redundancy", "pool-full=" + FaultId.of("", "tank").qualified(Waiver.URGENT).value()).faults().getFirst();
 
         assertThat(Waiver.includes(high, critical)).isFalse();
         assertThat(Waiver.includes(critical, high)).isTrue();
@@ -71,6 +80,6 @@ final class SubjectsTest {
     }
 
     private static Subjects of(String check, String entry) {
-        return Subjects.of(check, List.of(entry.replace(';', '\t').split("&")), Severity.HIGH);
+        return Subjects.of(check, List.of(entry.replace(';', '\t').split("&")));
     }
 }

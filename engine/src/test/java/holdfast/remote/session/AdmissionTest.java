@@ -160,7 +160,7 @@ final class AdmissionTest {
         for (int expected : List.of(6, 6, 12, 24)) {
             List<Admission.Slot> sending = loggedIn(admission);
             assertThat(sending).hasSize(expected);
-            assertThat(admission.hasRoom()).isFalse();
+assertThat(fill(admission)).hasSize(1).allSatisfy(Admission.Slot::close);
             sending.forEach(Admission.Slot::scriptArrived);
         }
         pass(Duration.ofSeconds(6));
@@ -277,5 +277,14 @@ final class AdmissionTest {
         });
         assertThat(results).isEqualTo(nodes.stream().map(node -> -node).toList());
         assertThat(most.get()).isBetween(2, 40);
+    }
+
+    @Test
+    void nodesThatStallAfterTheLoginDoNotHoldUpOthers() throws Exception {
+        Admission admission = new Admission(1000, SCAN_SCRIPT, now::get);
+        loggedIn(admission);
+
+        assertThat(loggedIn(admission)).hasSize(1);
+        assertThat(loggedIn(admission)).hasSize(5);
     }
 }
