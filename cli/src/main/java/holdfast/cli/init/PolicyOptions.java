@@ -121,7 +121,7 @@ public final class PolicyOptions {
         Optional<BackupTarget> backup = backupTo != null
                 ? Prompts.unlessNone(backupTo, BackupTarget::new)
                 : prompts.optional(
-                        "Destination of the configuration backups (DIRECTORY on the nodes or USER@HOST:DIRECTORY)",
+                        "Destination of the configuration backups (DIRECTORY on another disk or storage, or USER@HOST:DIRECTORY)",
                         found.backupTarget(),
                         answer -> target("", answer));
         return new Chosen(

@@ -1,5 +1,6 @@
 package holdfast.cli.operation;
 
+import picocli.CommandLine.ParseResult;
 import com.google.errorprone.annotations.CheckReturnValue;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.NodeResult;
@@ -87,8 +88,20 @@ public final class JournaledRun implements AutoCloseable {
         return started;
     }
 
+    /** A resumed fix keeps the reason of its first run, unless it has its own. */
+    private List<String> arguments() throws JournalException {
+        List<String> typed = fleet.spec().root().commandLine().getParseResult().originalArgs();
+        ParseResult own = fleet.spec().commandLine().getParseResult();
+        if (!command.equals("fix") || !own.hasMatchedOption("--resume") || own.hasMatchedOption("--why")) {
+            return typed;
+        }
+        Optional<String> why = fleet.environment().runs().read(own.matchedOptionValue("--resume", "")).started().why();
+        return Stream.concat(typed.stream(), why.map("--why="::concat).stream()).toList();
+    }
+
     /** Creates the journal. Nothing may be changed before this. */
     public void begin(Scope scope, boolean isDryRun) throws JournalException {
+List<String> arguments = arguments();
         journal = fleet.environment().runs().create(id);
         add(new Entry.Started(
                 started,
@@ -98,7 +111,7 @@ public final class JournaledRun implements AutoCloseable {
                 Operator.name(),
                 Operator.machine(),
                 Version.number(),
-                fleet.spec().root().commandLine().getParseResult().originalArgs(),
+                arguments,
                 RunOptions.absolute(fleet.inventory().sources),
                 fleet.limit(),
                 scope.checks(),

@@ -153,13 +153,15 @@ record StatusView(Terminal terminal, Status status) {
     }
 
     private void trend() {
-        List<Integer> failures = status.trend().stream()
+// A node that could not be read has no failures, which is no improvement.
+int unread = status.trend().stream().mapToInt(point -> point.counts().unreachable()).min().orElse(0);
+List<Integer> failures = status.trend().stream().filter(point -> point.counts().unreachable() == unread)
                 .map(point -> point.counts().of(Finding.Status.FAIL))
                 .toList();
         if (failures.size() > 1) {
             rows(
                     "trend",
-                    List.of("%s from %d to %s in the last %d scans and fixes"
+                    List.of("%s from %d to %s in %d recent scans and fixes"
                             .formatted(
                                     Sparkline.of(
                                             failures.stream()

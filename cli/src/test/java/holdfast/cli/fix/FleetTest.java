@@ -112,7 +112,7 @@ final class FleetTest extends OwnState {
             List<Integer> faulty = List.of(3, 6, 9, 12, 40);
             faulty.forEach(i -> fleet.node(i).file("/state/pveproxy.broken", "Job for pveproxy.service failed\n"));
 
-            Invocation first = fixed(fleet, "--serial", "1", "--max-fail", "2", "--forks", "10");
+            Invocation first = fixed(fleet, "--serial", "1", "--max-fail", "2", "--forks", "10", "--why", "CHG-7");
             assertThat(first.code()).as(first.out() + first.err()).isEqualTo(4);
             RecordedRun run = journal(first);
             List<String> names = fleet.nodes().stream().map(SimulatedNode::name).toList();
@@ -135,7 +135,8 @@ final class FleetTest extends OwnState {
             Invocation resumed =
                     fix(fleet, "--resume", run.id(), "--serial", "1,20%", "--max-fail", "10%", "--forks", "10");
             assertThat(resumed.code()).as(resumed.out() + resumed.err()).isEqualTo(4);
-            RecordedRun second = journal(resumed);
+RecordedRun second = journal(resumed);
+assertThat(second.started().why()).contains("CHG-7");
             assertThat(second.started().nodes()).containsExactlyElementsOf(run.failedNodes());
             assertThat(second.started().checks()).containsExactly("pveproxy.listening");
             assertThat(ended(second, State.ROLLED_BACK)).containsExactly("c4n3", "c20n1");

@@ -93,7 +93,7 @@ final class WaiverSubjectsTest {
         guests(later);
 
         assertThat(scan().code()).isEqualTo(1);
-        assertThat(mail()).startsWith("holdfast: MEDIUM newly failing: guest.isolation on pve1");
+        assertThat(mail()).startsWith("holdfast: MEDIUM newly failing: guest.isolation on pve1").contains("not covered by the waiver");
         guests(STICK);
         assertThat(mail()).contains("no longer fails: host-access", "the rest is waived");
     }
@@ -203,5 +203,14 @@ final class WaiverSubjectsTest {
         Files.writeString(policy, OLDER.replace("reason:", "subjects: [], reason:"));
 
         assertThat(scan().err()).contains("waivers.subjects");
+    }
+
+    @Test
+    void reasonForAnotherFaultDoesNotReplaceTheOldOne() throws IOException {
+        waive("--until 9d --why stick");
+        guests(MOUNT);
+
+        assertThat(waive("--until 9d --why mount").err()).contains("--widen");
+        assertThat(waivers()).extracting(Waiver::reason).containsExactly("stick");
     }
 }

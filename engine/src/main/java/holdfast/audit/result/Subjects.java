@@ -133,7 +133,8 @@ private static final String ANY_USER = "nobody";
             case "firewall.exposure" -> value.replace(" false ", " IPv4 ").replace(" true ", " IPv6 ");
             // A migration must not end the waiver for a guest.
             case "backup.guests", "ha.fencing", "ha.state" -> value.replaceFirst("^((?:vm|ct):\\d+) \\S+", "$1");
-            case "guest.isolation" -> value.replace(" pending:", " ");
+            case "guest.isolation" -> value.replace(" pending:", " ").replace(" unprivileged", " privileged");
+case "config.drift" -> value.replaceFirst(" ([0-9a-f]{16})[0-9a-f]{48}$", " #$1");
             default ->
                 check.startsWith("sshd.")
                         ? value.replace(ANY_USER + " " + OUTSIDE, "any-user " + OUTSIDE)

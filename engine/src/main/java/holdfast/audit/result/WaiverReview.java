@@ -179,7 +179,7 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                         0,
                         waiver.isEntire()
                                 ? "not needed: the waived check does not fail"
-                                : "not needed: none of its subjects fails");
+                                : "its subjects no longer fail, or have changed: remove it");
     }
 
     /** Returns the findings that the waiver is about. */

@@ -130,8 +130,8 @@ final class Findings {
                 key.check().definition().title(),
                 severity,
                 status,
-                isPartlyWaived
-                        ? "not waived: %s; all faults: %s".formatted(Plural.list(open, 3), message(key))
+                !open.isEmpty() && waivers.stream().anyMatch(other -> !other.expiredOn(today()) && !other.covers(Waiver.UNKNOWN))
+                        ? "not covered by the waiver: %s; all faults: %s".formatted(Plural.list(open, 3), message(key))
                         : message(key),
                 interner.intern(Clean.line(fail.expected(), 400)),
                 Clean.line(fail.actual(), 400),
