@@ -143,7 +143,9 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
 
     /** A waiver for one flag or failed daemon must not cover others. */
     private static String extent(CephStatus.HealthCheck check) {
-        return check.code().matches("OSDMAP_FLAGS|OSD_DOWN|OSD_HOST_DOWN|MON_DOWN") ? check.message().split(" ", 2)[0] : "";
+        return check.code().matches("OSDMAP_FLAGS|OSD_DOWN|OSD_HOST_DOWN|MON_DOWN")
+                ? check.message().split(" ", 2)[0]
+                : "";
     }
 
     private static Verdict evaluate(Report report) {

@@ -1,6 +1,5 @@
 package holdfast.checks.certificate;
 
-import holdfast.model.policy.Waiver;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 
@@ -13,6 +12,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
 import holdfast.remote.probe.Probe;
@@ -99,7 +99,8 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                             "%s expired %s ago, on %s"
                                     .formatted(file, Plural.count(-daysLeft - 1, "day"), day(notAfter)))
                     : new FaultMessage(
-                            FaultId.of("expires-soon", file, notAfter).qualified(daysLeft < failDays ? Waiver.URGENT : ""),
+                            FaultId.of("expires-soon", file, notAfter)
+                                    .qualified(daysLeft < failDays ? Waiver.URGENT : ""),
                             "%s expires in %s, on %s%s"
                                     .formatted(
                                             file,
@@ -162,8 +163,9 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
             Verdict.Fail fail = Faults.of(
                             failing.stream().map(one -> one.fault(now, failDays)),
                             id -> failing.stream()
-                                    .anyMatch(one -> one.fault(now, failDays).id().equals(id)
-                                            && remedy(List.of(one), facts) instanceof Remedy.Steps))
+                                    .anyMatch(
+                                            one -> one.fault(now, failDays).id().equals(id)
+                                                    && remedy(List.of(one), facts) instanceof Remedy.Steps))
                     .expected("readable certificates with more than %s left (a warning below %d)"
                             .formatted(Plural.count(failDays, "day"), warnDays))
                     .evidence(evidence)

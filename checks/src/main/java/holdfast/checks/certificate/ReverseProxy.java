@@ -1,8 +1,7 @@
 package holdfast.checks.certificate;
 
-import holdfast.model.policy.CaFile;
-
 import holdfast.base.text.Shell;
+import holdfast.model.policy.CaFile;
 import holdfast.model.proxmox.CertificateChain;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;

@@ -1,6 +1,5 @@
 package holdfast.checks.cluster;
 
-import java.util.stream.Stream;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notApplicable;
 import static holdfast.audit.check.Verdict.pass;
@@ -66,7 +65,10 @@ public final class Margin implements Check.OfCluster<MemberState> {
                 .orElse("");
         return tooFewVotes(cluster, responder, margin, wanted, voteSummary + shared)
                 .or(() -> twoNode(cluster, voteSummary))
-.map(first -> criticalVoters(cluster, voteSummary).filter(later -> wanted > 0).map(later -> FaultId.withFurther(first, later)).orElse(first))
+                .map(first -> criticalVoters(cluster, voteSummary)
+                        .filter(later -> wanted > 0)
+                        .map(later -> FaultId.withFurther(first, later))
+                        .orElse(first))
                 .or(() -> wanted > 0 ? criticalVoters(cluster, voteSummary) : Optional.empty())
                 .or(() -> Views.unreachable(cluster))
                 .or(() -> Views.configUnread(cluster))

@@ -239,7 +239,9 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         }
         List<String> evidence = evidence(facts);
         return disabled(facts, evidence)
-                .or(() -> Stream.concat(notLoaded(facts, evidence).stream(), inputPolicy(facts, policy, evidence).stream()).reduce(FaultId::withFurther))
+                .or(() -> Stream.concat(
+                                notLoaded(facts, evidence).stream(), inputPolicy(facts, policy, evidence).stream())
+                        .reduce(FaultId::withFurther))
                 .map(verdict -> verdict instanceof Verdict.Fail fail
                         ? FaultId.addTo(fail, ids(facts)).remedy(EnableFirewall.remedy(facts, policy))
                         : verdict)
@@ -339,7 +341,10 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         if (!facts.pveFirewall().equals("active")) {
             return Optional.of(stopped("pve-firewall", facts.pveFirewall(), evidence));
         }
-        return Stream.concat(family("IPv4", facts.ipv4(), evidence).stream(), facts.ipv6().flatMap(ipv6 -> family("IPv6", ipv6, evidence)).stream()).reduce(FaultId::withFurther);
+        return Stream.concat(
+                        family("IPv4", facts.ipv4(), evidence).stream(),
+                        facts.ipv6().flatMap(ipv6 -> family("IPv6", ipv6, evidence)).stream())
+                .reduce(FaultId::withFurther);
     }
 
     private static Verdict stopped(String unit, String state, List<String> evidence) {

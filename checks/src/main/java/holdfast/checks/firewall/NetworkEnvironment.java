@@ -290,7 +290,7 @@ record NetworkEnvironment(
     Remedy.Steps notingTunnel(Remedy.Steps steps) {
         return clientPort.isPresent() && client.map(ownAddresses::contains).orElse(true)
                 ? steps.noting(
-                        "holdfast's connection ends in a tunnel on the node, so its new login does not test the firewall; test a direct login afterward if you need one")
+                        "holdfast connects from the node itself, as through a tunnel, so its new login does not test the firewall")
                 : steps;
     }
 }

@@ -81,11 +81,11 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         Verdict jails = evaluateFixed(facts, policy);
-Verdict attacks = attacks(facts, policy, jails);
-return jails instanceof Verdict.Fail ? FaultId.withFurther(jails, attacks) : attacks;
-}
+        Verdict attacks = attacks(facts, policy, jails);
+        return jails instanceof Verdict.Fail ? FaultId.withFurther(jails, attacks) : attacks;
+    }
 
-private Verdict attacks(Facts facts, Policy policy, Verdict jails) {
+    private Verdict attacks(Facts facts, Policy policy, Verdict jails) {
         List<Guesser> unstopped = facts.logins().unblocked().stream()
                 .filter(attacker -> !predatesJail(facts, attacker))
                 .toList();

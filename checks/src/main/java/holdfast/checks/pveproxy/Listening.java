@@ -113,8 +113,10 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 .anyMatch(listener -> listener.processes().isEmpty())) {
             return unknown("ss did not report which process listens on port %d", port);
         }
-Verdict response = response(endpoint, port, evidence);
-return addresses(endpoint, policy, evidence).map(first -> FaultId.withFurther(first, response)).orElse(response);
+        Verdict response = response(endpoint, port, evidence);
+        return addresses(endpoint, policy, evidence)
+                .map(first -> FaultId.withFurther(first, response))
+                .orElse(response);
     }
 
     private static Verdict service(ServiceState service, int port, Facts facts, List<String> evidence) {

@@ -114,11 +114,11 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         List<Sshd.Caller> tooOpen = root.stream()
                 .filter(caller -> caller.rootLogin().compareTo(wanted(facts, caller, policy)) > 0)
                 .toList();
-Verdict members = memberLogins(facts, policy, root);
-return tooOpen.isEmpty() ? members : FaultId.withFurther(tooOpen(facts, policy, tooOpen), members);
-}
+        Verdict members = memberLogins(facts, policy, root);
+        return tooOpen.isEmpty() ? members : FaultId.withFurther(tooOpen(facts, policy, tooOpen), members);
+    }
 
-private static Verdict memberLogins(Sshd facts, Policy policy, List<Sshd.Caller> root) {
+    private static Verdict memberLogins(Sshd facts, Policy policy, List<Sshd.Caller> root) {
         Optional<Sshd.Caller> lockedOut = members(root).stream()
                 .sorted(Comparator.comparing(Sshd.Caller::kind))
                 .filter(caller -> caller.rootLogin().compareTo(policy.sshd().rootLoginFromPeers()) < 0

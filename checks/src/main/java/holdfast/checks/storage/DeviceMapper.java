@@ -1,9 +1,9 @@
 package holdfast.checks.storage;
 
-import holdfast.model.policy.Waiver;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
+import holdfast.model.policy.Waiver;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -129,7 +129,8 @@ final class DeviceMapper {
     private static void usage(String name, String part, long percent, String option, Health health) {
         if (percent >= Health.FULL) {
             health.fault(
-                    FaultId.of("thin-pool-full", name, part).qualified(percent >= Health.CRITICALLY_FULL ? Waiver.URGENT : ""),
+                    FaultId.of("thin-pool-full", name, part)
+                            .qualified(percent >= Health.CRITICALLY_FULL ? Waiver.URGENT : ""),
                     percent >= Health.CRITICALLY_FULL ? Severity.CRITICAL : Severity.HIGH,
                     "thin pool %s has used %s%% of its %s space: guests can no longer write once it is full"
                             .formatted(name, percent, part),

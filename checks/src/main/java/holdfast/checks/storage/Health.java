@@ -1,8 +1,8 @@
 package holdfast.checks.storage;
 
-import holdfast.model.policy.Waiver;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
+import holdfast.model.policy.Waiver;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;

@@ -1,6 +1,5 @@
 package holdfast.cli.operation;
 
-import picocli.CommandLine.ParseResult;
 import com.google.errorprone.annotations.CheckReturnValue;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.NodeResult;
@@ -25,6 +24,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ParseResult;
 
 /** One run of a changing command: its journal, its reaction to Ctrl-C, and its entry in the history. */
 public final class JournaledRun implements AutoCloseable {
@@ -95,13 +95,17 @@ public final class JournaledRun implements AutoCloseable {
         if (!command.equals("fix") || !own.hasMatchedOption("--resume") || own.hasMatchedOption("--why")) {
             return typed;
         }
-        Optional<String> why = fleet.environment().runs().read(own.matchedOptionValue("--resume", "")).started().why();
+        Optional<String> why = fleet.environment()
+                .runs()
+                .read(own.matchedOptionValue("--resume", ""))
+                .started()
+                .why();
         return Stream.concat(typed.stream(), why.map("--why="::concat).stream()).toList();
     }
 
     /** Creates the journal. Nothing may be changed before this. */
     public void begin(Scope scope, boolean isDryRun) throws JournalException {
-List<String> arguments = arguments();
+        List<String> arguments = arguments();
         journal = fleet.environment().runs().create(id);
         add(new Entry.Started(
                 started,

@@ -37,7 +37,7 @@ record WaiverChanges(
                 .filter(waiver -> !widen && (!entire || waiver.isEntire()))
                 .toList();
         requireOneReason(renewed);
-requireSameFaults(request, renewed, places);
+        requireSameFaults(request, renewed, places);
         requireSubjects(request, renewed, places);
         List<Waiver> added = new ArrayList<>();
         boolean isDefaultEntire = request.selectors().isEmpty() && Subjects.changeByThemselves(request.check());
@@ -91,8 +91,11 @@ requireSameFaults(request, renewed, places);
 
     /** If only other faults remain, the new reason is probably meant for them. */
     private static void requireSameFaults(WaiverRequest request, List<Waiver> renewed, List<Place> places) {
-        List<String> faults = request.requested(places).flatMap(place -> place.faults().stream()).toList();
-        if (!renewed.isEmpty() && !faults.stream().allMatch(Waiver.UNKNOWN::equals)
+        List<String> faults = request.requested(places)
+                .flatMap(place -> place.faults().stream())
+                .toList();
+        if (!renewed.isEmpty()
+                && !faults.stream().allMatch(Waiver.UNKNOWN::equals)
                 && renewed.stream().noneMatch(waiver -> faults.stream().anyMatch(waiver::covers))) {
             throw new UsageError("the waiver of %s covers none of the current faults (%s); to accept them, use --widen"
                     .formatted(request.check(), Plural.list(faults, 5)));

@@ -153,9 +153,13 @@ record StatusView(Terminal terminal, Status status) {
     }
 
     private void trend() {
-// A node that could not be read has no failures, which is no improvement.
-int unread = status.trend().stream().mapToInt(point -> point.counts().unreachable()).min().orElse(0);
-List<Integer> failures = status.trend().stream().filter(point -> point.counts().unreachable() == unread)
+        // A node that could not be read has no failures, which is no improvement.
+        int unread = status.trend().stream()
+                .mapToInt(point -> point.counts().unreachable())
+                .min()
+                .orElse(0);
+        List<Integer> failures = status.trend().stream()
+                .filter(point -> point.counts().unreachable() == unread)
                 .map(point -> point.counts().of(Finding.Status.FAIL))
                 .toList();
         if (failures.size() > 1) {

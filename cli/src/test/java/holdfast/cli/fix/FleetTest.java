@@ -135,8 +135,8 @@ final class FleetTest extends OwnState {
             Invocation resumed =
                     fix(fleet, "--resume", run.id(), "--serial", "1,20%", "--max-fail", "10%", "--forks", "10");
             assertThat(resumed.code()).as(resumed.out() + resumed.err()).isEqualTo(4);
-RecordedRun second = journal(resumed);
-assertThat(second.started().why()).contains("CHG-7");
+            RecordedRun second = journal(resumed);
+            assertThat(second.started().why()).contains("CHG-7");
             assertThat(second.started().nodes()).containsExactlyElementsOf(run.failedNodes());
             assertThat(second.started().checks()).containsExactly("pveproxy.listening");
             assertThat(ended(second, State.ROLLED_BACK)).containsExactly("c4n3", "c20n1");

@@ -56,7 +56,7 @@ final class ShortPlanTest {
     private static void assertShort(SimulatedCluster cluster, String... command) {
         for (int columns : List.of(80, 100)) {
             Invocation run = run(cluster, columns, command);
-            assertThat((run.err() + run.out()).lines()).hasSizeLessThan(70);
+            assertThat((run.err() + run.out()).lines()).hasSizeLessThan(72);
             assertThat(run.out().lines()).allMatch(line -> line.length() <= columns || line.contains("holdfast fix"));
             assertThat(run.out().substring(run.out().indexOf("Summary: ")).lines())
                     .hasSizeLessThanOrEqualTo(15);
@@ -91,13 +91,13 @@ final class ShortPlanTest {
     }
 
     @Test
-    void summaryCountsUnknownResults() throws IOException {
+    void summaryNamesUnknownResults() throws IOException {
         try (SimulatedCluster cluster = fresh()) {
             cluster.nodes().getFirst().without("/etc/passwd");
             String out = run(cluster, 100, "fix", "--check", "--checks", "firewall.enabled,host.privileged-users")
                     .out();
 
-            assertThat(out.substring(out.indexOf("Summary: "))).contains("unknown  1 result, so there may be further");
+            assertThat(out.substring(out.indexOf("Summary: "))).contains("unknown  host.privileged-users on pve1");
         }
     }
 

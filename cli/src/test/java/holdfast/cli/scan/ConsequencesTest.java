@@ -28,7 +28,7 @@ final class ConsequencesTest {
                 .contains("also causes: firewall.exposure", "also causes: access.", "also causes: cluster.")
                 .contains("sshd.root-login on pve1, pve2, pve3 [")
                 .contains("access.root-tokens on cluster recorded [needs a decision]")
-                .contains("firewall.enabled on pve1, pve2, pve3 [fixable by holdfast]")
+                .contains("firewall.enabled on pve1, pve2, pve3 [needs a decision]", "would lose quorum")
                 .doesNotContain(
                         "firewall.exposure on",
                         "access.token-expiry on",

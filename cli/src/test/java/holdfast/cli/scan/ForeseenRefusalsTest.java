@@ -60,7 +60,11 @@ final class ForeseenRefusalsTest {
 
     @Test
     void fixLeavesAPartlyWaivedCheckAlone() throws IOException {
-        Replay cluster = withPasswords();
+        Replay cluster = withPasswords()
+                .edit(
+                        "pve2",
+                        "sshd.effective",
+                        text -> text.replace("kbdinteractiveauthentication no", "kbdinteractiveauthentication yes"));
         JsonNode subject =
                 failure(cluster, "sshd.password-authentication", "{}").at("/subjects/0");
 

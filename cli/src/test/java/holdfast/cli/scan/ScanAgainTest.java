@@ -93,7 +93,7 @@ final class ScanAgainTest extends OwnState {
     void fixSuggestedByDeepScanOmitsDeepOption() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1).file("/etc/ssh/sshd_config", "Include sshd_config.d/*.conf\nPasswordAuthentication yes\n");
-            Invocation run = SimulatedScan.run(cluster, "--deep", "--checks", CHECK);
+            Invocation run = SimulatedScan.run(cluster, "--deep", "--checks", CHECK, "-u", "ops", "-b");
             assertThat(run.out().lines().filter(line -> line.contains("next: ")))
                     .singleElement()
                     .asString()

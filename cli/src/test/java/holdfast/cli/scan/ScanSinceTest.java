@@ -290,7 +290,8 @@ class ScanSinceTest extends OwnState {
         scan("--notify", command());
         assertThat(notifications()).hasSize(1);
         JsonNode notice = notifications().get(0);
-        assertThat(notice.path("headline").asString()).isEqualTo("holdfast: 1 check newly failing");
+        assertThat(notice.path("headline").asString())
+                .isEqualTo("holdfast: HIGH newly failing: firewall.enabled on pve2");
         assertThat(notice.at("/events/0/check").asString()).isEqualTo("firewall.enabled");
         cluster.restore();
         scan("--notify", command());

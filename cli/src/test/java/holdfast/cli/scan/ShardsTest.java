@@ -108,7 +108,15 @@ final class ShardsTest extends OwnState {
                             .out())
                     .contains("next: holdfast checks")
                     .doesNotContain("--shard");
-            assertThat(SimulatedScan.run(cluster, "--checks", "sshd.password-authentication", "--shard", "1/1")
+            assertThat(SimulatedScan.run(
+                                    cluster,
+                                    "--checks",
+                                    "sshd.password-authentication",
+                                    "--shard",
+                                    "1/1",
+                                    "-u",
+                                    "ops",
+                                    "-b")
                             .out())
                     .contains("next (covers all shards): holdfast fix")
                     .doesNotContain("--shard");

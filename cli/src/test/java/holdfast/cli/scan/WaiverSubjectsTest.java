@@ -93,7 +93,9 @@ final class WaiverSubjectsTest {
         guests(later);
 
         assertThat(scan().code()).isEqualTo(1);
-        assertThat(mail()).startsWith("holdfast: MEDIUM newly failing: guest.isolation on pve1").contains("not covered by the waiver");
+        assertThat(mail())
+                .startsWith("holdfast: MEDIUM newly failing: guest.isolation on pve1")
+                .contains("not covered by the waiver");
         guests(STICK);
         assertThat(mail()).contains("no longer fails: host-access", "the rest is waived");
     }

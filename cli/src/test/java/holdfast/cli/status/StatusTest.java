@@ -69,7 +69,7 @@ final class StatusTest {
 
         assertThat(status.at("/groups/1/unreadNodes/0").asString()).isEqualTo("pve3");
         assertThat(status.get("trend")).hasSize(2);
-assertThat(replay.run("status").out()).doesNotContain("trend");
+        assertThat(replay.run("status").out()).doesNotContain("trend");
         assertThat(status.get("next").asString()).contains("report show");
     }
 

@@ -1,7 +1,7 @@
 package holdfast.audit.check;
 
-import java.util.List;
 import java.util.Collection;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,7 +22,10 @@ public record FaultId(String key, String value) {
 
     /** Returns the {@code key=value} entries of a fingerprint: without what only waivers distinguish. */
     public static List<String> unqualified(Collection<String> entries) {
-        return entries.stream().map(entry -> entry.split(QUALIFIER, 2)[0]).filter(entry -> !entry.isEmpty()).toList();
+        return entries.stream()
+                .map(entry -> entry.split(QUALIFIER, 2)[0])
+                .filter(entry -> !entry.isEmpty())
+                .toList();
     }
 
     /**

@@ -1,6 +1,5 @@
 package holdfast.audit.result;
 
-import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.model.policy.Waiver;
@@ -62,7 +61,7 @@ public record Subjects(List<String> faults, List<String> details) {
     /** The address with which sshd is queried for an unrelated client. */
     private static final String OUTSIDE = "203.0.113.77";
 
-private static final String ANY_USER = "nobody";
+    private static final String ANY_USER = "nobody";
 
     /** Attackers come and go, so they are one subject. A guessed password or a stopped jail is another. */
     private static final Set<String> ATTACKERS = Set.of(
@@ -134,7 +133,7 @@ private static final String ANY_USER = "nobody";
             // A migration must not end the waiver for a guest.
             case "backup.guests", "ha.fencing", "ha.state" -> value.replaceFirst("^((?:vm|ct):\\d+) \\S+", "$1");
             case "guest.isolation" -> value.replace(" pending:", " ").replace(" unprivileged", " privileged");
-case "config.drift" -> value.replaceFirst(" ([0-9a-f]{16})[0-9a-f]{48}$", " #$1");
+            case "config.drift" -> value.replaceFirst(" ([0-9a-f]{16})[0-9a-f]{48}$", " #$1");
             default ->
                 check.startsWith("sshd.")
                         ? value.replace(ANY_USER + " " + OUTSIDE, "any-user " + OUTSIDE)

@@ -130,7 +130,9 @@ final class Findings {
                 key.check().definition().title(),
                 severity,
                 status,
-                !open.isEmpty() && waivers.stream().anyMatch(other -> !other.expiredOn(today()) && !other.covers(Waiver.UNKNOWN))
+                !open.isEmpty()
+                                && waivers.stream()
+                                        .anyMatch(other -> !other.expiredOn(today()) && !other.covers(Waiver.UNKNOWN))
                         ? "not covered by the waiver: %s; all faults: %s".formatted(Plural.list(open, 3), message(key))
                         : message(key),
                 interner.intern(Clean.line(fail.expected(), 400)),
@@ -152,9 +154,7 @@ final class Findings {
                                 Causes.of(key.check().id(), FaultId.unqualified(fail.identity())).stream()
                                         .map(cause -> Clean.line(cause, 400))
                                         .toList(),
-                                isForFix
-                                        ? FaultId.unqualified(fail.identity())
-                                        : List.of(),
+                                isForFix ? FaultId.unqualified(fail.identity()) : List.of(),
                                 fail.remedy().orElse(null) instanceof Remedy.Refused refused
                                         ? Clean.line(refused.why(), 1000)
                                         : ""))

@@ -20,8 +20,6 @@ import java.util.stream.Stream;
  */
 public record RecordedRun(String id, List<Entry> entries, boolean torn) {
 
-
-
     public RecordedRun {
         entries = List.copyOf(entries);
         if (entries.isEmpty() || !(entries.getFirst() instanceof Entry.Started)) {
@@ -107,7 +105,8 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
         }
         Optional<Entry.Ended> ended = ended();
         // A rollback after Ctrl-C is complete, so it is reported as one.
-        if (ended.isEmpty() || (ended.get().exitCode() == ExitCode.INTERRUPTED && !states.contains(Entry.State.ROLLED_BACK))) {
+        if (ended.isEmpty()
+                || (ended.get().exitCode() == ExitCode.INTERRUPTED && !states.contains(Entry.State.ROLLED_BACK))) {
             return Outcome.INTERRUPTED;
         }
         if (started().check()) {

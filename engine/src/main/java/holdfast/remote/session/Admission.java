@@ -128,7 +128,10 @@ final class Admission {
         }
 
         private boolean awaitsScript() {
-            return isLogin() || (!hasScript && lastProgress > drained && clock.getAsLong() - lastProgress < LONGEST_UPLOAD.toNanos());
+            return isLogin()
+                    || (!hasScript
+                            && lastProgress > drained
+                            && clock.getAsLong() - lastProgress < LONGEST_UPLOAD.toNanos());
         }
 
         private boolean mayBeSending() {

@@ -1,10 +1,9 @@
 package holdfast.audit.result;
 
-import holdfast.audit.check.Verdict;
-import holdfast.audit.check.FaultId;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.audit.check.Severity;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Waiver;
 import java.time.LocalDate;
 import java.util.List;
@@ -49,16 +48,26 @@ final class SubjectsTest {
     @Test
     void faultBehindTheFirstIsASubjectButKeepsTheFingerprint() {
         Verdict.Fail first = Verdict.fail("first").comparedOn("loopback-only", "127.0.0.1");
-        List<String> both = ((Verdict.Fail) FaultId.withFurther(first, Verdict.fail("later").comparedOn("http-status", 500))).identity();
+        List<String> both = ((Verdict.Fail)
+                        FaultId.withFurther(first, Verdict.fail("later").comparedOn("http-status", 500)))
+                .identity();
 
-        assertThat(Subjects.of("pveproxy.listening", both).faults()).containsExactlyInAnyOrder("loopback-only 127.0.0.1", "http-status 500");
+        assertThat(Subjects.of("pveproxy.listening", both).faults())
+                .containsExactlyInAnyOrder("loopback-only 127.0.0.1", "http-status 500");
         assertThat(FaultId.unqualified(both)).isEqualTo(first.identity());
     }
 
     @Test
     void secondThresholdIsAFurtherFault() {
         String high = of("storage.redundancy", "pool-full=tank").faults().getFirst();
-String critical = of("storage.redundancy", "pool-full=" + FaultId.of("", "tank").qualified(Waiver.URGENT).value()).faults().getFirst();
+        String critical = of(
+                        "storage.redundancy",
+                        "pool-full="
+                                + FaultId.of("", "tank")
+                                        .qualified(Waiver.URGENT)
+                                        .value())
+                .faults()
+                .getFirst();
 
         assertThat(Waiver.includes(high, critical)).isFalse();
         assertThat(Waiver.includes(critical, high)).isTrue();

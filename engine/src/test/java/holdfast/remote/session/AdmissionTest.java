@@ -160,7 +160,7 @@ final class AdmissionTest {
         for (int expected : List.of(6, 6, 12, 24)) {
             List<Admission.Slot> sending = loggedIn(admission);
             assertThat(sending).hasSize(expected);
-assertThat(fill(admission)).hasSize(1).allSatisfy(Admission.Slot::close);
+            assertThat(fill(admission)).hasSize(1).allSatisfy(Admission.Slot::close);
             sending.forEach(Admission.Slot::scriptArrived);
         }
         pass(Duration.ofSeconds(6));
