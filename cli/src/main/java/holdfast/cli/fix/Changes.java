@@ -24,7 +24,7 @@ final class Changes {
     static List<NodeResult> onNodes(List<NodeResult> nodes, Plan plan, List<Outcome> outcomes) {
         return nodes.stream()
                 .map(node -> node.withFindings(node.findings().stream()
-                        .map(finding -> asPlanned(finding, node.name(), plan))
+                        .map(finding -> asPlanned(finding, List.of(node.name(), "cluster " + node.cluster().orElse("")), plan))
                         .toList()))
                 .map(node -> node.withChanges(plan.targets().stream()
                         .filter(target -> target.cluster().isEmpty()
@@ -35,12 +35,12 @@ final class Changes {
     }
 
     /** A scan cannot know that a query of the plan will refuse a fix. */
-    private static Finding asPlanned(Finding finding, String node, Plan plan) {
+    private static Finding asPlanned(Finding finding, List<String> targets, Plan plan) {
         return !finding.fixable()
                 ? finding
                 : plan.refusals().stream()
                         .filter(refusal ->
-                                refusal.target().equals(node) && refusal.check().equals(finding.check()))
+                                targets.contains(refusal.target()) && refusal.check().equals(finding.check()))
                         .findFirst()
                         .map(refusal -> finding.refused(refusal.why(), refusal.instead()))
                         .orElse(finding);
@@ -48,6 +48,7 @@ final class Changes {
 
     static List<ClusterResult> onClusters(List<ClusterResult> clusters, Plan plan, List<Outcome> outcomes) {
         return clusters.stream()
+.map(cluster -> cluster.withFindings(cluster.findings().stream().map(finding -> asPlanned(finding, List.of("cluster " + cluster.name()), plan)).toList()))
                 .map(cluster -> cluster.withChanges(plan.targets().stream()
                         .filter(target -> target.cluster().isPresent()
                                 && cluster.members()

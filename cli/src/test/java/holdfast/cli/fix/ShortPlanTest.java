@@ -110,4 +110,13 @@ final class ShortPlanTest {
             assertShort(cluster, "undo", "last", "--check");
         }
     }
+
+    @Test
+    void refusedClusterChangeIsNotCalledFixable() throws IOException {
+        try (SimulatedCluster cluster = fresh()) {
+            Invocation plan = run(cluster, 100, "fix", "--check", "--checks", "firewall.enabled", "-l", "pve1", "--format", "json");
+
+            assertThat(plan.json().findValuesAsString("resolution")).containsExactly("decision");
+        }
+    }
 }
