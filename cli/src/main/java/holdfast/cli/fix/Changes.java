@@ -24,7 +24,10 @@ final class Changes {
     static List<NodeResult> onNodes(List<NodeResult> nodes, Plan plan, List<Outcome> outcomes) {
         return nodes.stream()
                 .map(node -> node.withFindings(node.findings().stream()
-                        .map(finding -> asPlanned(finding, List.of(node.name(), "cluster " + node.cluster().orElse("")), plan))
+                        .map(finding -> asPlanned(
+                                finding,
+                                List.of(node.name(), "cluster " + node.cluster().orElse("")),
+                                plan))
                         .toList()))
                 .map(node -> node.withChanges(plan.targets().stream()
                         .filter(target -> target.cluster().isEmpty()
@@ -39,8 +42,8 @@ final class Changes {
         return !finding.fixable()
                 ? finding
                 : plan.refusals().stream()
-                        .filter(refusal ->
-                                targets.contains(refusal.target()) && refusal.check().equals(finding.check()))
+                        .filter(refusal -> targets.contains(refusal.target())
+                                && refusal.check().equals(finding.check()))
                         .findFirst()
                         .map(refusal -> finding.refused(refusal.why(), refusal.instead()))
                         .orElse(finding);
@@ -48,7 +51,9 @@ final class Changes {
 
     static List<ClusterResult> onClusters(List<ClusterResult> clusters, Plan plan, List<Outcome> outcomes) {
         return clusters.stream()
-.map(cluster -> cluster.withFindings(cluster.findings().stream().map(finding -> asPlanned(finding, List.of("cluster " + cluster.name()), plan)).toList()))
+                .map(cluster -> cluster.withFindings(cluster.findings().stream()
+                        .map(finding -> asPlanned(finding, List.of("cluster " + cluster.name()), plan))
+                        .toList()))
                 .map(cluster -> cluster.withChanges(plan.targets().stream()
                         .filter(target -> target.cluster().isPresent()
                                 && cluster.members()

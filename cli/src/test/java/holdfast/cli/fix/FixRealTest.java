@@ -49,9 +49,13 @@ class FixRealTest {
 
     /** Applies the fix, and asserts that a second run writes nothing. */
     private Invocation assertFixed(String policy, RealNode node, String checks) {
+        return assertFixed(policy, node, checks, "holdfast undo ");
+    }
+
+    private Invocation assertFixed(String policy, RealNode node, String checks, String undo) {
         Invocation first = fix.fix("ops", policy, "--yes", "-l", node.name(), "--checks", checks);
         assertThat(first.code()).as(first.out() + first.err()).isZero();
-        assertThat(first.out()).contains("changed:     " + node.name(), "to undo:     holdfast undo ");
+        assertThat(first.out()).contains("changed:     " + node.name(), "to undo:     " + undo);
         unchanged(policy, node, checks);
         return first;
     }
@@ -199,7 +203,7 @@ class FixRealTest {
         assertThat(node.sh("openssl x509 -in /etc/pve/local/pve-ssl.pem -noout -checkend 8000000"))
                 .contains("will not expire");
         node.staleServedCertificate();
-        assertFixed("", node, "certificate.*");
+        assertFixed("", node, "certificate.*", "not possible");
     }
 
     // ------------------------------------------------------------------ enabling the firewall

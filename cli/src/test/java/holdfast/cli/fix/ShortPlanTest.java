@@ -114,7 +114,8 @@ final class ShortPlanTest {
     @Test
     void refusedClusterChangeIsNotCalledFixable() throws IOException {
         try (SimulatedCluster cluster = fresh()) {
-            Invocation plan = run(cluster, 100, "fix", "--check", "--checks", "firewall.enabled", "-l", "pve1", "--format", "json");
+            Invocation plan = run(
+                    cluster, 100, "fix", "--check", "--checks", "firewall.enabled", "-l", "pve1", "--format", "json");
 
             assertThat(plan.json().findValuesAsString("resolution")).containsExactly("decision");
         }

@@ -76,11 +76,11 @@ final class LargeClusterTest extends OwnState {
     void currentStorageFaultIsNotDatedByCachedDiskStatus() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             scan(cluster, "storage.redundancy");
-            assertThat(scan(cluster, "storage.redundancy").out()).contains("(as of ");
+            assertThat(scan(cluster, "storage.redundancy").out()).contains("(includes cached data as of ");
             cluster.node(1).file("/state/df", "96\n");
             assertThat(scan(cluster, "storage.redundancy").out())
                     .contains("/ is 96% full")
-                    .doesNotContain("(as of ");
+                    .doesNotContain("as of ");
         }
     }
 

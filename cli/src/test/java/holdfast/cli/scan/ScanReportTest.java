@@ -36,7 +36,7 @@ final class ScanReportTest {
                 // The clock skew is measured, so it varies.
                 .replaceAll("agree to [^\"]*", "agree")
                 // The second scan marks results that come from the daily cache.
-                .replaceAll(" \\(as of [^)]*\\)", "");
+                .replaceAll(" \\([^()]*as of [^)]*\\)", "");
     }
 
     @Test
