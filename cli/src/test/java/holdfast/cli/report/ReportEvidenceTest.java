@@ -254,6 +254,23 @@ final class ReportEvidenceTest {
     }
 
     @Test
+    void conclusionNamesEachOwnerOnce() throws IOException {
+        replay.only("pve1");
+        replay.section(
+                "guest.settings",
+                "guests",
+                "vm:101\t512\t1\t8\thost=device usb0 b4e2\nvm:102\t512\t1\t8\thost=device usb0 b443");
+        scan(0, "--policy", policy("""
+                waivers:
+                  - {check: guest.isolation, nodes: [pve1], subjects: ['host-access vm:101 usb0 #b4e2'], reason: a, owner: bea, expires: 2099-01-01}
+                  - {check: guest.isolation, nodes: [pve1], subjects: ['host-access vm:102 usb0 #b443'], reason: b, owner: erin, expires: 2099-01-01}
+                """));
+
+        export(0, "--from", date(0), "--to", date(0));
+        assertThat(section("conclusion")).contains("(first scan) bea, erin until 2099-01-01");
+    }
+
+    @Test
     void weakerPolicyIsInTheArchiveAndFixesNothing() throws IOException {
         scan(0, "--policy", policy("sshd: {max_auth_tries: 1}"));
         scan(1, "--policy", policy("sshd: {max_auth_tries: 9}"), "--shard", "1/2");

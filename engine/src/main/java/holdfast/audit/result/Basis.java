@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Why a finding has its status, as data. No decision reads a finding's message.
+ * Why a finding has its status, as data. Use it instead of the finding's message.
  *
  * @param reason why the check was skipped, or why its pass is no evidence
  * @param exemption the policy key and values that a pass or skip depends on

@@ -151,7 +151,8 @@ record Conclusion(Html page, Evidence evidence, Export export) {
         boolean isAccepted = episode.isAcceptedOn(end);
         List<String> lines = new ArrayList<>();
         List<Waiver> waivers = Stream.concat(
-                        episode.latest.basis().waivers().stream(), episode.latest.waiver().stream())
+                        episode.latest.basis().waivers().stream(),
+                        episode.latest.waiver().filter(one -> episode.latest.waiverExpired()).stream())
                 .distinct()
                 .toList();
         lines.add(

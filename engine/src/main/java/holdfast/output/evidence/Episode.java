@@ -92,8 +92,7 @@ final class Episode {
                 && !latest.message().equals(finding.message())) {
             earlier.add("until %s: %s".formatted(Period.day(last), latest.message()));
         }
-        FaultChange faults = new FaultChange(latest.basis(), finding.basis());
-        if (faults.isKnown() && !faults.added().isEmpty()) {
+        if (new FaultChange(latest.basis(), finding.basis()).hasNewFault()) {
             grew = Optional.of(Period.day(at)).filter(Period.day(first)::isBefore);
         }
         last = at;
