@@ -1,5 +1,6 @@
 package holdfast.testkit;
 
+import holdfast.audit.result.Subjects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -156,6 +157,18 @@ public final class CheckBench {
     /** Asserts that a later run with this output reports drift. */
     public CheckBench differsAfter(FakeSource... later) {
         assertThat(identity(verdict(List.of(later)))).isNotEqualTo(identity(evaluated()));
+        return this;
+    }
+
+    /** Asserts the faults that a waiver must name to cover this failure. */
+    public CheckBench withSubjects(String... subjects) {
+        assertThat(Subjects.of(check.id(), ((Verdict.Fail) evaluated()).identity()).faults()).containsExactlyInAnyOrder(subjects);
+        return this;
+    }
+
+    /** Asserts whether the pass counts as evidence for a control. */
+    public CheckBench isEvidence(boolean expected) {
+        assertThat(((Verdict.Pass) evaluated()).reason().isEmpty()).isEqualTo(expected);
         return this;
     }
 

@@ -1,5 +1,6 @@
 package holdfast.checks.storage;
 
+import java.util.Optional;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
@@ -89,10 +90,13 @@ final class DeviceMapper {
     private static final Pattern LINE = Pattern.compile("(.+?): \\d+ \\d+ (.+)");
     private static final Pattern THIN_POOL = Pattern.compile("thin-pool \\d+ (\\d+)/(\\d+) (\\d+)/(\\d+) ");
 
+    private static final Pattern ARRAY = Pattern.compile(": 0 \\d+ (?:raid )?(raid\\w+|mirror) ");
+
     private DeviceMapper() {}
 
-    static boolean isRedundant(String line) {
-        return line.matches(".+?: 0 \\d+ (?:raid|mirror) .*");
+    /** Returns the level if the volume is an array. */
+    static Optional<String> level(String line) {
+        return ARRAY.matcher(line).results().findFirst().map(array -> array.group(1));
     }
 
     static void parse(String line, Health health) {

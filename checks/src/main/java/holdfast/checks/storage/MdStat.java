@@ -1,5 +1,7 @@
 package holdfast.checks.storage;
 
+import java.util.ArrayList;
+import java.util.List;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
@@ -31,8 +33,8 @@ final class MdStat {
 
     private MdStat() {}
 
-    /** Returns the number of arrays. */
-    static int parse(String text, Health health) {
+    /** Returns the level of each array. */
+    static List<String> parse(String text, Health health) {
         text.lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty() && !KNOWN_LINE.matcher(line).matches())
@@ -40,16 +42,16 @@ final class MdStat {
         if (!text.contains("unused devices: ")) {
             health.unrecognized(SOURCE, "the last line is missing");
         }
-        int arrays = 0;
+        List<String> levels = new ArrayList<>();
         for (String block : text.split("\n(?=\\S)")) {
             Matcher head = HEAD.matcher(block);
             // A container of firmware RAID metadata is always inactive. Its member arrays refer to it with a path.
             if (head.lookingAt() && !(head.group(2).equals("inactive") && block.matches("(?s).* external:\\w.*"))) {
-                arrays++;
+                levels.add(String.valueOf(head.group(3)));
                 array(head, block, health);
             }
         }
-        return arrays;
+        return levels;
     }
 
     private static void array(Matcher head, String block, Health health) {

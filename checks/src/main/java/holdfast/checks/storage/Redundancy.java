@@ -91,7 +91,7 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
                                 ? "systemd-detect-virt --container"
                                 : "cat /proc/mdstat; zpool status; smartctl -H DISK")
                 .evidence("no local file system is %d%% full".formatted(Health.FULL), "df");
-        boolean hasRedundancy = state.arrays() > 0
+        boolean hasRedundancy = state.arrays().stream().anyMatch(level -> level.matches("mirror|raid[1-6].*"))
                 || pools.values().stream()
                         .flatMap(pool -> pool.devices().stream())
                         .anyMatch(device -> !device.isDisk() && device.name().matches("(mirror|raidz|draid).*-\\d+"));
@@ -114,7 +114,7 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
         if (state.isContainer()) {
             return "a container's disks and arrays are not checked";
         }
-        int arrays = state.arrays() + state.pools().size();
+        int arrays = state.arrays().size() + state.pools().size();
         return "%s; %s"
                 .formatted(
                         arrays == 0

@@ -22,11 +22,11 @@ import java.util.regex.Pattern;
  * The current state of arrays, pools, file systems and storages.
  *
  * @param isContainer whether the disks belong to another machine; its arrays and pools are then ignored
- * @param arrays the number of md arrays and LVM RAID volumes
+ * @param arrays the level of each md array and LVM RAID volume
  * @param pools the state of each ZFS pool
  * @param inactive local storages of Proxmox VE whose usage is not known
  */
-record StorageState(boolean isContainer, int arrays, Map<String, String> pools, List<String> inactive, Health health)
+record StorageState(boolean isContainer, List<String> arrays, Map<String, String> pools, List<String> inactive, Health health)
         implements Partial {
 
     private static final Pattern POOL =
@@ -48,18 +48,16 @@ record StorageState(boolean isContainer, int arrays, Map<String, String> pools, 
     private static StorageState of(Sections sections) {
         Health health = new Health();
         boolean isContainer = health.text(sections, "container").isPresent();
-        int arrays = 0;
+        List<String> arrays = new ArrayList<>();
         Map<String, String> pools = new TreeMap<>();
         if (!isContainer) {
-            arrays = health.text(sections, "md")
-                    .map(text -> MdStat.parse(text, health))
-                    .orElse(0);
+health.text(sections, "md").ifPresent(text -> arrays.addAll(MdStat.parse(text, health)));
             health.eachLine(sections, "zfs", line -> pool(line, pools, health));
             health.eachLine(sections, "btrfs", line -> btrfs(line, health));
             List<String> volumes = new ArrayList<>();
             health.eachLine(sections, "volumes", volumes::add);
             volumes.forEach(line -> DeviceMapper.parse(line, health));
-            arrays += (int) volumes.stream().filter(DeviceMapper::isRedundant).count();
+            volumes.forEach(line -> DeviceMapper.level(line).ifPresent(arrays::add));
             if (volumes.isEmpty()
                     && sections.section("volumes").filter(Sections.Section::ok).isPresent()) {
                 health.unrecognized("dmsetup status", "no output");
@@ -68,7 +66,7 @@ record StorageState(boolean isContainer, int arrays, Map<String, String> pools, 
         space(sections, health);
         List<String> inactive = new ArrayList<>();
         health.eachLine(sections, "storages", line -> storage(line, inactive, health));
-        return new StorageState(isContainer, arrays, pools, List.copyOf(inactive), health);
+        return new StorageState(isContainer, List.copyOf(arrays), pools, List.copyOf(inactive), health);
     }
 
     private static void pool(String line, Map<String, String> pools, Health health) {
