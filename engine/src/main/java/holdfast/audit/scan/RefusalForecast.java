@@ -1,5 +1,6 @@
 package holdfast.audit.scan;
 
+import java.util.stream.Stream;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Resolution;
@@ -56,8 +57,8 @@ final class RefusalForecast {
 
     private static boolean risksVote(Change change) {
         return change instanceof Change.Run run
-                ? !run.command().contains("fail2ban")
-                : change instanceof Change.Rescue || change.paths().anyMatch(path -> path.startsWith("/etc/pve/"));
+                ? FixObstacles.risksVote(Stream.of(run.command()), Stream.empty())
+                : change instanceof Change.Rescue || FixObstacles.risksVote(Stream.empty(), change.paths());
     }
 
     /** Returns the findings of a node, or those of the cluster whose fixes run on that node. */

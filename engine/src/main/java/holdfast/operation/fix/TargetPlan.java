@@ -1,5 +1,7 @@
 package holdfast.operation.fix;
 
+import holdfast.audit.scan.FixObstacles;
+
 import holdfast.base.text.PublicKeyLine;
 import holdfast.inventory.Assignment;
 import holdfast.operation.journal.Entry;
@@ -117,10 +119,7 @@ public record TargetPlan(
             return QuorumGuard.QuorumImpact.NOTHING;
         }
         boolean reloads = leftBy.isEmpty()
-                // The commands of the fail2ban fix replace a reload, and fail2ban does not ban members.
-                && commands.stream().allMatch(command -> command.command().contains("fail2ban"))
-                && rescues.isEmpty()
-                && files.stream().noneMatch(file -> file.path().startsWith("/etc/pve/"));
+&& rescues.isEmpty() && !FixObstacles.risksVote(commands.stream().map(PlannedCommand::command), files.stream().map(file -> file.path()));
         return reloads || stage() == Stage.ACCOUNT ? QuorumGuard.QuorumImpact.SERVICE : QuorumGuard.QuorumImpact.MEMBER;
     }
 
