@@ -251,7 +251,7 @@ public final class FixCommand implements Callable<Integer> {
                 ? () -> report.dryRunOfFix(done, result, unknownResults(before))
                 : () -> report.afterFix(done, result);
         int code = report.finish(result, done.exitCode(result.exitCode(options.failOn)), archive, in.files(), console);
-        InventoryNotice.after(done.outcomes(), inventory.sources).ifPresent(fleet.notices());
+        InventoryNotice.after(done.outcomes(), inventory.sources, editor).ifPresent(fleet.notices());
         return code;
     }
 

@@ -1,5 +1,8 @@
 package holdfast.cli.fix;
 
+import holdfast.operation.fix.InventoryLogins;
+import holdfast.remote.remedy.EditException;
+
 import holdfast.checks.sshd.RootLogin;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Stage;
@@ -19,7 +22,7 @@ final class InventoryNotice {
      *
      * @param sources the inventory files
      */
-    static Optional<String> after(List<Outcome> outcomes, List<String> sources) {
+    static Optional<String> after(List<Outcome> outcomes, List<String> sources, InventoryLogins logins) {
         List<Target> closed = outcomes.stream()
                 .filter(outcome -> outcome.state() == State.APPLIED)
                 .map(Outcome::plan)
@@ -30,7 +33,7 @@ final class InventoryNotice {
                 // A run that switches the inventory leaves nothing to change.
                 .filter(plan ->
                         outcomes.stream().noneMatch(outcome -> outcome.plan().stage() == Stage.INVENTORY))
-                .map(plan -> plan.executor().target())
+                .map(plan -> plan.executor().target()).filter(target -> mayUseRoot(logins, target.name()))
                 .toList();
         return closed.stream()
                 .findFirst()
@@ -45,4 +48,8 @@ final class InventoryNotice {
                                         String.join(" or ", sources),
                                         first.user().orElse("USER")));
     }
+
+private static boolean mayUseRoot(InventoryLogins logins, String host) {
+try { return logins.read(host).variables().login().equals("root"); } catch (EditException e) { return true; }
+}
 }
