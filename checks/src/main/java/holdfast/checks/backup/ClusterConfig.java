@@ -41,7 +41,7 @@ import java.util.stream.Stream;
         })
 public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
 
-    record Facts(ConfigBackups copies, Instant now, Source source) {}
+    record Facts(ConfigBackups copies, Instant now, Source source, Optional<Remedy> refusal) {}
 
     /** The backup script and the database that it reads. */
     record Source(Optional<Script.Installed> script, PmxcfsLog.OpenFiles database) {}
@@ -55,86 +55,85 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 Probe.both(ConfigBackups.PROBE, new Probe.Now(), Map::entry),
-                Probe.both(Script.PROBE, PmxcfsLog.PROBE, Source::new),
-                (read, source) -> new Facts(read.getKey(), read.getValue(), source));
+                Probe.both(Probe.both(Script.PROBE, PmxcfsLog.PROBE, Source::new), Destination.refusal(policy.backup()), Map::entry),
+                (read, ends) -> new Facts(read.getKey(), read.getValue(), ends.getKey(), ends.getValue().orElse(Optional.empty())));
     }
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
+        List<Verdict> faults = new ArrayList<>();
         if (facts.source().script().filter(Script.Installed::withdrawn).isPresent()) {
-            return fail("backups are made by a withdrawn version of the backup script and may lack recent changes")
+            faults.add(fail("backups are made by a withdrawn version of the backup script and may lack recent changes")
                     .comparedOn("withdrawn-script")
                     .expected("a backup made by the current script")
                     .actual("the withdrawn script")
                     .remedy(Remedy.refused(
-                            "the backup script must be replaced first", "holdfast fix --checks backup.script"));
+                            "the backup script must be replaced first", "holdfast fix --checks backup.script")));
         }
         if (!facts.source().database().deleted().isEmpty()) {
-            return fail("backups are out of date because pmxcfs writes to a deleted write-ahead log")
+            faults.add(fail("backups are out of date because pmxcfs writes to a deleted write-ahead log")
                     .comparedOn("deleted-wal")
                     .expected("a backup of the current database")
                     .actual("config.db-wal is deleted")
                     .remedy(new Remedy.Refused(
-                            "pve-cluster must be restarted first", PmxcfsLog.RESTART, Optional.empty()));
+                            "pve-cluster must be restarted first", PmxcfsLog.RESTART, Optional.empty())));
         }
-        ConfigBackups copies = facts.copies();
-        if (copies.last().isEmpty()) {
-            return withoutBackup(facts, policy);
-        }
-        return withBackup(facts, policy, copies.last().get());
+        faults.add(facts.copies().last().map(last -> withBackup(facts, policy, last)).orElseGet(() -> withoutBackup(facts, policy)));
+        return faults.stream().reduce(FaultId::withFurther).orElseThrow();
     }
 
     private Verdict withBackup(Facts facts, Policy policy, ConfigBackups.ConfigBackup last) {
         ConfigBackups copies = facts.copies();
         Duration age = Duration.between(last.made(), facts.now());
         String where = Clean.line(last.to(), 200);
+        List<Verdict> faults = new ArrayList<>();
         if (!last.damage().isEmpty()) {
-            return failed(
+            faults.add(failed(
                     FaultId.of("backup-lost", last.to(), last.damageKind()),
                     "%s/%s %s".formatted(where, Clean.line(last.file(), 200), last.damage()),
                     "none",
                     facts,
-                    policy);
+                    policy));
         }
         if (age.compareTo(MAX_FUTURE_OFFSET.negated()) < 0) {
-            return failed(
+            faults.add(failed(
                     FaultId.of("future-date"),
                     "the last configuration backup is dated in the future: the node's clock was wrong",
                     "a backup dated in the future",
                     facts,
-                    policy);
+                    policy));
         }
         String ageText = Plural.count(age.toHours(), "hour");
         if (age.toHours() >= policy.backup().maxHours()) {
-            return failed(
+            faults.add(failed(
                     FaultId.of("too-old"),
                     "the last configuration backup is %s old".formatted(ageText),
                     "a backup that is %s old".formatted(ageText),
                     facts,
-                    policy);
+                    policy));
         }
         if (!copies.lastError().isEmpty()) {
-            return failed(
+            faults.add(failed(
                     FaultId.of("run-failed"),
                     "the last successful backup is %s old".formatted(ageText),
                     "a failed backup run",
                     facts,
-                    policy);
+                    policy));
         }
         if (copies.isScriptUntested()) {
-            return failed(
+            faults.add(failed(
                     FaultId.of("script-untested"),
                     "the backup script has not run since it was changed",
                     "a backup made by an earlier version of the script",
                     facts,
-                    policy);
+                    policy));
         }
         if (last.isUnreachable()) {
-            return unknown("the backup storage %s did not respond", where);
+            faults.add(unknown("the backup storage %s did not respond", where));
         }
         Optional<String> other = policyMismatch(last, policy.backup());
         if (other.isPresent()) {
-            return failed(
+            faults.add(failed(
                     FaultId.of(
                             "settings-differ",
                             last.to(),
@@ -145,20 +144,20 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                     other.get(),
                     where,
                     facts,
-                    policy);
+                    policy));
         }
         if (!copies.isScheduled()) {
-            return failed(
+            faults.add(failed(
                     FaultId.of("timer-disabled"),
                     "no further backups are scheduled: holdfast-backup.timer is disabled",
                     "a backup, but no schedule",
                     facts,
-                    policy);
+                    policy));
         }
-        return pass("configuration backed up to %s, %s ago", where, ageText)
+        return faults.stream().reduce(FaultId::withFurther).orElseGet(() -> pass("configuration backed up to %s, %s ago", where, ageText)
                 .evidence(
                         "the timer is enabled, and the last backup went to " + where,
-                        "systemctl status holdfast-backup.timer holdfast-backup.service");
+                        "systemctl status holdfast-backup.timer holdfast-backup.service"));
     }
 
     private static Verdict withoutBackup(Facts facts, Policy policy) {
@@ -245,11 +244,11 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                         .formatted(Plural.count(policy.backup().maxHours(), "hour")))
                 .actual(actual)
                 .evidence(evidence)
-                .remedy(DailyBackup.remedy(
+                .remedy(facts.refusal().orElseGet(() -> DailyBackup.remedy(
                         policy.backup(),
                         facts.copies()
                                 .last()
                                 .map(ConfigBackups.ConfigBackup::to)
-                                .orElse("")));
+                                .orElse(""))));
     }
 }

@@ -1,5 +1,9 @@
 package holdfast.checks.backup;
 
+import holdfast.testkit.ScriptNode;
+
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.remote.remedy.Change;
@@ -58,7 +62,7 @@ final class ClusterConfigTest {
 
         FakeSource source(String untested) {
             return new FakeSource()
-                    .outputs("backup.script", section("script", "withdrawn=no") + section("finished", ""))
+                    .outputs("backup.destination", "usable").outputs("backup.script", section("script", "withdrawn=no") + section("finished", ""))
                     .outputs("backup.pmxcfs-log", section("open", "config.db\nconfig.db-wal") + section("finished", ""))
                     .outputs(
                             "backup.copies",
@@ -226,4 +230,22 @@ final class ClusterConfigTest {
                 .fails("50 hours old")
                 .isTheSameAfter(Node.copied(REMOTE, Duration.ofHours(51)).source());
     }
+
+@Test void oldBackupDoesNotHideDisabledTimer() {
+Node.copied(REMOTE, Duration.ofDays(9)).withoutTimer().bench().withSubjects("too-old", "timer-disabled");
+}
+
+@Test void fixIsRefusedForDirectoryThatTheScriptWouldRefuse(@TempDir Path root) {
+ScriptNode node = new ScriptNode(root).moving("var").file("/var/lib/pve-cluster/config.db", "");
+withDestination(node, root + "/backups").refusesToFix("is on the system disk");
+withDestination(node, root + "/nas/backups").refusesToFix("does not exist");
+withDestination(node, "/dev/shm").fixedBy(steps -> assertThat(steps.changes()).isNotEmpty());
+node.program("findmnt", "echo zfs rpool/data").program("zpool", "echo /dev/sda3").program("lsblk", "echo sda disk");
+withDestination(node, "/dev/shm").refusesToFix("is on the system disk");
+}
+
+private static CheckBench withDestination(ScriptNode node, String directory) {
+String output = node.run(Destination.probe(directory).commands().findFirst().orElseThrow()).stdout();
+return CheckBench.bench(new ClusterConfig(), Node.BARE.source().outputs("backup.destination", output)).under("backup: { to: %s }".formatted(directory));
+}
 }
