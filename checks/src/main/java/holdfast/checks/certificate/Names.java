@@ -1,5 +1,6 @@
 package holdfast.checks.certificate;
 
+import holdfast.audit.check.FaultId;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -89,9 +90,12 @@ public final class Names implements Check.OfNode<Names.Facts> {
                 && !facts.endpoint()
                         .sent()
                         .leadsTo(one -> policy.certificates().caFile().trusts(one, facts.now()));
-        if (!missing.isEmpty() || (chainIncomplete && facts.files().authority().isKnown())) {
-            return failed(facts, port, missing, chainIncomplete);
-        }
+        Verdict validity = validity(facts, port, served);
+        return !missing.isEmpty() || (chainIncomplete && facts.files().authority().isKnown())
+            ? FaultId.withFurther(failed(facts, port, missing, chainIncomplete), validity) : validity;
+    }
+
+    private static Verdict validity(Facts facts, int port, Certificate served) {
         if (!facts.endpoint().defects().isEmpty()) {
             String defects = String.join("; ", facts.endpoint().defects());
             return fail("OpenSSL rejects the certificate chain on port %d: %s", port, defects)

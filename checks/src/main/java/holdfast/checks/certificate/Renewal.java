@@ -58,6 +58,11 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
             return nothingToExamine("this node does not use ACME certificates");
         }
         AcmeOrders orders = facts.orders().get();
+        Verdict certificate = certificate(facts, orders);
+        return runs(orders.timer()) ? certificate : FaultId.withFurther(stoppedTimer(facts, orders), certificate);
+    }
+
+    private static Verdict stoppedTimer(Facts facts, AcmeOrders orders) {
         ServiceUnit timer = orders.timer();
         if (timer.load().equals("not-found")) {
             return fail("pve-daily-update.timer, which renews certificates, does not exist")
@@ -70,8 +75,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                             "the timer is part of the pve-manager package, whose installation is damaged",
                             "apt install --reinstall pve-manager"));
         }
-        if (!runs(timer)) {
-            return fail(
+return fail(
                             "pve-daily-update.timer is %s and %s, so nothing renews the certificate%s",
                             timer.active(),
                             timer.unitFile(),
@@ -84,7 +88,9 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                     .actual(timer.active() + " and " + timer.unitFile())
                     .evidence(evidence(facts, orders))
                     .remedy(Remedy.steps(timer.start(START)));
-        }
+    }
+
+    private static Verdict certificate(Facts facts, AcmeOrders orders) {
         if (facts.certificates().custom().isEmpty()) {
             return fail("ACME is configured, but the node has never received a certificate")
                     .comparedOn("never-ordered")

@@ -1,5 +1,6 @@
 package holdfast.checks.cluster;
 
+import java.util.stream.Stream;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 
@@ -47,8 +48,7 @@ public final class Votes implements Check.OfCluster<MemberState> {
     public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
         ClusterState cluster = Views.of(members);
         return Views.noResponse(cluster)
-                .or(() -> lowered(cluster))
-                .or(() -> Faults.all(List.of(missing(cluster), overridden(cluster))))
+                .or(() -> Stream.concat(lowered(cluster).stream(), Faults.all(List.of(missing(cluster), overridden(cluster))).stream()).reduce(FaultId::withFurther))
                 .or(() -> Views.unreachable(cluster))
                 .or(() -> Views.configUnread(cluster))
                 .orElseGet(() -> {

@@ -401,10 +401,10 @@ final class EnableFirewall {
                     throw new Refusal(
                             "the kernel's firewall rules could not be read: " + why, "show the error: iptables-save");
                 case Reading.Known<ProxmoxChains>(var kernel) -> {
-                    if (kernel.bypass().isPresent()) {
+                    if (!kernel.bypass().isEmpty()) {
                         throw new Refusal(
                                 "a third-party rule accepts traffic from any address before the Proxmox VE rules apply: "
-                                        + kernel.bypass().get(),
+                                        + kernel.bypass().getFirst(),
                                 "find the program that adds the rule, and remove the rule there: iptables-legacy -S INPUT");
                     }
                     refuseOpen(kernel.open());
@@ -413,11 +413,10 @@ final class EnableFirewall {
         }
     }
 
-    private static void refuseOpen(Optional<String> rule) throws Refusal {
-        if (rule.isPresent()) {
+    private static void refuseOpen(List<String> rules) throws Refusal {
+        if (!rules.isEmpty()) {
             throw new Refusal(
-                    "a rule accepts traffic from any address, and holdfast cannot determine which clients need it: "
-                            + rule.get(),
+                    "a rule accepts traffic from any address, and holdfast cannot determine which clients need it: " + rules.getFirst(),
                     "find the rule: grep -rn 'IN ACCEPT' /etc/pve/firewall/cluster.fw /etc/pve/local/host.fw",
                     "add a -source or -dport to the rule, or remove it, under Firewall for the datacenter or the node");
         }

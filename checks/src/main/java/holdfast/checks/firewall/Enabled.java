@@ -329,7 +329,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     Optional.of(unknown("the nftables rules could not be read: %s", why));
                 case Reading.Known<ProxmoxChains>(var table) ->
                     table.hooked()
-                            ? table.open().map(rule -> open("nftables", rule, evidence))
+                            ? table.open().stream().map(rule -> open("nftables", rule, evidence)).reduce(FaultId::withFurther)
                             : Optional.of(
                                     fail("the firewall is enabled, but the nftables table inet proxmox-firewall is not loaded")
                                             .comparedOn("table-missing")
@@ -362,17 +362,18 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             case Reading.Unknown<ProxmoxChains>(var why) ->
                 Optional.of(unknown("the %s rules could not be read: %s", family, why));
             case Reading.Known<ProxmoxChains>(var kernel) -> {
-                if (kernel.hooked() && kernel.bypass().isPresent()) {
-                    yield Optional.of(fail(
+                List<Verdict> faults = new ArrayList<>();
+for (String rule : kernel.hooked() ? kernel.bypass() : List.<String>of()) {
+faults.add(fail(
                                     "a rule before the Proxmox VE chains accepts traffic from any address (%s): %s",
-                                    family, kernel.bypass().get())
-                            .comparedOn("bypass-rule", family, kernel.bypass().get())
+                                    family, rule)
+                            .comparedOn("bypass-rule", family, rule)
                             .expected("INPUT begins with PVEFW-INPUT")
-                            .actual(kernel.bypass().get())
+                            .actual(rule)
                             .evidence(evidence));
                 }
                 if (!kernel.hooked() || !kernel.hostChain()) {
-                    yield Optional.of(fail(
+faults.add(fail(
                                     "the firewall is enabled, but its %s rules are not loaded (%s)",
                                     family,
                                     kernel.hooked()
@@ -383,7 +384,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                             .actual("missing")
                             .evidence(evidence));
                 }
-                yield kernel.open().map(rule -> open(family, rule, evidence));
+                kernel.open().forEach(rule -> faults.add(open(family, rule, evidence)));
+yield faults.stream().reduce(FaultId::withFurther);
             }
         };
     }

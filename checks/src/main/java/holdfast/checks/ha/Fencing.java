@@ -1,5 +1,6 @@
 package holdfast.checks.ha;
 
+import java.util.stream.Stream;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
@@ -107,8 +108,8 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                 .max(Comparator.comparingLong(one -> one.ha().timestamp()))
                 .orElseThrow();
         // A stopped service also leaves the watchdog unarmed and its member unavailable as a target.
-        return Faults.all(List.of(open(views), inactive(status, views)))
-                .or(() -> Faults.all(List.of(armed(views), unrecoverable(views, status.ha()))))
+        return Stream.concat(Faults.all(List.of(open(views), inactive(status, views))).stream(),
+ Faults.all(List.of(armed(views), unrecoverable(views, status.ha()))).stream()).reduce(FaultId::withFurther)
                 .or(() -> Optional.of(status.unrecognized())
                         .filter(lines -> !lines.isEmpty())
                         .map(Verdict::unrecognized))

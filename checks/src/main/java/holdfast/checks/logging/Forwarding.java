@@ -1,5 +1,7 @@
 package holdfast.checks.logging;
 
+import holdfast.audit.check.FaultId;
+import java.util.ArrayList;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.pass;
@@ -143,12 +145,11 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
         State state = facts.state().get();
         if (onNode instanceof Verdict.Fail
                 && (state.rows().has("drop-in") || state.rows().has("connection"))) {
-            return onNode;
+            return facts.lookup().get().orElse(0) == 1 ? FaultId.withFurther(onNode, notReceived(state)) : onNode;
         }
         if (state.gap().isPresent()) {
             return lost(state.gap().get());
         }
-        String marker = state.marker().orElse("the marked line");
         return switch (facts.lookup().get()) {
             case Reading.Known<Integer>(var status)
             when status == 0 ->
@@ -160,18 +161,22 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
             when status == 1 ->
                 onNode instanceof Verdict.Fail
                         ? onNode
-                        : fail("logging.verify_command did not find %s at the collector", marker)
+                        : notReceived(state);
+            case Reading.Known<Integer>(var status) ->
+                unknown("logging.verify_command exited with status %d; expected 0 (found) or 1 (not found)", status);
+            case Reading.Unknown<Integer>(var why) -> unknown("%s", why);
+        };
+    }
+
+    private static Verdict notReceived(State state) {
+ return fail("logging.verify_command did not find %s at the collector", state.marker().orElse("the marked line"))
                                 .comparedOn("not-received")
                                 .expected("the marked line is stored at the collector")
                                 .actual("not found")
                                 .advice(
                                         "check the filters of the forwarder and the collector",
                                         "make the next scan write a new line: rm /run/holdfast-log-marker");
-            case Reading.Known<Integer>(var status) ->
-                unknown("logging.verify_command exited with status %d; expected 0 (found) or 1 (not found)", status);
-            case Reading.Unknown<Integer>(var why) -> unknown("%s", why);
-        };
-    }
+}
 
     /** Evaluates only the node: a fix does not run the controller's command before it confirms. */
     @Override
@@ -188,28 +193,52 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
         if (!rows.has("running")) {
             return fixable(fail("no log forwarder is running").comparedOn("no-forwarder"), state, policy);
         }
+        List<Verdict> faults = new ArrayList<>();
         if (rows.has("drop-in") && policy.logging().collector().isPresent() && !Rsyslog.matches(state, policy)) {
-            return fixable(
+            faults.add(fixable(
                     fail("%s has another collector, transport or CA than the policy", Rsyslog.DROP_IN)
                             .comparedOn("other-collector"),
                     state,
-                    policy);
+                    policy));
         }
         if (rows.has("drop-in") && rows.has("own-input")) {
-            return fixable(
+            faults.add(fixable(
                     fail(
                                     "another input of rsyslog takes the lines of %s",
                                     String.join(" and ", rows.values("own-input")))
                             .comparedOn("own-input", rows.values("own-input")),
                     state,
-                    policy);
+                    policy));
         }
-        List<List<String>> connections = rows.all("connection");
         Optional<List<String>> sending =
-                connections.stream().filter(one -> one.get(1).equals("sending")).findFirst();
+                rows.all("connection").stream().filter(one -> one.get(1).equals("sending")).findFirst();
         if (sending.isEmpty()) {
+faults.add(disconnected(state, target, policy));
+} else if (!rows.values("marker").contains("sent")) {
+            faults.add(fixable(
+                    fail("the marked line has not been sent to %s", target).comparedOn("marker-not-sent"),
+                    state,
+                    policy));
+        }
+        List<String> unread = rows.values("unread");
+        if (!unread.isEmpty()) {
+            Verdict.Fail failed = fail("no log forwarder reads %s", String.join(" or ", unread))
+                    .comparedOn("unread", unread);
+            faults.add(Collector.of(policy).isPresent() && !rows.values("module").contains("imjournal")
+                    ? fixable(failed, state, policy)
+                    : described(failed)
+                            .advice(unread.stream()
+                                    .map(file -> input(rows, file))
+                                    .toArray(String[]::new)));
+        }
+        sending.ifPresent(row -> faults.add(evaluateSender(row, state, policy)));
+        return faults.stream().reduce(FaultId::withFurther).orElseThrow();
+    }
+
+    private static Verdict disconnected(State state, String target, Policy policy) {
+        Rows rows = state.rows();
             // A forwarder that receives nothing opens no connection.
-            Verdict.Fail failed = notSending(connections, target, policy)
+            Verdict.Fail failed = notSending(rows.all("connection"), target, policy)
                     .comparedOn("not-sending")
                     .expected("a connection that delivers the logs")
                     .actual("none")
@@ -224,26 +253,8 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
                             "forwarding is set up, but the collector is unreachable or its certificate is not trusted",
                             "check the collector, and show rsyslog's errors: journalctl -u rsyslog -n 20"))
                     : fixable(failed, state, policy);
-        }
-        if (!rows.values("marker").contains("sent")) {
-            return fixable(
-                    fail("the marked line has not been sent to %s", target).comparedOn("marker-not-sent"),
-                    state,
-                    policy);
-        }
-        List<String> unread = rows.values("unread");
-        if (!unread.isEmpty()) {
-            Verdict.Fail failed = fail("no log forwarder reads %s", String.join(" or ", unread))
-                    .comparedOn("unread", unread);
-            return Collector.of(policy).isPresent() && !rows.values("module").contains("imjournal")
-                    ? fixable(failed, state, policy)
-                    : described(failed)
-                            .advice(unread.stream()
-                                    .map(file -> input(rows, file))
-                                    .toArray(String[]::new));
-        }
-        return evaluateSender(sending.get(), state, policy);
     }
+
 
     /** Evaluates the row of a connection that delivers the logs. */
     private static Verdict evaluateSender(List<String> sending, State state, Policy policy) {
@@ -252,7 +263,8 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
             return unknown("it is unknown whether %s starts at boot", unit);
         }
         if (sending.contains("disabled")) {
-            return fixable(fail("%s does not start at boot", unit).comparedOn("disabled", unit), state, policy);
+            Verdict disabled = fixable(fail("%s does not start at boot", unit).comparedOn("disabled", unit), state, policy);
+return state.gap().map(gap -> FaultId.withFurther(disabled, lost(gap))).orElse(disabled);
         }
         String peer = sending.getFirst();
         boolean byUdp = isUdp(policy) && state.rows().has("drop-in");

@@ -138,16 +138,17 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
+        Verdict delivery = delivery(facts);
         if (facts.worker().matches("inactive|failed")) {
-            return fail("pve-notify-worker.service is not running, so queued notifications are not sent")
+            Verdict stopped = fail("pve-notify-worker.service is not running, so queued notifications are not sent")
                     .comparedOn("worker-stopped")
                     .expected("active")
                     .actual(facts.worker())
                     .advice(
                             "show the reason: journalctl -u pve-notify-worker.service",
                             "start the service: systemctl enable --now pve-notify-worker.service");
+return FaultId.withFurther(stopped, delivery);
         }
-        Verdict delivery = delivery(facts);
         return delivery instanceof Verdict.Pass && !facts.worker().matches("absent|active")
                 ? unknown(
                         "the state of pve-notify-worker.service is %s: journalctl -u pve-notify-worker.service",

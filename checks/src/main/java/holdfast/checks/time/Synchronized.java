@@ -1,5 +1,7 @@
 package holdfast.checks.time;
 
+import holdfast.audit.check.FaultId;
+import java.util.ArrayList;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -53,9 +55,10 @@ public final class Synchronized implements Check.OfNode<Synchronized.Facts> {
                 .toList();
         String wanted = "one time daemon, synchronized to within %d ms"
                 .formatted(policy.time().maxOffsetMs());
+        List<Verdict> faults = new ArrayList<>();
         if (!facts.unmanaged().isEmpty()) {
             String unmanaged = String.join(", ", facts.unmanaged());
-            return fail(
+            faults.add(fail(
                             "%s is running outside its systemd service%s",
                             unmanaged,
                             facts.active().isEmpty()
@@ -73,35 +76,35 @@ public final class Synchronized implements Check.OfNode<Synchronized.Facts> {
                     .remedy(Remedy.refused(
                             "%s may have been started intentionally".formatted(unmanaged),
                             "find out what started the process: systemctl status PID",
-                            "stop the process, and run a single time daemon as a systemd service"));
-        }
-        if (facts.active().isEmpty()) {
+                            "stop the process, and run a single time daemon as a systemd service")));
+        } else if (facts.active().isEmpty()) {
             boolean masked = facts.masked().contains("chrony");
-            return fail("no time daemon is running%s", masked ? ": chrony.service is masked" : "")
+            faults.add(fail("no time daemon is running%s", masked ? ": chrony.service is masked" : "")
                     .comparedOn(masked ? "chrony-masked" : "no-daemon")
                     .expected(wanted)
                     .actual("chrony, systemd-timesyncd, ntpsec and openntpd are all inactive")
-                    .remedy(ChronyFix.of(all, policy));
+                    .remedy(ChronyFix.of(all, policy)));
         }
         if (facts.active().size() > 1) {
-            return fail(
+            faults.add(fail(
                             "%d conflicting time daemons are running: %s",
                             facts.active().size(), String.join(", ", facts.active()))
                     .comparedOn("several-daemons", facts.active())
                     .expected(wanted)
                     .actual(String.join(" and ", facts.active()))
                     .evidence(evidence)
-                    .remedy(ChronyFix.of(all, policy));
+                    .remedy(ChronyFix.of(all, policy)));
         }
-        String daemon = facts.active().get(0);
-        Reading<TimeState.DaemonStatus> reading = facts.statuses().get(daemon);
-        return switch (reading) {
+for (String daemon : facts.active()) {
+ faults.add(switch (facts.statuses().get(daemon)) {
             case null -> unknown("%s was not queried", daemon);
             case Reading.Unknown<TimeState.DaemonStatus>(var why) ->
                 unknown("%s is running but did not respond: %s", daemon, why);
             case Reading.Known<TimeState.DaemonStatus>(var status) ->
                 evaluate(daemon, status, all, wanted, evidence, policy);
-        };
+        });
+}
+return faults.stream().reduce(FaultId::withFurther).orElseThrow();
     }
 
     private static String describe(Reading<TimeState.DaemonStatus> reading) {

@@ -107,4 +107,8 @@ final class RenewalTest {
         on(node().custom(Pem.lasting(Duration.ofDays(90), in(27)))).fails("27 days left and has not been renewed");
         on(node().custom(Pem.lasting(Duration.ofDays(6), in(5)))).passes();
     }
+
+@Test void stoppedTimerDoesNotHideFailedOrder() {
+on(node().renewedBy("loaded", "inactive", "disabled").ordered(2, "order 17 failed")).fails("nothing renews").showing("further fault");
+}
 }

@@ -1317,4 +1317,12 @@ final class EnabledTest {
         node().fixedBy(steps -> assertThat(steps.notes().toString().contains("does not test the firewall"))
                 .isEqualTo(isTunnel));
     }
+
+@Test void eachOpenRuleIsAFault() {
+String ssh = "-A INPUT -p tcp -m tcp --dport 22 -j ACCEPT";
+String api = "-A INPUT -p tcp -m tcp --dport 8006 -j ACCEPT";
+String all = "-A PVEFW-HOST-IN -p udp -j RETURN";
+ipv4 = table("iptables", String.join("\n", ssh, api, all, RULES));
+node().fails(ssh).withSubjects("bypass-rule IPv4", "bypass-rule " + ssh, "bypass-rule " + api, "accept-all-rule IPv4", "accept-all-rule " + all);
+}
 }

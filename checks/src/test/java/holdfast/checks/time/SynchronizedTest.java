@@ -711,4 +711,9 @@ final class SynchronizedTest {
         stopped("ntpsec", node.file("/etc/ntpsec/ntp.d/b.conf", "server b.test nts\n"))
                 .refusesToFix("b.test (ntpsec), which uses authentication");
     }
+
+@Test void secondDaemonDoesNotHideAnOffset() {
+on(node(Set.of("chrony", "ntpsec"), section("chrony-tracking", TRACKING.replace("0.000000607", "9.0")), section("chrony-sources", SOURCES)))
+.withSubjects("several-daemons chrony", "several-daemons ntpsec", "offset-too-large chrony");
+}
 }

@@ -36,7 +36,7 @@ public record FaultId(String key, String value) {
         if (!(first instanceof Verdict.Fail shown && later instanceof Verdict.Fail further)) {
             return first;
         }
-        Verdict.Fail all = shown;
+        Verdict.Fail all = shown.alsoEvidence(List.of("further fault: " + further.because()));
         for (String entry : further.identity()) {
             all = all.comparedOn(QUALIFIER + entry.stripLeading());
         }

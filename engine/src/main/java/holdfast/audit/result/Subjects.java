@@ -87,8 +87,9 @@ public record Subjects(List<String> faults, List<String> details) {
         Set<String> circumstances = CIRCUMSTANCES.getOrDefault(check.split("\\.", 2)[0], Set.of());
         List<String> faults = new ArrayList<>();
         List<String> details = new ArrayList<>();
-        for (String entry : identity) {
-            String[] parts = entry.stripLeading().split("=", 2);
+        List<String> entries = identity.stream().map(String::stripLeading).toList();
+for (String entry : entries) {
+ String[] parts = entry.split("=", 2);
             String value = parts.length == 1 ? "" : parts[1];
             boolean hasAttributes = check.startsWith("access.") && ("\t" + value).contains("\tsubject=");
             String text = parts[0] + " " + (hasAttributes ? withAttributes(value, details) : readable(check, value));
@@ -98,7 +99,7 @@ public record Subjects(List<String> faults, List<String> details) {
             } else if (circumstances.contains(parts[0])
                     || HARMLESS.matcher(entry).matches()) {
                 details.add(text);
-            } else if (!(check.startsWith("sshd.") && isImplied(entry, identity))) {
+            } else if (!(check.startsWith("sshd.") && isImplied(entry, entries))) {
                 faults.add(text);
             }
         }

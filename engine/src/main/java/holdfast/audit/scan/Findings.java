@@ -133,7 +133,7 @@ final class Findings {
                 !open.isEmpty()
                                 && waivers.stream()
                                         .anyMatch(other -> !other.expiredOn(today()) && !other.covers(Waiver.UNKNOWN))
-                        ? "not covered by the waiver: %s; all faults: %s".formatted(Plural.list(open, 3), message(key))
+                        ? "not covered by the waiver: %s; found: %s".formatted(Plural.list(open, 3), message(key))
                         : message(key),
                 interner.intern(Clean.line(fail.expected(), 400)),
                 Clean.line(fail.actual(), 400),

@@ -1,5 +1,6 @@
 package holdfast.model.netfilter;
 
+import java.util.ArrayList;
 import holdfast.model.policy.InputPolicy;
 import java.util.List;
 import java.util.Optional;
@@ -12,23 +13,23 @@ import java.util.stream.Stream;
  * The state of the Proxmox VE firewall's own chains in the kernel.
  *
  * @param hooked whether incoming packets enter these chains
- * @param bypass a rule before the hook, or where Proxmox VE would append it, that accepts any address on a management port
+ * @param bypass the rules before the hook, or where Proxmox VE would append it, that accept any address on a management port
  * @param hostChain whether the host's rules are reached; with iptables they are not while host.fw has {@code enable: 0}
- * @param open a rule in these chains that accepts any address on every port, so that the policy never applies
+ * @param open the rules in these chains that accept any address on every port, so that the policy never applies
  * @param policy what happens to packets that match no rule; empty if the last rule is not recognized
  * @param unrecognized rules that are not understood and could be a {@code bypass} or {@code open} rule
  */
 public record ProxmoxChains(
         boolean hooked,
-        Optional<String> bypass,
+        List<String> bypass,
         boolean hostChain,
-        Optional<String> open,
+        List<String> open,
         Optional<InputPolicy> policy,
         List<String> unrecognized) {
 
     /** No chains are loaded. */
     public static final ProxmoxChains NONE =
-            new ProxmoxChains(false, Optional.empty(), false, Optional.empty(), Optional.empty(), List.of());
+            new ProxmoxChains(false, List.of(), false, List.of(), Optional.empty(), List.of());
 
     /** SSH, the API, SPICE and a console. */
     private static final List<Integer> MANAGEMENT = List.of(22, 8006, 3128, 5900);
@@ -49,6 +50,8 @@ public record ProxmoxChains(
     private static final int DEPTH = 16;
 
     public ProxmoxChains {
+bypass = List.copyOf(bypass);
+open = List.copyOf(open);
         unrecognized = List.copyOf(unrecognized);
     }
 
@@ -63,20 +66,20 @@ public record ProxmoxChains(
                 .toList();
         Ruleset any = rulesets.getFirst();
         List<Rule> host = rules(any, HOST);
-        Function<Search, Optional<String>> bypass =
-                search -> search.bypass("filter INPUT", 0).or(() -> search.bypass(HOOK, 0));
-        Function<Search, Optional<String>> open =
+        Function<Search, Stream<String>> bypass =
+                search -> Stream.concat(search.bypass("filter INPUT", 0), search.bypass(HOOK, 0));
+        Function<Search, Stream<String>> open =
                 search -> search.open(withoutPolicy(rules(search.ruleset(), HOST)), true);
         return new ProxmoxChains(
                 rules(any, "filter INPUT").stream().anyMatch(leadsTo(HOOK)),
-                first(rulesets, false, bypass),
+                all(rulesets, false, bypass),
                 rules(any, HOOK).stream().anyMatch(leadsTo(HOST)),
-                first(rulesets, false, open),
+                all(rulesets, false, open),
                 host.isEmpty() ? Optional.empty() : policy(host.getLast()),
                 Stream.of(
                                 any.unrecognized().stream(),
-                                first(rulesets, true, bypass).stream(),
-                                first(rulesets, true, open).stream())
+                                all(rulesets, true, bypass).stream().limit(1),
+                                all(rulesets, true, open).stream().limit(1))
                         .flatMap(Function.identity())
                         .toList());
     }
@@ -90,13 +93,12 @@ public record ProxmoxChains(
         List<Ruleset.Hook> hooks = rulesets.getFirst().hooks().stream()
                 .filter(hook -> hook.chain().equals(NFT + "input"))
                 .toList();
-        Function<Search, Optional<String>> open = search -> search.open(rules(search.ruleset(), NFT + "host-in"), true)
-                .or(() -> search.open(withoutPolicy(rules(search.ruleset(), NFT + "cluster-in")), true));
+        Function<Search, Stream<String>> open = search -> Stream.concat(search.open(rules(search.ruleset(), NFT + "host-in"), true), search.open(withoutPolicy(rules(search.ruleset(), NFT + "cluster-in")), true));
         return new ProxmoxChains(
                 !hooks.isEmpty(),
-                Optional.empty(),
-                !hooks.isEmpty(),
-                first(rulesets, false, open),
+List.of(),
+ !hooks.isEmpty(),
+                all(rulesets, false, open),
                 rules(rulesets.getFirst(), NFT + "cluster-in").reversed().stream()
                         .findFirst()
                         .filter(last -> last.conditions().isEmpty()
@@ -106,7 +108,7 @@ public record ProxmoxChains(
                 Stream.of(
                                 rulesets.getFirst().unrecognized().stream(),
                                 hooks.stream().filter(hook -> !hook.sure()).map(hook -> "the flags of " + hook.chain()),
-                                first(rulesets, true, open).stream())
+                                all(rulesets, true, open).stream().limit(1))
                         .flatMap(Function.identity())
                         .toList());
     }
@@ -119,13 +121,15 @@ public record ProxmoxChains(
     private record Search(Ruleset ruleset, boolean suspicious) {
 
         /** Searches a chain up to the jump into the firewall's next chain. */
-        Optional<String> bypass(String chain, int depth) {
+        Stream<String> bypass(String chain, int depth) {
+            List<String> found = new ArrayList<>();
             for (Rule rule : rules(ruleset, chain)) {
                 if (depth > DEPTH || Set.of(HOOK, HOST).contains(target(rule))) {
                     // A conditional jump lets all other packets bypass the firewall.
-                    return depth == 0 && suspicious && !rule.conditions().isEmpty()
-                            ? Optional.of(rule.texts().getFirst().text())
-                            : Optional.empty();
+                    if (depth == 0 && suspicious && !rule.conditions().isEmpty()) {
+                        found.add(rule.texts().getFirst().text());
+                    }
+                    break;
                 }
                 Optional<String> text =
                         matchingAnyAddress(rule, ports -> MANAGEMENT.stream().anyMatch(ports::has));
@@ -133,20 +137,18 @@ public record ProxmoxChains(
                     continue;
                 }
                 if (accepts(rule) || (suspicious && depth == 0 && rule.action() instanceof Action.Return)) {
-                    return text;
-                }
-                if (endsChain(rule)) {
-                    return Optional.empty();
-                }
-                Optional<String> below = bypass(target(rule), depth + 1);
-                if (below.isPresent()) {
-                    return below;
+                    found.add(text.get());
+                } else if (endsChain(rule)) {
+                    break;
+                } else {
+                    bypass(target(rule), depth + 1).forEach(found::add);
                 }
             }
-            return Optional.empty();
+            return found.stream().distinct();
         }
 
-        Optional<String> open(List<Rule> rules, boolean followGroups) {
+        Stream<String> open(List<Rule> rules, boolean followGroups) {
+            List<String> found = new ArrayList<>();
             for (Rule rule : rules) {
                 Optional<String> text =
                         matchingAnyAddress(rule, ports -> ports.from() <= 1 && ports.to() >= Condition.Ports.ALL.to());
@@ -157,21 +159,16 @@ public record ProxmoxChains(
                 boolean returns =
                         rule.action() instanceof Action.Return && text.get().startsWith("-A ");
                 if (accepts(rule) || returns || target(rule).equals(ACCEPT_MARK)) {
-                    return text;
-                }
-                if (endsChain(rule)) {
-                    return Optional.empty();
-                }
-                if (followGroups
+                    found.add(text.get());
+                } else if (endsChain(rule)) {
+                    break;
+                } else if (followGroups
                         && (target(rule).startsWith("filter GROUP-")
                                 || target(rule).startsWith(NFT + "group-"))) {
-                    Optional<String> group = open(rules(ruleset, target(rule)), false);
-                    if (group.isPresent()) {
-                        return group;
-                    }
+                    open(rules(ruleset, target(rule)), false).forEach(found::add);
                 }
             }
-            return Optional.empty();
+            return found.stream();
         }
 
         private boolean accepts(Rule rule) {
@@ -270,10 +267,9 @@ public record ProxmoxChains(
         return rule -> target(rule).equals(chain);
     }
 
-    private static Optional<String> first(
-            List<Ruleset> rulesets, boolean suspicious, Function<Search, Optional<String>> search) {
+    private static List<String> all(
+            List<Ruleset> rulesets, boolean suspicious, Function<Search, Stream<String>> search) {
         return rulesets.stream()
-                .flatMap(ruleset -> search.apply(new Search(ruleset, suspicious)).stream())
-                .findFirst();
+                .flatMap(ruleset -> search.apply(new Search(ruleset, suspicious))).distinct().toList();
     }
 }
