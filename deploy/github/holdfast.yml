@@ -26,7 +26,7 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4, 5, 6, 7, 8]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Scan
         env:
           SSH_KEY: ${{ secrets.SSH_KEY }}
@@ -50,7 +50,7 @@ jobs:
           # Findings go into the report and do not fail this job.
           [ "$code" != 1 ] || code=0
           exit "$code"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: shard-${{ matrix.shard }}
@@ -66,12 +66,12 @@ jobs:
     steps:
       # A self-hosted workspace keeps the reports of earlier runs.
       - run: rm -f shard-*.json
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: shard-*
           merge-multiple: true
       - run: holdfast report merge shard-*.json -o fleet.html
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: fleet
