@@ -1,5 +1,6 @@
 package holdfast.cli.scan;
 
+import holdfast.cli.Invocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.CheckRegistry;
@@ -146,5 +147,16 @@ final class TypedReasonsTest {
                 .extracting(Difference::kind)
                 .contains(Difference.Kind.FIXED)
                 .doesNotContain(Difference.Kind.ALLOWED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"console", "html", "junit", "csv", "markdown", "oscal"})
+    void everyReportOfSkipsHasTheSameWordsForTheirReasons(String format) throws IOException {
+        JsonNode report = scan(Replay.PVE9, "profile: baseline");
+        report.findParents("fingerprint").forEach(finding -> ((ObjectNode) finding).put("message", "reworded"));
+        Path file = Files.writeString(directory.resolve("report.json"), report.toString());
+
+        assertThat(Invocation.of("report", "show", file.toString(), "--all", "-v", "--format", format).out())
+                .contains("not configured", "nothing to examine", "not applicable");
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.output.report;
 
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.drift.Difference;
 import holdfast.audit.framework.Framework;
 import holdfast.audit.result.Assessment;
@@ -59,14 +60,16 @@ final class CsvReport {
         if (reported.frameworks().stream().anyMatch(Framework::hasScore)) {
             columns.addAll(CsvControls.COLUMNS);
         }
+        // After the columns of a framework, which keep their positions.
+        columns.add("reason");
         out.write(Csv.text(columns));
         for (Scope subject : Scope.of(reported.run())) {
             for (Finding finding : subject.findings()) {
-                out.write(line(row(reported.run(), subject, finding, changes.of(subject, finding.check())), columns));
+                out.write(line(row(reported.run(), subject, finding, changes.of(subject, finding.check())), finding.reason(), columns));
             }
             if (subject.findings().isEmpty() && subject.error().isPresent()) {
                 // Without this row, an unreachable node would be missing from the report.
-                out.write(line(errorRow(reported.run(), subject, subject.error().get()), columns));
+                out.write(line(errorRow(reported.run(), subject, subject.error().get()), Optional.empty(), columns));
             }
         }
         for (Assessment assessment : reported.assessments()) {
@@ -74,9 +77,10 @@ final class CsvReport {
         }
     }
 
-    private static String line(List<String> cells, List<String> columns) {
+    private static String line(List<String> cells, Optional<SkipReason> reason, List<String> columns) {
         List<String> padded = new ArrayList<>(cells);
-        padded.addAll(Collections.nCopies(columns.size() - cells.size(), ""));
+        padded.addAll(Collections.nCopies(columns.size() - cells.size() - 1, ""));
+        padded.add(reason.map(SkipReason::label).orElse(""));
         return Csv.text(padded);
     }
 

@@ -323,7 +323,8 @@ final class FindingList {
                         || !finding.advice().equals(reference.advice())
                         || !finding.snippet().equals(reference.snippet()));
         boolean fixable = finding.fixable() && (first || !reference.fixable());
-        if (!expected && !actual && !evidence && !fix && !fixable) {
+        boolean refused = finding.refusal().isPresent() && (first || !finding.refusal().equals(reference.refusal()));
+        if (!expected && !actual && !evidence && !fix && !fixable && !refused) {
             return;
         }
         page.raw("<dl>");
@@ -346,7 +347,7 @@ final class FindingList {
             }
             page.raw("</ul></dd>\n");
         }
-        if (fix || fixable) {
+        if (fix || fixable || refused) {
             page.raw("<dt>Fix</dt><dd>");
             if (fixable) {
                 page.raw("<p>To fix this automatically, run <code>holdfast fix --checks ")
@@ -355,7 +356,9 @@ final class FindingList {
                 page.raw("</code></p>");
             }
             if (finding.resolution().equals(Optional.of(Resolution.DECISION))) {
-                page.raw("<p>This needs a decision before holdfast can fix it.</p>");
+                page.raw("<p>This needs a decision before holdfast can fix it")
+                        .text(finding.refusal().map(": "::concat).orElse("."), 1000)
+                        .raw("</p>");
             }
             if (fix) {
                 fix(finding);

@@ -1,5 +1,8 @@
 package holdfast.output.report;
 
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Severity;
 import holdfast.audit.drift.Difference;
 import holdfast.audit.drift.Drift;
@@ -93,9 +96,19 @@ final class MarkdownReport {
                                 counts.beforeWaivers(),
                                 Plural.count(counts.expired(), "waiver has expired", "waivers have expired")));
         row("unknown", Integer.toString(counts.of(Finding.Status.UNKNOWN)));
-        row("pass", Integer.toString(counts.of(Finding.Status.PASS)));
-        row("skipped", Integer.toString(counts.of(Finding.Status.SKIP)));
+        row("pass", counts.of(Finding.Status.PASS) + reasons(Finding.Status.PASS));
+        row("skipped", counts.of(Finding.Status.SKIP) + reasons(Finding.Status.SKIP));
         out.append('\n');
+    }
+
+    private String reasons(Finding.Status status) {
+        StringJoiner text = new StringJoiner(", ", " (", ")").setEmptyValue("");
+        run.findings()
+                .filter(finding -> finding.status() == status)
+                .flatMap(finding -> finding.reason().stream())
+                .collect(Collectors.groupingBy(SkipReason::label, TreeMap::new, Collectors.counting()))
+                .forEach((reason, count) -> text.add(reason + ": " + count));
+        return text.toString();
     }
 
     private void policy() {

@@ -114,11 +114,14 @@ final class FrameworkReportsTest {
         ReportModel report = report(mixed(unreachable("down")));
         List<CSVRecord> lines = csv(report);
         assertThat(lines).allMatch(CSVRecord::isConsistent);
+        assertThat(lines.getFirst().getParser().getHeaderNames())
+                .containsSequence("resolution", "framework")
+                .endsWith("partial", "reason");
         assertThat(lines.stream()
                         .filter(line -> !line.get("status").isEmpty())
                         .map(line -> line.toList().subList(0, CsvReport.COLUMNS.size())))
                 .containsExactlyElementsOf(csv(report.withFrameworks(List.of())).stream()
-                        .map(CSVRecord::toList)
+                        .map(line -> line.toList().subList(0, CsvReport.COLUMNS.size()))
                         .toList());
         assertThat(lines)
                 .filteredOn(line ->

@@ -324,4 +324,15 @@ class HtmlReportTest {
         assertThat(page.select("#findings .mark.s").text()).contains("nothing to examine");
         assertThat(page.select("#findings .p, .grid .p")).isEmpty();
     }
+
+    @Test
+    void decisionHasTheReasonOfEachNode() {
+        Finding failure = FrameworkSamples.finding("site.a", Finding.Status.FAIL, "wrong");
+        Run run = FrameworkSamples.run(
+                FrameworkSamples.node("pve1", "13", failure.refusedInAdvance("<b> is in use", List.of())),
+                FrameworkSamples.node("pve2", "13", failure.refusedInAdvance("no quorum", List.of())));
+
+        assertThat(page(new ReportModel(run, Optional.empty(), List.of(), Map.of())).select("#findings dd").text())
+                .contains("before holdfast can fix it: <b> is in use", "before holdfast can fix it: no quorum");
+    }
 }
