@@ -24,7 +24,7 @@ record EventLines(List<Event> events, Map<Event, Event> causes) {
 
     private static final int MAX_LINES = 40;
 
-    /** If more checks than this have events, there are fewer lines, without messages. */
+    /** If more checks than this have events, there are fewer lines, and only changes have a message. */
     private static final int MANY_CHECKS = 20;
 
     private static final int MAX_SHORT_LINES = 15;
@@ -112,15 +112,16 @@ record EventLines(List<Event> events, Map<Event, Event> causes) {
                 .map(one -> "%s (%s)".formatted(Clean.line(one.check(), 80), one.description()))
                 .distinct()
                 .toList();
+        boolean isExample = same.stream().anyMatch(one -> !key(root(one), false).equals(key(event, false)));
         return "%s%s: %s%s%s%s"
                 .formatted(
                         severity(event),
                         Clean.line(Plural.list(names, isShort ? 3 : 12), 400),
                         event.description(),
                         event.check().isEmpty() ? "" : ": " + Clean.line(event.check(), 80),
-                        isShort || event.message().isEmpty()
+                        (isShort && event.change() != Notification.Change.CHANGED) || event.message().isEmpty()
                                 ? ""
-                                : ": "
+                                : (isExample ? ": on %s: ".formatted(Clean.line(names.getFirst(), 80)) : ": ")
                                         + Clean.line(
                                                 event.message(),
                                                 event.change() == Notification.Change.CHANGED ? 900 : 300),

@@ -1,17 +1,20 @@
 package holdfast.output.notify;
 
+import java.util.HashSet;
+import java.util.Set;
 import holdfast.audit.result.Basis;
 import holdfast.audit.result.Finding;
 import java.util.List;
 
 /**
- * A failure as a channel remembers it: the fingerprint, then a line for each subject and detail. Older versions stored
+ * A failure as a channel remembers it: the fingerprint, then a line for each subject, detail and waived subject. Older versions stored
  * only the fingerprint.
  */
 final class FailureState {
 
     private static final String SUBJECT = "s ";
     private static final String DETAIL = "d ";
+    private static final String WAIVED = "w ";
 
     private FailureState() {}
 
@@ -23,6 +26,10 @@ final class FailureState {
         finding.basis()
                 .details()
                 .forEach(detail -> state.append('\n').append(DETAIL).append(detail));
+        finding.basis().subjects().stream()
+                .filter(subject -> finding.status() == Finding.Status.FAIL
+                        && finding.basis().waivers().stream().anyMatch(waiver -> waiver.covers(subject)))
+                .forEach(subject -> state.append('\n').append(WAIVED).append(subject));
         // Most nodes of a large fleet have the same failures.
         return state.toString().intern();
     }
@@ -34,6 +41,13 @@ final class FailureState {
 
     static Basis basis(String state) {
         return Basis.of(values(state, SUBJECT), values(state, DETAIL), List.of());
+    }
+
+    /** Returns the subjects that are waived in one state and open in the other. */
+    static List<String> waivedOnlyIn(String state, String other) {
+        Set<String> open = new HashSet<>(values(other, SUBJECT));
+        values(other, WAIVED).forEach(open::remove);
+        return values(state, WAIVED).stream().filter(open::contains).toList();
     }
 
     private static List<String> values(String state, String mark) {

@@ -1,5 +1,6 @@
 package holdfast.output.notify;
 
+import holdfast.audit.result.Basis;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.result.FaultChange;
@@ -78,6 +79,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         IMPROVED,
         /** A changed failure has the same faults, with other values. */
         SAME_FAULTS,
+        /** A waiver now covers some faults of a failure. */
+        PARTLY_WAIVED,
         /** A failure is accepted by an exemption instead of a waiver. */
         EXEMPTED,
         /** A condition has ended because its check is skipped. */
@@ -128,7 +131,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         }
 
         boolean isWorse() {
-            return (change == Change.BEGAN || change == Change.CHANGED) && detail != Detail.IMPROVED;
+            return (change == Change.BEGAN || change == Change.CHANGED) && detail != Detail.IMPROVED && detail != Detail.PARTLY_WAIVED;
         }
 
         /** Higher is worse. Only a critical failure outranks an unreachable node. */
@@ -155,6 +158,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         public String description() {
             return switch (detail) {
                 case IMPROVED -> "improved";
+                case PARTLY_WAIVED -> "partly waived";
                 case EXEMPTED -> "accepted";
                 case UNCHECKED -> "no longer checked";
                 case NONE, SAME_FAULTS -> plainDescription();
@@ -221,6 +225,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         for (Condition condition : now) {
             after.put(condition.key(), condition.state());
             event(condition, before, failures, hasBaseline).ifPresent(event -> add(events, event, wanted));
+            partlyWaived(condition, before.getOrDefault(condition.key(), ""), run)
+                    .ifPresent(event -> add(events, event, wanted));
         }
         RunCoverage known = RunCoverage.of(run, now);
         before.forEach((key, state) -> {
@@ -258,10 +264,28 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                     ? Optional.empty()
                     : Optional.of(began(now, Change.CHANGED, hasBaseline, now.message(), Detail.NONE));
         }
+        List<String> reopened = FailureState.waivedOnlyIn(former, now.state());
+        if (!reopened.isEmpty()) {
+            String message = "no longer waived: %s; %s".formatted(Plural.list(reopened, 5), failures.describe(now, former));
+            return Optional.of(began(now, Change.CHANGED, hasBaseline, message, Detail.NONE));
+        }
         return failures.hasChanged(now, former)
                 ? Optional.of(began(
                         now, Change.CHANGED, hasBaseline, failures.describe(now, former), failures.detail(now, former)))
                 : Optional.empty();
+    }
+
+    /** The check still fails, so the event is not {@link Change#ACCEPTED}. */
+    private static Optional<Event> partlyWaived(Condition now, String former, Run run) {
+        List<String> waived = FailureState.waivedOnlyIn(now.state(), former);
+        if (waived.isEmpty()) {
+            return Optional.empty();
+        }
+        Basis basis = finding(new Condition.Key(now.kind(), now.subject(), now.check()), run).orElseThrow().basis();
+        String message = "%s, %s; still failing: %s"
+                .formatted(Plural.list(waived, 5), Waiver.describe(basis.waivers()), Plural.list(basis.open(), 5));
+        return Optional.of(new Event(
+                Change.CHANGED, now.kind(), now.subject(), now.check(), now.severity(), EnumSet.of(Topic.DRIFT), message, Detail.PARTLY_WAIVED));
     }
 
     /** Determines the events to report when the run itself failed. */

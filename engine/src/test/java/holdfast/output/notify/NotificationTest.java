@@ -1,5 +1,10 @@
 package holdfast.output.notify;
 
+import java.util.stream.IntStream;
+import java.time.LocalDate;
+import holdfast.output.report.FrameworkSamples;
+import holdfast.model.policy.Waiver;
+import holdfast.audit.result.Basis;
 import static holdfast.audit.scan.Runs.cluster;
 import static holdfast.audit.scan.Runs.finding;
 import static holdfast.audit.scan.Runs.node;
@@ -265,5 +270,47 @@ class NotificationTest {
         assertThat(Notice.of("s", Optional.empty(), "desk", Optional.empty(), after, Runs.START)
                         .text())
                 .startsWith("holdfast: MEDIUM newly failing: time.skew on pve1 (also 1 waived)\n\n- MEDIUM pve1");
+    }
+
+    private static String text(Notification notification) {
+        return Notice.of("s", Optional.empty(), "desk", Optional.empty(), notification, Runs.START).text();
+    }
+
+    private static Run twoFaults(Waiver... waivers) {
+        return day(0, node("pve1", FrameworkSamples.with(root(Status.FAIL), Basis.of(List.of("ann", "bob"), List.of(), List.of(waivers)))));
+    }
+
+    @Test
+    void partialWaiverAndItsRemovalAreEachNotifiedOnce() {
+        Run partly = twoFaults(new Waiver("sshd.root-login", List.of("*"), "later", "ops", LocalDate.of(2099, 1, 1), List.of("ann")));
+        Notification open = first(twoFaults());
+        Notification waived = next(partly, open);
+        Notification removed = next(twoFaults(), waived);
+
+        assertThat(text(waived))
+                .startsWith("holdfast: partly waived: sshd.root-login on pve1\n")
+                .contains("ann, by ops until 2099-01-01: later; still failing: bob");
+        assertThat(waived.events().getFirst().topics()).containsExactly(Topic.DRIFT);
+        assertThat(waived.withoutEvents(open.conditions())).isEqualTo(open.conditions());
+        assertThat(next(partly, waived).events()).isEmpty();
+        assertThat(text(removed)).contains("CRITICAL pve1: changed: sshd.root-login: no longer waived: ann");
+        assertThat(next(twoFaults(), removed).events()).isEmpty();
+    }
+
+    private static NodeResult manyFailures(String name, String value) {
+        return node(name, IntStream.range(0, 21)
+                .mapToObj(i -> FrameworkSamples.with(
+                        finding("site.c" + i, Severity.LOW, Status.FAIL, value), Basis.of(List.of(value), List.of(), List.of())))
+                .toArray(Finding[]::new));
+    }
+
+    @Test
+    void textAboutManyChecksHasTheOldAndNewValues() {
+        Notification before = first(day(0, manyFailures("pve1", "a"), manyFailures("pve2", "a")));
+
+        assertThat(text(next(day(1, manyFailures("pve1", "b"), manyFailures("pve2", "b")), before)))
+                .contains("pve1, pve2: changed: site.c0: was: a; now: b");
+        assertThat(text(next(day(1, manyFailures("pve1", "b"), manyFailures("pve2", "c")), before)))
+                .contains("pve1, pve2: changed: site.c0: on pve1: was: a; now: b");
     }
 }
