@@ -7,7 +7,6 @@ import holdfast.base.text.Shell;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.options.RunOptions;
 import holdfast.operation.fix.Outcome;
-import holdfast.operation.fix.Stage;
 import holdfast.operation.fix.TargetPlan;
 import holdfast.operation.journal.Entry.State;
 import java.io.PrintStream;
@@ -176,7 +175,7 @@ public final class FixView {
             case ACCOUNT ->
                 "administrator account %s: %s"
                         .formatted(
-                                Clean.line(Stage.user(outcome.plan().target()).orElse("")), result(outcome));
+                                Clean.line(outcome.plan().account().orElse("")), result(outcome));
             case INVENTORY -> (outcome.state() == State.APPLIED ? "" : "inventory entry: ") + result(outcome);
             case NODE, CLUSTER -> result(outcome);
         };

@@ -171,6 +171,8 @@ final class Fail2banRealTest {
                 """);
         TargetPlan old = new TargetPlan(
                 template.target(),
+                template.stage(),
+                template.account(),
                 template.cluster(),
                 template.inCluster(),
                 template.executor(),

@@ -1,5 +1,6 @@
 package holdfast.cli.fix;
 
+import holdfast.operation.fix.Stage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,6 +26,8 @@ final class FixViewTest {
         Target host = new Target(node, node, OptionalInt.empty(), Optional.empty(), Optional.empty(), true, false);
         TargetPlan plan = new TargetPlan(
                 target,
+                target.equals(node) ? Stage.NODE : Stage.ACCOUNT,
+                target.equals(node) ? Optional.empty() : Optional.of("ops"),
                 Optional.empty(),
                 Optional.empty(),
                 new Assignment(host, Policies.builtIn().base()),

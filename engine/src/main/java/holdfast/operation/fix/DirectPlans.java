@@ -38,6 +38,8 @@ public final class DirectPlans {
             String target, Optional<String> cluster, List<Assignment> nodes, Membership membership, Steps steps) {
         return new TargetPlan(
                 target,
+                cluster.isPresent() ? Stage.CLUSTER : Stage.NODE,
+                Optional.empty(),
                 cluster,
                 membership.clustered()
                         ? Optional.of(membership.clusterName().orElse("without a name"))

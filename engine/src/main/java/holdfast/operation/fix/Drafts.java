@@ -49,6 +49,7 @@ final class Drafts {
     /** The input for a target's plan. */
     record Draft(
             String target,
+            Optional<String> account,
             Optional<String> cluster,
             Scan.Seen executor,
             List<Scan.Seen> verifiedOn,
@@ -117,9 +118,9 @@ final class Drafts {
         ofNodes.forEach((name, proposals) -> {
             Scan.Seen seen = proposals.get(0).seen();
             proposals.stream()
-                    .collect(Collectors.groupingBy(Drafts::targetName, LinkedHashMap::new, Collectors.toList()))
+                    .collect(Collectors.groupingBy(Drafts::account, LinkedHashMap::new, Collectors.toList()))
                     .forEach(
-                            (target, own) -> drafts.add(new Draft(target, Optional.empty(), seen, List.of(seen), own)));
+                            (account, own) -> drafts.add(new Draft(account.map(user -> "account %s on %s".formatted(user, name)).orElse(name), account, Optional.empty(), seen, List.of(seen), own)));
         });
         // A node has one cluster state directory per run, so its cluster changes must be merged into one.
         ofMembers.forEach((cluster, proposals) -> proposals.removeIf(proposal -> {
@@ -169,7 +170,7 @@ final class Drafts {
     }
 
     /** The administrator account is a target of its own, unless the run already logs in with it. */
-    private static String targetName(Proposal proposal) {
+    private static Optional<String> account(Proposal proposal) {
         return proposal.seen()
                 .assignment()
                 .policy()
@@ -177,15 +178,14 @@ final class Drafts {
                 .accountOf(Preconditions.login(proposal.seen()))
                 .map(Admin::name)
                 .filter(admin -> proposal.finding().check().equals(AdminHandover.CHECK))
-                .filter(admin -> !Preconditions.login(proposal.seen()).user().equals(admin))
-                .map(admin -> Stage.account(admin, proposal.node()))
-                .orElse(proposal.node());
+                .filter(admin -> !Preconditions.login(proposal.seen()).user().equals(admin));
     }
 
     private static Draft draft(
             String target, ClusterResult cluster, List<Proposal> proposals, Map<String, Scan.Seen> seenOf) {
         return new Draft(
                 target,
+                Optional.empty(),
                 Optional.of(cluster.name()),
                 proposals.get(0).seen(),
                 cluster.members().stream().map(seenOf::get).toList(),

@@ -41,7 +41,7 @@ final class HandoverUndo {
         Plan all = new Plan(targets, List.of(), List.of());
         List<TargetPlan> result = new ArrayList<>();
         for (TargetPlan target : targets) {
-            Optional<String> account = Stage.user(target.target());
+            Optional<String> account = target.account();
             if (all.leavesRoot()) {
                 // The undo of an undo has the order of a fix.
                 result.add(account.isPresent() ? target : target.with(all::switched));

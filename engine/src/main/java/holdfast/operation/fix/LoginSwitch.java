@@ -26,7 +26,9 @@ final class LoginSwitch {
                         ? "remove ansible_user, so that you log in as %s, and set ansible_become: true".formatted(user)
                         : "set ansible_user: %s and ansible_become: true".formatted(user);
         return new TargetPlan(
-                Stage.inventory(node.target().name()),
+                "inventory entry " + node.target().name(),
+                Stage.INVENTORY,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 switched,

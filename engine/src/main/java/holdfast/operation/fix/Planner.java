@@ -79,7 +79,7 @@ public final class Planner {
         Scan.Result scanned =
                 new EndedAccess(sessions, checks, restoring.keys(), restoring.others(), forks).withheld(scan, refusals);
         List<Draft> drafts = Drafts.of(AliasMerger.of(scanned), checks, refusals);
-        Predicate<Draft> isAccount = draft -> Stage.user(draft.target()).isPresent();
+        Predicate<Draft> isAccount = draft -> draft.account().isPresent();
         List<TargetPlan> accounts = make(drafts.stream().filter(isAccount).toList(), Map.of(), refusals);
         boolean needsAccount = checks.stream().anyMatch(check -> check.id().equals(AdminHandover.CHECK))
                 || drafts.stream()
@@ -90,7 +90,7 @@ public final class Planner {
                 : AdminHandover.byNode(scanned, accounts, new Logins(sessions), inventory, forks);
         List<TargetPlan> targets = new ArrayList<>();
         accounts.forEach(account -> targets.add(account.with(
-                node -> AdminHandover.verifying(Stage.user(account.target()).orElseThrow(), node))));
+                node -> AdminHandover.verifying(account.account().orElseThrow(), node))));
         handovers.values().forEach(handover -> handover.inventory().ifPresent(targets::add));
         for (TargetPlan target : make(drafts.stream().filter(isAccount.negate()).toList(), handovers, refusals)) {
             targets.add(target.with(node -> handovers
@@ -206,6 +206,8 @@ public final class Planner {
         notes.removeIf(note -> PamModule.isObsolete(note, planned));
         return new TargetPlan(
                 draft.target(),
+                draft.cluster().isPresent() ? Stage.CLUSTER : draft.account().isPresent() ? Stage.ACCOUNT : Stage.NODE,
+                draft.account(),
                 draft.cluster(),
                 draft.executor().membership() instanceof Reading.Known<Membership>(var own) && own.clustered()
                         ? Optional.of(own.clusterName().orElse("without a name"))

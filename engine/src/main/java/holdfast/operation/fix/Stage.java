@@ -1,8 +1,11 @@
 package holdfast.operation.fix;
 
+import java.util.stream.Stream;
+import java.util.Locale;
+import holdfast.operation.journal.Entry;
 import java.util.Optional;
 
-/** The kinds of targets, in the order in which a fix applies them. The journal identifies them by their names. */
+/** The kinds of targets, in the order in which a fix applies them. */
 public enum Stage {
     /** The administrator account on a node. */
     ACCOUNT,
@@ -11,23 +14,15 @@ public enum Stage {
     NODE,
     CLUSTER;
 
-    static String account(String user, String node) {
-        return "account %s on %s".formatted(user, node);
+    /** The value in a journal. */
+    String label() {
+        return name().toLowerCase(Locale.ROOT);
     }
 
-    static String inventory(String node) {
-        return "inventory entry " + node;
-    }
-
-    /** Returns the user of an {@link #ACCOUNT} target. */
-    public static Optional<String> user(String target) {
-        return target.startsWith("account ") ? Optional.of(target.split(" ", 3)[1]) : Optional.empty();
-    }
-
-    static Stage of(String target, boolean ofCluster) {
-        if (ofCluster) {
-            return CLUSTER;
-        }
-        return user(target).isPresent() ? ACCOUNT : target.startsWith(inventory("")) ? INVENTORY : NODE;
+    static Stage of(Entry.Planned entry) {
+        return Stream.of(values())
+                .filter(stage -> entry.stage().equals(Optional.of(stage.label())))
+                .findFirst()
+                .orElse(NODE);
     }
 }

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * All planned changes to one node or one cluster.
  *
  * @param target the node's name, or {@code cluster NAME}
+ * @param account the user of an {@link Stage#ACCOUNT} target
  * @param cluster the cluster's name, for a cluster-wide change
  * @param inCluster the cluster of {@code executor}; empty for a standalone node
  * @param executor the node that applies the change
@@ -38,6 +39,8 @@ import java.util.stream.Stream;
  */
 public record TargetPlan(
         String target,
+        Stage stage,
+        Optional<String> account,
         Optional<String> cluster,
         Optional<String> inCluster,
         Assignment executor,
@@ -69,14 +72,12 @@ public record TargetPlan(
         notes = List.copyOf(notes);
     }
 
-    public Stage stage() {
-        return Stage.of(target, cluster.isPresent());
-    }
-
     /** Returns a copy in which each node's login and policy are replaced. */
     TargetPlan with(UnaryOperator<Assignment> change) {
         return new TargetPlan(
                 target,
+                stage,
+                account,
                 cluster,
                 inCluster,
                 change.apply(executor),
@@ -181,6 +182,8 @@ public record TargetPlan(
     private TargetPlan with(List<String> otherNotes, AccessSummary otherAccess) {
         return new TargetPlan(
                 target,
+                stage,
+                account,
                 cluster,
                 inCluster,
                 executor,
@@ -222,6 +225,8 @@ public record TargetPlan(
                         .toList(),
                 reloads.stream()
                         .map(reload -> new Entry.Purpose(reload.command(), reload.purpose()))
-                        .toList());
+                        .toList(),
+                Optional.of(stage.label()),
+                account);
     }
 }

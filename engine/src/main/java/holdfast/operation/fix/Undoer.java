@@ -118,10 +118,6 @@ public final class Undoer {
         return new Plan(HandoverUndo.withLogins(targets, refusals), refusals, List.of());
     }
 
-    private static Stage stage(Entry.Planned entry) {
-        return Stage.of(entry.target(), !entry.members().isEmpty());
-    }
-
     /** Whether the change consists only of reloads, and of commands that cannot be undone. */
     static boolean isIrreversible(Entry.Planned entry) {
         return entry.files().isEmpty()
@@ -137,13 +133,13 @@ public final class Undoer {
             RecordedRun run, Entry.Planned entry, Map<String, Assignment> nodes, boolean incomplete)
             throws NodeException, PlanException {
         Assignment executor = named(nodes, entry.node());
-        if (stage(entry) == Stage.INVENTORY) {
+        if (Stage.of(entry) == Stage.INVENTORY) {
             return HandoverUndo.inventory(entry, executor, inventory);
         }
         List<Assignment> verified = verifiedOn(entry, nodes);
         try (RootSession session = sessions.open(executor.target())) {
             boolean left = false;
-            String kept = NodeScript.state(run.id(), stage(entry));
+            String kept = NodeScript.state(run.id(), Stage.of(entry));
             if (incomplete) {
                 RootSession.ScriptResult status =
                         session.run(new NodeScript(kept).call("status").text(), LIMIT, OUTPUT_LIMIT);
@@ -165,7 +161,7 @@ public final class Undoer {
             // The rollback of an unconfirmed change is never refused.
             Optional<UndoGuard> guard = left
                     ? Optional.empty()
-                    : Optional.of(new UndoGuard(run.id(), entry, stage(entry), executor, session));
+                    : Optional.of(new UndoGuard(run.id(), entry, Stage.of(entry), executor, session));
             if (guard.isPresent()) {
                 guard.get().requireInEffect();
             }
@@ -191,6 +187,8 @@ public final class Undoer {
                     : Optional.empty();
             return Optional.of(new TargetPlan(
                     entry.target(),
+                    Stage.of(entry),
+                    entry.account(),
                     entry.members().isEmpty() ? Optional.empty() : cluster.or(() -> Optional.of(entry.target())),
                     cluster,
                     executor,
@@ -259,7 +257,7 @@ public final class Undoer {
         if (!status.ok() || outcome.isEmpty()) {
             throw new PlanException(
                     "%s did not report the outcome of run %s".formatted(entry.node(), run.id()),
-                    "inspect %s/%s on the node".formatted(NodeScript.BASE, NodeScript.state(run.id(), stage(entry))));
+                    "inspect %s/%s on the node".formatted(NodeScript.BASE, NodeScript.state(run.id(), Stage.of(entry))));
         }
     }
 
@@ -391,7 +389,7 @@ public final class Undoer {
     /** The directory on the node with the backup of one file. */
     private static String backup(RecordedRun run, Entry.Planned entry, int file) {
         return "%s/%s/files/%s"
-                .formatted(NodeScript.BASE, NodeScript.state(run.id(), stage(entry)), NodeScript.number(file));
+                .formatted(NodeScript.BASE, NodeScript.state(run.id(), Stage.of(entry)), NodeScript.number(file));
     }
 
     static String text(String base64) {

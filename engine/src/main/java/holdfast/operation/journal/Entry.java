@@ -88,6 +88,8 @@ public sealed interface Entry {
      * @param commands the commands in execution order, run after the files are written
      * @param validations the commands that run before anything takes effect
      * @param reloads the commands that make services reload their files
+     * @param stage the kind of target: {@code account}, {@code inventory}, {@code node} or {@code cluster}
+     * @param account the user, in the stage {@code account}
      */
     record Planned(
             @JsonProperty("at") Instant at,
@@ -99,7 +101,9 @@ public sealed interface Entry {
             @JsonProperty("files") List<FileChange> files,
             @JsonProperty("commands") List<CommandChange> commands,
             @JsonProperty("validations") List<Purpose> validations,
-            @JsonProperty("reloads") List<Purpose> reloads)
+            @JsonProperty("reloads") List<Purpose> reloads,
+            @JsonProperty("stage") Optional<String> stage,
+            @JsonProperty("account") Optional<String> account)
             implements Entry {
         public Planned {
             members = List.copyOf(members);
@@ -108,6 +112,19 @@ public sealed interface Entry {
             commands = List.copyOf(commands);
             validations = List.copyOf(validations);
             reloads = List.copyOf(reloads);
+            if (stage.isEmpty()) {
+                // Journals of older versions have only the target's name. These words never change.
+                account = target.startsWith("account ") ? Optional.of(target.split(" ", 3)[1]) : Optional.empty();
+                String ofNode = target.startsWith("inventory entry ") ? "inventory" : "node";
+                stage = Optional.of(account.isPresent() ? "account" : members.isEmpty() ? ofNode : "cluster");
+            }
+        }
+
+        /** Creates the plan of a node, or of a cluster if there are members. */
+        public Planned(Instant at, String target, String node, List<String> members, List<String> checks, boolean guarded,
+                List<FileChange> files, List<CommandChange> commands, List<Purpose> validations, List<Purpose> reloads) {
+            this(at, target, node, members, checks, guarded, files, commands, validations, reloads,
+                    Optional.of(members.isEmpty() ? "node" : "cluster"), Optional.empty());
         }
 
         /** Returns the entry as the line that a node keeps. */

@@ -33,6 +33,8 @@ final class TargetPlanTest {
         Target node = new Target("pve1", "pve1", OptionalInt.empty(), Optional.empty(), Optional.empty(), true, false);
         return new TargetPlan(
                 "pve1",
+                Stage.NODE,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 new Assignment(node, Policies.builtIn().base()),

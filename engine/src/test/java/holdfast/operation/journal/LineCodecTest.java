@@ -1,5 +1,6 @@
 package holdfast.operation.journal;
 
+import holdfast.base.text.Digests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,7 +62,8 @@ final class LineCodecTest {
             "checks":["firewall.enabled"],"guarded":true,"files":[{"path":"/etc/x","before":null,"after":"YQ==",\
             "existed":false,"exists":true,"beforeDigest":null,"afterDigest":"ca97","live":true,"keptOnNode":false,\
             "diff":"+a"}],"commands":[{"command":"do","purpose":"why","undo":"undo","touches":["/etc/y"],"kind":"other"}],\
-            "validations":[{"command":"test","purpose":"valid"}],"reloads":[{"command":"reload","purpose":"read"}]""",
+            "validations":[{"command":"test","purpose":"valid"}],"reloads":[{"command":"reload","purpose":"read"}],\
+            "stage":"cluster","account":null""",
             new Entry.Step(AT, "pve1", "validate", "well"),
             """
             {"type":"step","at":"2026-12-17T20:11:09Z","target":"pve1","step":"validate","message":"well\"""",
@@ -79,5 +81,24 @@ final class LineCodecTest {
             assertThat(new String(written, UTF_8)).startsWith(line.getValue() + ",\"previous\":\"0000");
             assertThat(LineCodec.read(written, LineCodec.INITIAL_DIGEST)).isEqualTo(line.getKey());
         }
+    }
+
+    private static Entry.Planned planned(String target, String members, String more) {
+        String open = """
+                {"type":"planned","at":"%s","target":"%s","node":"pve1","members":[%s],"checks":[],"guarded":true,\
+                "files":[],"commands":[],"validations":[],"reloads":[]%s,"previous":"%s\"""".formatted(AT, target, members, more, LineCodec.INITIAL_DIGEST);
+        return Entry.Planned.parse(open + ",\"digest\":\"" + Digests.sha256(open) + "\"}").orElseThrow();
+    }
+
+    @Test
+    void nameOfATargetDecidesItsStageOnlyInOlderJournals() {
+        assertThat(planned("account ops on pve1", "", "").stage()).contains("account");
+        assertThat(planned("account ops on pve1", "", "").account()).contains("ops");
+        assertThat(planned("inventory entry pve1", "", "").stage()).contains("inventory");
+        assertThat(planned("pve1", "", "").stage()).contains("node");
+        assertThat(planned("cluster lab", "\"pve1\"", "").stage()).contains("cluster");
+
+        assertThat(planned("account ops on pve1", "", ",\"stage\":\"node\"").account()).isEmpty();
+        assertThat(planned("reworded", "", ",\"stage\":\"inventory\"").stage()).contains("inventory");
     }
 }
