@@ -78,7 +78,8 @@ record FindingGroups(List<CheckFindings> checks, IdentityHashMap<Finding, Intege
             List<String> evidence,
             List<String> advice,
             Optional<Finding.RenderedFile> snippet,
-            boolean fixable) {}
+            boolean fixable,
+            Optional<String> refusal) {}
 
     private record LocatedFinding(Finding finding, Location place) {}
 
@@ -156,7 +157,8 @@ record FindingGroups(List<CheckFindings> checks, IdentityHashMap<Finding, Intege
                                 finding.evidence(),
                                 finding.advice(),
                                 finding.snippet(),
-                                finding.fixable()),
+                                finding.fixable(),
+                                finding.refusal()),
                         unused -> new ArrayList<>())
                 .add(new LocatedFinding(finding, place));
     }
