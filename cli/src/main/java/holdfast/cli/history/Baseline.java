@@ -8,7 +8,6 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.output.store.StoreException;
-import holdfast.remote.session.TimeFactor;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,7 +53,7 @@ public record Baseline(StoreOptions store, Notices notices) {
     /** Returns the checks whose result is unknown because of a time limit. */
     public static List<String> timedOut(Run run) {
         return run.findings()
-                .filter(finding -> finding.undetermined() && finding.message().contains(TimeFactor.ADVICE))
+                .filter(finding -> finding.gap().timedOut())
                 .map(Finding::check)
                 .distinct()
                 .toList();

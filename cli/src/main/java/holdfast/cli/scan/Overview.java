@@ -1,5 +1,6 @@
 package holdfast.cli.scan;
 
+import holdfast.audit.result.DataGap;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.check.Severity;
@@ -27,8 +28,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -78,9 +77,6 @@ final class Overview {
         this.inFull = inFull;
         this.steps = new StepPrinter(terminal, out, INDENT + StepPrinter.bullet(terminal), typed);
     }
-
-    /** The message suffix of a cluster result that covers only some members. */
-    private static final Pattern SUBSET = Pattern.compile("\\(checked on (\\d+ of \\d+ members)\\)$");
 
     /**
      * The findings under one headline.
@@ -477,13 +473,10 @@ final class Overview {
                     .map(waiver -> "%s: unknown, waived until %s by %s"
                             .formatted(finding.check(), waiver.expires(), waiver.owner()));
         }
-        if (!finding.message().endsWith(" members)")) {
-            return Optional.empty();
-        }
-        Matcher subset = SUBSET.matcher(finding.message());
-        return subset.find()
-                ? Optional.of("cluster checks ran on %s; some require all members".formatted(subset.group(1)))
-                : Optional.empty();
+        return Optional.of(finding.gap())
+                .filter(DataGap::isPartial)
+                .map(gap -> "cluster checks ran on %d of %d members; some require all members"
+                        .formatted(gap.membersRead(), gap.membersTotal()));
     }
 
     private void unreachable(Run run, Function<String, List<Finding>> consequences) {

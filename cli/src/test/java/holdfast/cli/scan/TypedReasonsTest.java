@@ -1,5 +1,12 @@
 package holdfast.cli.scan;
 
+import holdfast.output.report.json.JsonReport;
+import holdfast.cli.JsonSchemas;
+import com.networknt.schema.InputFormat;
+import holdfast.cli.history.Baseline;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.DataGap;
+import holdfast.audit.result.Causes;
 import holdfast.cli.Invocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -158,5 +165,31 @@ final class TypedReasonsTest {
 
         assertThat(Invocation.of("report", "show", file.toString(), "--all", "-v", "--format", format).out())
                 .contains("not configured", "nothing to examine", "not applicable");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void timeoutsAndAbsentMembersNeedTheMessageOnlyInOlderRuns(boolean isOlder) throws Exception {
+        JsonNode report = Replay.of(Replay.PVE9, directory)
+                .down("pve3")
+                .section("time.state", "units", "timed out")
+                .run("scan", "--format", "json")
+                .json();
+        Run older = read(report, finding -> finding.remove(List.of("reason", "gap")));
+        Run run = isOlder ? older : read(report, finding -> finding.put("message", "reworded"));
+
+        assertThat(JsonSchemas.at(JsonReport.SCHEMA_RESOURCE).validate(report.toString(), InputFormat.JSON)).isEmpty();
+        assertThat(Baseline.timedOut(run)).contains("time.synchronized").doesNotContain("sshd.root-login");
+        assertThat(run.findings().map(Finding::gap).filter(DataGap::isPartial))
+                .isNotEmpty()
+                .allMatch(gap -> gap.membersRead() == 2 && gap.membersTotal() == 3);
+        assertThat(causedByPve3(run)).isNotEmpty().isEqualTo(causedByPve3(older));
+    }
+
+    private static List<String> causedByPve3(Run run) {
+        return run.clusters().getFirst().findings().stream()
+                .filter(finding -> Causes.absentMember(finding, List.of("pve1", "pve2"), List.of("pve3")).isPresent())
+                .map(Finding::check)
+                .toList();
     }
 }

@@ -13,15 +13,17 @@ import java.util.Optional;
  * @param subjects the faults of a failure, or {@link Waiver#UNKNOWN} for a waived unknown result
  * @param details the other values that identify a failure, such as a limit or an expiry date
  * @param waivers the valid waivers that cover at least one of the subjects
+ * @param recordedGap read it with {@link Finding#gap}, which also decodes older runs
  */
 public record Basis(
         Optional<SkipReason> reason,
         Optional<String> exemption,
         List<String> subjects,
         List<String> details,
-        List<Waiver> waivers) {
+        List<Waiver> waivers,
+        DataGap recordedGap) {
 
-    public static final Basis NONE = new Basis(Optional.empty(), Optional.empty(), List.of(), List.of(), List.of());
+    public static final Basis NONE = new Basis(Optional.empty(), Optional.empty(), List.of(), List.of(), List.of(), DataGap.NONE);
 
     public Basis {
         subjects = List.copyOf(subjects);
@@ -29,16 +31,20 @@ public record Basis(
         waivers = List.copyOf(waivers);
     }
 
+    public Basis with(DataGap gap) {
+        return gap.equals(recordedGap) ? this : new Basis(reason, exemption, subjects, details, waivers, gap);
+    }
+
     /** The basis of a pass or a skip. */
     public static Basis of(Optional<SkipReason> reason, Optional<String> exemption) {
         return reason.isEmpty() && exemption.isEmpty()
                 ? NONE
-                : new Basis(reason, exemption, List.of(), List.of(), List.of());
+                : new Basis(reason, exemption, List.of(), List.of(), List.of(), DataGap.NONE);
     }
 
     /** The basis of a failure, or of a waived unknown result. */
     public static Basis of(List<String> subjects, List<String> details, List<Waiver> waivers) {
-        return new Basis(Optional.empty(), Optional.empty(), subjects, details, waivers);
+        return new Basis(Optional.empty(), Optional.empty(), subjects, details, waivers, DataGap.NONE);
     }
 
     /** The subjects that no waiver covers. */

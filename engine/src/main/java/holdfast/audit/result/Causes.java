@@ -127,11 +127,10 @@ public final class Causes {
                 .filter(host -> !read.contains(shortName(host)))
                 .toList();
         if (finding.status() == Finding.Status.UNKNOWN || finding.status() == Finding.Status.SKIP) {
-            // Only failures have identifying values.
-            List<String> words = List.of(finding.message().split("[^\\w/-]+", -1));
+            List<String> named = finding.gap().concerns();
             return absent.stream()
                     .filter(host ->
-                            words.contains(shortName(host)) && read.stream().noneMatch(words::contains))
+                            named.contains(shortName(host)) && read.stream().noneMatch(named::contains))
                     .findFirst();
         }
         if (finding.causes().equals(List.of(ABSENT_VOTES + absent.size()))) {
@@ -143,7 +142,8 @@ public final class Causes {
                 : Optional.of(absent.get(causes.indexOf(finding.causes().getFirst())));
     }
 
-    private static String shortName(String host) {
+    /** Returns a host name without its domain. */
+    public static String shortName(String host) {
         return host.replaceFirst("^([^.]*[A-Za-z][^.]*)\\..*", "$1");
     }
 

@@ -202,6 +202,10 @@ public record Finding(
         return basis().reason();
     }
 
+    public DataGap gap() {
+        return recorded.isPresent() ? recorded.get().recordedGap() : LegacyBasis.gap(this);
+    }
+
     public boolean has(SkipReason wanted) {
         return reason().orElse(null) == wanted;
     }

@@ -1,5 +1,6 @@
 package holdfast.audit.result;
 
+import java.util.regex.Matcher;
 import holdfast.audit.check.SkipReason;
 import holdfast.model.policy.Waiver;
 import java.util.List;
@@ -38,6 +39,8 @@ final class LegacyBasis {
                             + "|\\S+ is the only member"),
             start(SkipReason.PARTLY_CHECKED, "a container's disks|no software RAID or ZFS pool"));
 
+    private static final Pattern SUBSET = Pattern.compile("\\(checked on (\\d{1,9}) of (\\d{1,9}) members\\)$");
+
     private LegacyBasis() {}
 
     private static Map.Entry<SkipReason, Pattern> start(SkipReason reason, String regex) {
@@ -57,6 +60,17 @@ final class LegacyBasis {
             case SKIP ->
                 Basis.of(first(SKIPS, message).or(() -> Optional.of(SkipReason.NOT_APPLICABLE)), exemption(message));
         };
+    }
+
+    /** Any word of the message may be the name of a member. */
+    static DataGap gap(Finding finding) {
+        Matcher subset = SUBSET.matcher(finding.message());
+        boolean isPartial = subset.find();
+        return new DataGap(
+                finding.undetermined() && finding.message().contains("increase --time-factor"),
+                isPartial ? Integer.parseInt(subset.group(1)) : 0,
+                isPartial ? Integer.parseInt(subset.group(2)) : 0,
+                DataGap.words(finding.message()).toList());
     }
 
     private static Optional<SkipReason> first(List<Map.Entry<SkipReason, Pattern>> starts, String message) {

@@ -1,5 +1,8 @@
 package holdfast.audit.scan;
 
+import java.util.HashSet;
+import java.util.Set;
+import holdfast.audit.result.DataGap;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckDefinition;
 import holdfast.audit.check.ChecksVersion;
@@ -54,7 +57,7 @@ final class Findings {
     private final Map<FindingKey, Finding> plain = new ConcurrentHashMap<>();
 
     /** Everything that determines a finding other than a failure. */
-    private record FindingKey(Check<?> check, Verdict verdict, String suffix) {}
+    private record FindingKey(Check<?> check, Verdict verdict, String suffix, DataGap gap) {}
 
     /**
      * Creates a converter.
@@ -78,10 +81,11 @@ final class Findings {
     Finding of(Check<?> check, Verdict result, Predicate<Waiver> applies, Policy policy, List<ScannedNode> evaluated) {
         Verdict verdict = ChecksVersion.apply(check.definition(), result, policy);
         boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
+        DataGap gap = gap(check, verdict, evaluated);
         String suffix = (isCurrent ? "" : asOf(check, evaluated))
-                .concat(coverage(check, verdict, evaluated))
+                .concat(gap.isPartial() ? " (checked on %d of %d members)".formatted(gap.membersRead(), gap.membersTotal()) : "")
                 .concat(timeAdvice(verdict, evaluated));
-        FindingKey key = new FindingKey(check, verdict, suffix);
+        FindingKey key = new FindingKey(check, verdict, suffix, gap);
         return switch (verdict) {
             case Verdict.Pass pass -> plain(key, Finding.Status.PASS);
             case Verdict.NotApplicable skipped -> plain(key, Finding.Status.SKIP);
@@ -203,7 +207,7 @@ final class Findings {
                             default ->
                                 waiver.map(one -> Basis.of(List.of(Waiver.UNKNOWN), List.of(), List.of(one)))
                                         .orElse(Basis.NONE);
-                        }));
+                        }).map(basis -> basis.with(key.gap())));
     }
 
     private Finding plain(FindingKey key, Finding.Status status) {
@@ -234,19 +238,27 @@ final class Findings {
                 : "";
     }
 
-    /** For a cluster's pass or skip that is based on only some of its members. */
-    private static String coverage(Check<?> check, Verdict verdict, List<ScannedNode> evaluated) {
-        if (!(check instanceof Check.OfCluster<?>)
-                || !(verdict instanceof Verdict.Pass || verdict instanceof Verdict.NotApplicable)) {
-            return "";
+    /** A check passes on why it could not read something only as text, so that is classified here, once. */
+    private static DataGap gap(Check<?> check, Verdict verdict, List<ScannedNode> evaluated) {
+        boolean isUnknown = verdict instanceof Verdict.Unknown;
+        boolean timedOut = isUnknown
+                && (verdict.because().contains(TimeFactor.ADVICE) || !timeAdvice(verdict, evaluated).isEmpty());
+        DataGap ofTime = timedOut ? new DataGap(true, 0, 0, List.of()) : DataGap.NONE;
+        if (!(check instanceof Check.OfCluster<?>) || verdict instanceof Verdict.Fail) {
+            return ofTime;
         }
-        long read = evaluated.stream().filter(ScannedNode::wasRead).count();
-        long members = evaluated.stream()
-                .flatMap(node -> node.clustered().stream())
-                .flatMap(membership -> membership.memberNames().stream())
-                .distinct()
-                .count();
-        return read < members ? " (checked on %d of %d members)".formatted(read, members) : "";
+        int read = Math.toIntExact(evaluated.stream().filter(ScannedNode::wasRead).count());
+        Set<String> names = new HashSet<>();
+        evaluated.forEach(node -> node.clustered().ifPresent(membership -> names.addAll(membership.memberNames())));
+        int members = names.size();
+        if (read >= members) {
+            return ofTime;
+        }
+        evaluated.forEach(node -> names.add(Causes.shortName(node.name())));
+        List<String> concerns = verdict instanceof Verdict.Pass
+                ? List.of()
+                : DataGap.words(verdict.because()).filter(names::contains).distinct().toList();
+        return isUnknown ? new DataGap(timedOut, 0, 0, concerns) : new DataGap(false, read, members, concerns);
     }
 
     /** Returns the suffix with the time of the oldest cached output that the verdict is based on, if any. */

@@ -1,5 +1,6 @@
 package holdfast.output.report.json;
 
+import holdfast.audit.result.DataGap;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.AppliedChange;
@@ -336,7 +337,14 @@ public final class JsonReader {
                 finding.optional("exemption").map(Value::text),
                 optionalTexts(finding, "subjects"),
                 optionalTexts(finding, "details"),
-                finding.optional("waivedBy").isPresent() ? finding.list("waivedBy", JsonReader::waiver) : List.of());
+                finding.optional("waivedBy").isPresent() ? finding.list("waivedBy", JsonReader::waiver) : List.of(),
+                finding.optional("gap")
+                        .map(gap -> new DataGap(
+                                gap.at("timedOut").bool(),
+                                Math.toIntExact(gap.number("membersRead")),
+                                Math.toIntExact(gap.number("membersTotal")),
+                                gap.texts("concerns")))
+                        .orElse(DataGap.NONE));
     }
 
     private static List<String> optionalTexts(Value object, String field) {

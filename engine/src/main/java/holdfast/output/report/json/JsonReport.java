@@ -1,5 +1,6 @@
 package holdfast.output.report.json;
 
+import holdfast.audit.result.DataGap;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.drift.Drift;
@@ -326,6 +327,14 @@ public final class JsonReport {
         basis.exemption().ifPresent(exemption -> json.put("exemption", exemption));
         unlessEmpty(json, "subjects", basis.subjects());
         unlessEmpty(json, "details", basis.details());
+        DataGap gap = basis.recordedGap();
+        if (!gap.equals(DataGap.NONE)) {
+            JsonObject lacking = json.putObject("gap");
+            lacking.put("timedOut", gap.timedOut());
+            lacking.put("membersRead", gap.membersRead());
+            lacking.put("membersTotal", gap.membersTotal());
+            strings(lacking.putArray("concerns"), gap.concerns());
+        }
         if (!basis.waivers().isEmpty()) {
             JsonArray waivers = json.putArray("waivedBy");
             basis.waivers().forEach(one -> waiver(waivers.addObject(), one));

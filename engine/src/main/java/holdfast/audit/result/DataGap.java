@@ -1,0 +1,33 @@
+package holdfast.audit.result;
+
+import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import java.util.List;
+
+/**
+ * The data that a result other than a failure lacks.
+ *
+ * @param timedOut whether a time limit made the result unknown
+ * @param membersRead how many members a cluster's pass or skip is based on; 0 if all were read
+ * @param membersTotal the size of that cluster; 0 if all members were read
+ * @param concerns the members that an unknown or skipped result of a partly read cluster is about
+ */
+public record DataGap(boolean timedOut, int membersRead, int membersTotal, List<String> concerns) {
+
+    public static final DataGap NONE = new DataGap(false, 0, 0, List.of());
+
+    private static final Pattern SEPARATOR = Pattern.compile("[^\\w/-]+");
+
+    public DataGap {
+        concerns = List.copyOf(concerns);
+    }
+
+    public boolean isPartial() {
+        return membersRead < membersTotal;
+    }
+
+    /** Splits a text so that a short host name is one word. */
+    public static Stream<String> words(String text) {
+        return SEPARATOR.splitAsStream(text);
+    }
+}
