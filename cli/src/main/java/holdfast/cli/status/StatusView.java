@@ -1,5 +1,6 @@
 package holdfast.cli.status;
 
+import holdfast.audit.result.TrendPoint;
 import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -162,10 +163,11 @@ record StatusView(Terminal terminal, Status status) {
                 .filter(point -> point.counts().unreachable() == unread)
                 .map(point -> point.counts().of(Finding.Status.FAIL))
                 .toList();
+        int runs = status.trend().size();
         if (failures.size() > 1) {
             rows(
                     "trend",
-                    List.of("%s from %d to %s in %d recent scans and fixes"
+                    List.of("%s from %d to %s in the last %s%s"
                             .formatted(
                                     Sparkline.of(
                                             failures.stream()
@@ -176,7 +178,8 @@ record StatusView(Terminal terminal, Status status) {
                                             terminal.unicode()),
                                     failures.getFirst(),
                                     Plural.count(failures.getLast(), "failure"),
-                                    failures.size())));
+                                    TrendPoint.count(runs, status.trend().stream().filter(TrendPoint::isFix).count()),
+                                    runs == failures.size() ? "" : " (%d incomplete, not shown)".formatted(runs - failures.size()))));
         }
     }
 

@@ -362,4 +362,19 @@ final class ReportEvidenceTest {
         assertThat(section("conclusion")).contains("undo on " + date(1));
         assertThat(section("decisions")).contains("CHG-8");
     }
+
+    @Test
+    void everyCommandCountsScansApartFromFixes() {
+        replay.run("scan");
+        assertThat(replay.run("fix", "--yes").code()).isZero();
+        replay.run("scan");
+        String page = replay.down("pve3").run("scan", "--format", "html").out();
+
+        assertThat(page).contains("The last 3 scans in this series");
+        assertThat(on(0).run("history").out()).contains(": 3 scans, ");
+        assertThat(on(0).run("status").out().replaceAll("\\s+", " "))
+                .contains("3 scans and 1 fix run (1 incomplete, not shown)");
+        Invocation archive = export(0, "--from", date(0), "--to", date(0));
+        assertThat(archive.out() + archive.err()).contains("3 scans and 1 fix run");
+    }
 }

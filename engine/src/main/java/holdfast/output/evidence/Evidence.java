@@ -1,5 +1,6 @@
 package holdfast.output.evidence;
 
+import holdfast.audit.result.TrendPoint;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Plural;
 import holdfast.operation.journal.Entry;
@@ -274,10 +275,9 @@ public final class Evidence {
         long fixes = fleet.scans.stream()
                 .filter(scan -> scan.command().equals("fix"))
                 .count();
-        return "%s%s of %s on %d of %s, with %s"
+        return "%s of %s on %d of %s, with %s"
                 .formatted(
-                        Plural.count(fleet.scans.size() - fixes, "scan"),
-                        fixes == 0 ? "" : " and " + Plural.count(fixes, "fix run"),
+                        TrendPoint.count(fleet.scans.size(), fixes),
                         Plural.count(fleet.nodes.size(), "node"),
                         count(Day.COMPLETE) + count(Day.PARTIAL),
                         Plural.count(period.days(), "day"),

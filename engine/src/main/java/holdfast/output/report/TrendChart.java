@@ -44,7 +44,7 @@ final class TrendChart {
                         "<section id=\"trend\" aria-labelledby=\"trend-h\">\n<h2 id=\"trend-h\" tabindex=\"-1\">Trend</h2>\n<p>")
                 .text(Html.format(
                         "The last %s in this series. The table lists the exact values.",
-                        HtmlReport.count(points.size(), "run")))
+                        HtmlReport.count(points.size(), "scan")))
                 .raw("</p>\n<div class=\"charts\">");
         double maxFailures = points.stream()
                 .mapToInt(point -> point.counts().beforeWaivers())
