@@ -193,4 +193,24 @@ final class LaunchedTest extends OwnState {
             assertThat(ended.code()).isEqualTo(2);
         }
     }
+
+    @Test
+    void unreadableGlobalKnownHostsIsSkippedAndTrustsNothing() throws IOException, InterruptedException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            copyClientFiles(cluster);
+            Path global = Files.copy(cluster.directory().resolve("known_hosts"), directory.resolve("global"));
+            Files.setPosixFilePermissions(global, PosixFilePermissions.fromString("---------"));
+            Path config = directory.resolve("ssh_config");
+            Files.writeString(config, "GlobalKnownHostsFile " + global + "\n" + Files.readString(config));
+            String[] scan = "scan -i fleet.yml -F ssh_config --private-key key --checks time.synchronized".split(" ", -1);
+
+            Launched known = launch("", scan);
+            assertThat(known.code()).as(known.output()).isZero();
+
+            Files.writeString(config, "UserKnownHostsFile /dev/null\n" + Files.readString(config));
+            Launched unknown = launch("", scan);
+            assertThat(unknown.code()).as(unknown.output()).isEqualTo(3);
+            assertThat(unknown.output()).contains("host key");
+        }
+    }
 }

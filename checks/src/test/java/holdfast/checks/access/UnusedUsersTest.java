@@ -140,4 +140,11 @@ final class UnusedUsersTest {
                 .passes("used or created");
         bench(new UnusedUsers(), withHistory(100, Map.of(), Map.of()).source()).passes("used or created");
     }
+
+    @Test
+    void zeroDaysIsAnExemptedPass() {
+        bench(new UnusedUsers(), compliant().log(log("alice@pve", "carol@pve")).source())
+                .under("access: { unused_days: 0 }")
+                .passes("exempted by policy (access.unused_days: 0)");
+    }
 }

@@ -193,8 +193,11 @@ final class FromNodesTest {
     void grantIsListedAndRevoked() throws IOException {
         SimulatedNode node = start(1);
         // A simulated node answers every call with status 200, which fails the verification.
-        as("ann", 5, "access grant olga.operator@pve PVEVMAdmin /vms --for 2h --why INC-1 --yes");
+        as("ann", 5, "access grant olga.operator@pve PVEVMAdmin /vms --for 2h --why INC#1/a --yes");
 
+        // Only the machine that made the grant has the reason as it was typed.
+        assertThat(as("ann", 0, "access grants").out()).contains("PVEVMAdmin: INC#1/a");
+        assertThat(as("bob", 0, "access grants").out()).contains("PVEVMAdmin-INC-1-a");
         JsonNode grant = as("bob", 0, "access grants --format json").json().at("/grants/0");
         assertThat(grant.at("/users/0").asString()).isEqualTo("olga.operator@pve");
         Program ann = Program.in(directory.resolve("ann"));
@@ -206,7 +209,7 @@ final class FromNodesTest {
         assertThat(ann.run("status", "--format", "json").json().at("/grants/0/id"))
                 .isEqualTo(grant.get("id"));
         as("ann", 0, "scan --checks time.skew");
-        assertThat(changes(ann)).containsPattern("\"INC-1\".*granted PVEVMAdmin on /vms to olga.operator@pve until ");
+        assertThat(changes(ann)).containsPattern("\"INC#1/a\".*granted PVEVMAdmin on /vms to olga.operator@pve until ");
         String revoke = "access revoke %s --yes".formatted(grant.get("id").asString());
         as("bob", 0, revoke);
 
