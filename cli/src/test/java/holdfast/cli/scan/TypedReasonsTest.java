@@ -172,7 +172,7 @@ final class TypedReasonsTest {
     void timeoutsAndAbsentMembersNeedTheMessageOnlyInOlderRuns(boolean isOlder) throws Exception {
         JsonNode report = Replay.of(Replay.PVE9, directory)
                 .down("pve3")
-                .section("time.state", "units", "timed out")
+                .edit("pve2", "time.state", output -> output.replace("#: units\n", "#: units\nthe query of the units timed out\n"))
                 .run("scan", "--format", "json")
                 .json();
         Run older = read(report, finding -> finding.remove(List.of("reason", "gap")));
