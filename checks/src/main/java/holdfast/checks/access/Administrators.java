@@ -139,7 +139,7 @@ public final class Administrators implements AccessCheck {
             narrow(access, simulation, list, subject)
                     .ifPresent(why -> blockers.add(
                             why,
-                            "add %1$s to access.administrators, or define its permissions in the access list (access.lists in your policy file): acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
+                            "add %1$s to access.administrators, or define its permissions in the access list: acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
                                     .formatted(Clean.line(subject.toString()))));
         }
         if (!blockers.isEmpty()) {

@@ -317,7 +317,7 @@ public final class DestructiveReach implements AccessCheck {
                             : Optional.of("%s is not in the access list".formatted(subject)))
                     .ifPresent(why -> blockers.add(
                             why,
-                            "define the permissions of %1$s in the access list (access.lists in your policy file): acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
+                            "define the permissions of %1$s in the access list: acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
                                     .formatted(Clean.line(subject.toString()))));
         }
         // Members of an affected group get their individual entries from the list.
@@ -342,7 +342,7 @@ public final class DestructiveReach implements AccessCheck {
             if (access.isListed(one, policy) && losesGuests(access, after, one, guests)) {
                 blockers.add(
                         "approved administrator %s would lose permissions on guests".formatted(one),
-                        "grant the permissions in the access list (access.lists in your policy file): acl: [{ path: /vms, subject: '%s', role: ROLE }]"
+                        "grant the permissions in the access list: acl: [{ path: /vms, subject: '%s', role: ROLE }]"
                                 .formatted(Clean.line(one.toString())));
             }
         }
@@ -484,7 +484,7 @@ public final class DestructiveReach implements AccessCheck {
                 .map(subject -> PveumAdvice.quote(subject.toString()))
                 .toList();
         return users.isEmpty()
-                ? "or, if this is intended, set the token's scope in the access list (access.lists in your policy file): tokens: [{ id: %s, scope: [PATH] }]"
+                ? "or, if this is intended, set the token's scope in the access list: tokens: [{ id: %s, scope: [PATH] }]"
                         .formatted(PveumAdvice.quote(excess.subjects().get(0).toString()))
                 : "or, if this is intended, approve the account in the policy: access: { administrators: [%s] }"
                         .formatted(String.join(", ", users));

@@ -137,7 +137,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
     }
 
     private static String accessListAdvice(Token token) {
-        return "define the token's permissions in the access list (access.lists in your policy file, see docs/guides/access-and-tokens.md), on the narrowest path: tokens: [{ id: '%1$s', privilege_separation: true }], acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
+        return "define the token's permissions in the access list, on the narrowest path: tokens: [{ id: '%1$s', privilege_separation: true }], acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
                 .formatted(Clean.line(token.id()));
     }
 

@@ -234,6 +234,6 @@ public final class TokenSources implements AccessCheck {
                 "review the token's activity: holdfast token trace " + PveumAdvice.quote(token.id()),
                 "if the use was unauthorized, revoke the token: holdfast token revoke %s --watch 10m"
                         .formatted(PveumAdvice.quote(token.id())),
-                "if the use is legitimate, add the networks to the token's 'from' field in the access list (access.lists in your policy file)");
+                "if the use is legitimate, add the networks to the token's 'from' field in the access list");
     }
 }

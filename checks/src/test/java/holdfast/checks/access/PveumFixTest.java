@@ -574,7 +574,7 @@ final class PveumFixTest {
     void refusedFixIsNotOfferedAsAdvice() {
         bench(new TokenPrivilegeSeparation(), with("token:root@pam!run:0:0::\n").source())
                 .refusesToFix("would make the token an administrator")
-                .advising("define the token's permissions in the access list (access.lists in your policy file, see docs/guides/access-and-tokens.md)")
+                .advising("define the token's permissions in the access list")
                 .notAdvising("Administrator")
                 .notAdvising("--privsep");
         bench(
