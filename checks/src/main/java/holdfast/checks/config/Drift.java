@@ -179,7 +179,8 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                 .evidence(evidence)
                 .advice(
                         "show the diff: holdfast scan --checks config.drift -v",
-                        "revert the changes, or repeat your usual scan and approve it: holdfast approve last --why 'changes reviewed'");
+                        "revert the changes; or, to accept them, first repeat your usual scan: holdfast scan",
+"then approve that scan: holdfast approve last --why 'changes reviewed'");
     }
 
     private static String name(String item) {

@@ -77,7 +77,7 @@ public final class PolicyOptions {
         if (!profile.equals("baseline") && !profile.equals("enhanced")) {
             throw new UsageError("--profile must be baseline or enhanced, not '%s'".formatted(profile));
         }
-        networks.forEach(network -> network("--admin-network: ", network));
+        networks = networks.stream().map(network -> network("--admin-network: ", network)).toList();
         breakGlass.forEach(user -> user("--break-glass: ", user));
         if (adminUser != null) {
             Prompts.unlessNone(adminUser, name -> administrator("--admin-user: ", name));
@@ -281,13 +281,10 @@ public final class PolicyOptions {
     }
 
     private static String network(String option, String text) {
-        if (!text.contains("/") || Cidr.parse(text).isEmpty()) {
-            throw new UsageError(
-                    "%s'%s' is not a valid network; use CIDR notation, such as 203.0.113.0/24 or 203.0.113.7/32"
-                            .formatted(option, text));
-        }
-        return text;
-    }
+Cidr network = Cidr.parse(text).orElseThrow(() -> new UsageError(
+"%s'%s' is not a valid network or address, such as 203.0.113.0/24 or 203.0.113.7".formatted(option, text)));
+return text.contains("/") ? text : text + "/" + network.prefix();
+}
 
     private static BackupTarget target(String option, String text) {
         return BackupTarget.parse(text)

@@ -1,5 +1,9 @@
 package holdfast.cli.maintain;
 
+import holdfast.operation.maintenance.Remark;
+import holdfast.base.text.Plural;
+
+import java.util.function.Predicate;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.operation.maintenance.NodeOutcome;
@@ -51,8 +55,14 @@ final class MaintainNotifier {
                 Notification.Change.ENDED,
                 new Condition.Scope("run", run),
                 Topic.DRIFT,
-                MaintainView.totals(outcomes));
+                MaintainView.totals(outcomes) + named("rebooted", outcomes, NodeOutcome::rebooted)
++ named("reboot needed", outcomes, outcome -> !outcome.remarks().getOrDefault(Remark.REBOOT_NEEDED, List.of()).isEmpty()));
     }
+
+private static String named(String label, List<NodeOutcome> outcomes, Predicate<NodeOutcome> applies) {
+List<String> nodes = outcomes.stream().filter(applies).map(outcome -> outcome.node().name()).toList();
+return nodes.isEmpty() ? "" : "; %s: %s".formatted(label, Plural.list(nodes, 5));
+}
 
     boolean hasFailed() {
         return failed;

@@ -142,7 +142,7 @@ record Status(
                 .flatMap(last -> last.waivers().stream())
                 .filter(review -> review.state() != WaiverReview.State.UNNEEDED)
                 .map(WaiverReview::waiver)
-                .filter(waiver -> waiver.expiredOn(today().plusDays(SOON_DAYS)))
+                .filter(waiver -> !waiver.expires().isAfter(today().plusDays(SOON_DAYS)))
                 .sorted(Comparator.comparing(Waiver::expires))
                 .toList();
     }

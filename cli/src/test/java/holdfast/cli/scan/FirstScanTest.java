@@ -21,7 +21,7 @@ final class FirstScanTest {
     private Path directory;
 
     @Test
-    void findingsAboutOneTokenAreShownTogether() {
+    void findingsAboutOneTokenAreShownTogether() throws IOException {
         Replay cluster = Replay.of(Replay.PVE9, directory);
         Stream.of("pve1", "pve2", "pve3")
                 .forEach(node -> cluster.edit(
@@ -46,6 +46,10 @@ final class FirstScanTest {
         assertThat(cluster.run("scan", "--checks", "access.token-privilege-separation")
                         .out())
                 .contains("access.lists", "docs/guides/access-and-tokens.md");
+
+Path policy = Files.writeString(directory.resolve("waivers.yml"), "profile: baseline\n");
+cluster.run("waive", "access.token-ownership", "--subject", "ci@pve!deploy", "--until", "2099-01-01", "--why", "CI", "--policy", policy.toString());
+assertThat(cluster.run("scan", "--checks", checks, "--policy", policy.toString()).out()).contains("not covered by the waiver");
     }
 
     @Test
