@@ -44,7 +44,7 @@ return Probe.command(
                         "mount the storage, or set backup.to in the policy to another disk or machine"));
             case "missing" ->
                 Optional.of(Remedy.refused(
-                        "the parent directory of %s does not exist or does not respond".formatted(directory),
+                        "the parent directory of %s does not exist".formatted(directory),
                         "bring the storage online, or correct backup.to in the policy"));
             default -> Optional.empty();
         };

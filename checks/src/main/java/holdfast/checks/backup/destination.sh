@@ -12,10 +12,12 @@ disks() {
 
 # The final dot triggers an automount.
 at=$1/.
-bounded test -d "$at" || at=$(dirname "$1")/.
-if ! device=$(bounded stat -c %d "$at"); then
-    echo missing
-elif [ "$device" = "$(stat -c %d "$database")" ] || { disks "$database"; disks "$at"; } | sort | uniq -d | grep -q .; then
+# After a timeout, the state is unknown.
+bounded test -d "$at"
+case $? in 0) ;; 1) at=$(dirname "$1")/. ;; *) exit 1 ;; esac
+device=$(bounded stat -c %d "$at")
+case $? in 0) ;; 1) echo missing && exit ;; *) exit 1 ;; esac
+if [ "$device" = "$(stat -c %d "$database")" ] || { disks "$database"; disks "$at"; } | sort | uniq -d | grep -q .; then
     echo system-disk
 else
     echo usable

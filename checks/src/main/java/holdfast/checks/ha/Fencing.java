@@ -107,7 +107,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                 .map(View::status)
                 .max(Comparator.comparingLong(one -> one.ha().timestamp()))
                 .orElseThrow();
-        // A stopped service also leaves the watchdog unarmed and its member unavailable as a target.
+        // A stopped service can cause the later faults, so the message names only that service.
         return Stream.concat(Faults.all(List.of(open(views), inactive(status, views))).stream(),
  Faults.all(List.of(armed(views), unrecoverable(views, status.ha()))).stream()).reduce(FaultId::withFurther)
                 .or(() -> Optional.of(status.unrecognized())

@@ -232,7 +232,8 @@ faults.add(disconnected(state, target, policy));
                                     .toArray(String[]::new)));
         }
         sending.ifPresent(row -> faults.add(evaluateSender(row, state, policy)));
-        return faults.stream().reduce(FaultId::withFurther).orElseThrow();
+state.gap().map(Forwarding::lost).ifPresent(faults::add);
+        return faults.stream().distinct().reduce(FaultId::withFurther).orElseThrow();
     }
 
     private static Verdict disconnected(State state, String target, Policy policy) {
@@ -263,8 +264,7 @@ faults.add(disconnected(state, target, policy));
             return unknown("it is unknown whether %s starts at boot", unit);
         }
         if (sending.contains("disabled")) {
-            Verdict disabled = fixable(fail("%s does not start at boot", unit).comparedOn("disabled", unit), state, policy);
-return state.gap().map(gap -> FaultId.withFurther(disabled, lost(gap))).orElse(disabled);
+            return fixable(fail("%s does not start at boot", unit).comparedOn("disabled", unit), state, policy);
         }
         String peer = sending.getFirst();
         boolean byUdp = isUdp(policy) && state.rows().has("drop-in");

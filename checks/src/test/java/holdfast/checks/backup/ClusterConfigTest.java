@@ -242,6 +242,8 @@ withDestination(node, root + "/nas/backups").refusesToFix("does not exist");
 withDestination(node, "/dev/shm").fixedBy(steps -> assertThat(steps.changes()).isNotEmpty());
 node.program("findmnt", "echo zfs rpool/data").program("zpool", "echo /dev/sda3").program("lsblk", "echo sda disk");
 withDestination(node, "/dev/shm").refusesToFix("is on the system disk");
+node.program("timeout", "exit 124");
+withDestination(node, "/dev/shm").fixedBy(steps -> assertThat(steps.changes()).isNotEmpty());
 }
 
 private static CheckBench withDestination(ScriptNode node, String directory) {
