@@ -1,5 +1,9 @@
 package holdfast.cli;
 
+import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.DirectoryStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.console.Operator;
@@ -115,6 +119,7 @@ final class OperationRecordsTest {
 
     /** Each way is a further option and the answers to the prompts. */
     private void record(String command, List<List<String>> ways) throws IOException {
+        cluster.withoutTcpDelays();
         for (List<String> way : ways) {
             Invocation run = run(command + way.getFirst(), way.subList(1, way.size()));
             record.append("$ %s%s\n%s--- standard error\n%s--- exit code %d\n"
@@ -138,7 +143,9 @@ final class OperationRecordsTest {
     /** Signals a separate process once its journal has the text. The step that it has reached by then varies. */
     private void interrupt(String command, String text) throws IOException, InterruptedException {
         newEntries();
-        cluster.node(1).fault(new Fault.Slow(Duration.ofMillis(500)));
+        Set<Path> earlier = Set.copyOf(journals);
+        // The delay lets the signal arrive before the operation ends.
+        cluster.node(1).fault(new Fault.When(() -> isJournaled(text, earlier), new Fault.Slow(Duration.ofMillis(500))));
         OrdinaryUser.giveClientFiles(cluster);
         String signal = """
                 : >before
@@ -156,6 +163,25 @@ final class OperationRecordsTest {
                 .filter(entry -> entry.path("type").asString().matches("started|finished|ended"))
                 .forEach(entry -> record.append(outline(entry).replaceFirst(" (refused|rolled-back)$", "") + "\n"));
         record.append('\n');
+    }
+
+    private boolean isJournaled(String text, Set<Path> earlier) {
+        try (DirectoryStream<Path> runs = Files.newDirectoryStream(directory.resolve("state/runs"))) {
+            for (Path run : runs) {
+                Path journal = run.resolve("journal.jsonl");
+                // Latin-1 also decodes a partly written line.
+                if (!earlier.contains(journal)
+                        && Files.exists(journal)
+                        && Files.readString(journal, StandardCharsets.ISO_8859_1).contains(text)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (NoSuchFileException e) {
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private String[] words(String command) {

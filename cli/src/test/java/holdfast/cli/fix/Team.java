@@ -31,7 +31,7 @@ final class Team implements AutoCloseable {
 
     Team(int size) throws IOException {
         TokenNodes.assumePerl();
-        cluster = TokenNodes.start(size);
+        cluster = TokenNodes.start(size).withoutTcpDelays();
         cluster.share("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
         first = new Operator("first");
         second = new Operator("second");
@@ -134,7 +134,8 @@ final class Team implements AutoCloseable {
         }
 
         Result undo(String run, String... more) {
-            return run("undo --yes " + run + " " + String.join(" ", more));
+            // An undo waits for daemons that simulated nodes do not have: 13 s, or a third of the timeout if that is less.
+            return run("undo --yes --confirm-timeout 21 " + run + " " + String.join(" ", more));
         }
 
         Result offboard(String person) {

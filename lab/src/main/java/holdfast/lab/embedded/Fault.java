@@ -1,6 +1,7 @@
 package holdfast.lab.embedded;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /** A connection or command fault of an embedded node, independent of the contents of its files. */
 public sealed interface Fault {
@@ -56,4 +57,7 @@ public sealed interface Fault {
      * @param file the path on the node; {@code *} matches any part of one name
      */
     record While(String file, Fault fault) implements Fault {}
+
+    /** Applies another fault only while a condition holds. The node evaluates it for each login and command. */
+    record When(BooleanSupplier condition, Fault fault) implements Fault {}
 }

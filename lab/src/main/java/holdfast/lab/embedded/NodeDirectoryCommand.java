@@ -137,6 +137,7 @@ final class NodeDirectoryCommand implements Command {
                 case Fault.CutOff cut -> {}
                 case Fault.ExitStatus exit -> {}
                 case Fault.While(var file, var other) -> {}
+                case Fault.When conditional -> {}
             }
         }
         Process child = process(channel.getSession().getUsername());

@@ -488,4 +488,11 @@ public final class SimulatedCluster implements AutoCloseable {
             // As above.
         }
     }
+
+    /** Saves at least 40 ms per command. This regroups packets, so it does not suit a test that counts round trips. */
+    public SimulatedCluster withoutTcpDelays() {
+        nodes().forEach(SimulatedNode::disableTcpDelays);
+        return this;
+    }
+
 }

@@ -64,6 +64,7 @@ public final class SimulatedNode implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile boolean recording;
     private volatile boolean filesHang;
+    private volatile boolean noDelay;
     private @Nullable SimulatedApi api;
 
     /** A command line and the time it was received. */
@@ -156,6 +157,7 @@ public final class SimulatedNode implements AutoCloseable {
         server.setHost("127.0.0.1");
         server.setPort(0);
         server.setNioWorkers(1);
+        server.setSessionFactory(new NoDelaySessions(server, () -> node.noDelay));
         KeyPair other = newKey();
         server.setKeyPairProvider(
                 (KeyPairProvider) session -> List.of(node.has(Fault.OtherHostKey.class) ? other : hostKey));
@@ -323,6 +325,9 @@ public final class SimulatedNode implements AutoCloseable {
     }
 
     private Stream<Fault> active(Fault fault) {
+        if (fault instanceof Fault.When when) {
+            return when.condition().getAsBoolean() ? active(when.fault()) : Stream.empty();
+        }
         return fault instanceof Fault.While(var file, var other)
                 ? tree.matching(file).isEmpty() ? Stream.empty() : active(other)
                 : Stream.of(fault);
@@ -477,6 +482,10 @@ public final class SimulatedNode implements AutoCloseable {
     public SimulatedNode fault(Fault fault) {
         faults.add(fault);
         return this;
+    }
+
+    void disableTcpDelays() {
+        noDelay = true;
     }
 
     /** Clears all faults. */
