@@ -202,7 +202,8 @@ final class LaunchedTest extends OwnState {
             Files.setPosixFilePermissions(global, PosixFilePermissions.fromString("---------"));
             Path config = directory.resolve("ssh_config");
             Files.writeString(config, "GlobalKnownHostsFile " + global + "\n" + Files.readString(config));
-            String[] scan = "scan -i fleet.yml -F ssh_config --private-key key --checks time.synchronized".split(" ", -1);
+            String[] scan =
+                    "scan -i fleet.yml -F ssh_config --private-key key --checks time.synchronized".split(" ", -1);
 
             Launched known = launch("", scan);
             assertThat(known.code()).as(known.output()).isZero();

@@ -1,9 +1,5 @@
 package holdfast.cli;
 
-import java.nio.charset.StandardCharsets;
-import java.io.UncheckedIOException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.DirectoryStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.console.Operator;
@@ -11,7 +7,11 @@ import holdfast.cli.token.TokenNodes;
 import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -172,7 +172,8 @@ final class OperationRecordsTest {
                 // Latin-1 also decodes a partly written line.
                 if (!earlier.contains(journal)
                         && Files.exists(journal)
-                        && Files.readString(journal, StandardCharsets.ISO_8859_1).contains(text)) {
+                        && Files.readString(journal, StandardCharsets.ISO_8859_1)
+                                .contains(text)) {
                     return true;
                 }
             }

@@ -1,6 +1,5 @@
 package holdfast.testkit;
 
-import holdfast.audit.result.Subjects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -8,6 +7,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.audit.result.Subjects;
 import holdfast.base.problem.Problems;
 import holdfast.base.template.Templates;
 import holdfast.base.yaml.Yaml;
@@ -162,7 +162,9 @@ public final class CheckBench {
 
     /** Asserts the faults that a waiver must name to cover this failure. */
     public CheckBench withSubjects(String... subjects) {
-        assertThat(Subjects.of(check.id(), ((Verdict.Fail) evaluated()).identity()).faults()).containsExactlyInAnyOrder(subjects);
+        assertThat(Subjects.of(check.id(), ((Verdict.Fail) evaluated()).identity())
+                        .faults())
+                .containsExactlyInAnyOrder(subjects);
         return this;
     }
 

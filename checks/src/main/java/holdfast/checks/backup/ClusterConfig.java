@@ -55,8 +55,15 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 Probe.both(ConfigBackups.PROBE, new Probe.Now(), Map::entry),
-                Probe.both(Probe.both(Script.PROBE, PmxcfsLog.PROBE, Source::new), Destination.refusal(policy.backup()), Map::entry),
-                (read, ends) -> new Facts(read.getKey(), read.getValue(), ends.getKey(), ends.getValue().orElse(Optional.empty())));
+                Probe.both(
+                        Probe.both(Script.PROBE, PmxcfsLog.PROBE, Source::new),
+                        Destination.refusal(policy.backup()),
+                        Map::entry),
+                (read, ends) -> new Facts(
+                        read.getKey(),
+                        read.getValue(),
+                        ends.getKey(),
+                        ends.getValue().orElse(Optional.empty())));
     }
 
     @Override
@@ -78,7 +85,10 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                     .remedy(new Remedy.Refused(
                             "pve-cluster must be restarted first", PmxcfsLog.RESTART, Optional.empty())));
         }
-        faults.add(facts.copies().last().map(last -> withBackup(facts, policy, last)).orElseGet(() -> withoutBackup(facts, policy)));
+        faults.add(facts.copies()
+                .last()
+                .map(last -> withBackup(facts, policy, last))
+                .orElseGet(() -> withoutBackup(facts, policy)));
         return faults.stream().reduce(FaultId::withFurther).orElseThrow();
     }
 
@@ -154,10 +164,12 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                     facts,
                     policy));
         }
-        return faults.stream().reduce(FaultId::withFurther).orElseGet(() -> pass("configuration backed up to %s, %s ago", where, ageText)
-                .evidence(
-                        "the timer is enabled, and the last backup went to " + where,
-                        "systemctl status holdfast-backup.timer holdfast-backup.service"));
+        return faults.stream()
+                .reduce(FaultId::withFurther)
+                .orElseGet(() -> pass("configuration backed up to %s, %s ago", where, ageText)
+                        .evidence(
+                                "the timer is enabled, and the last backup went to " + where,
+                                "systemctl status holdfast-backup.timer holdfast-backup.service"));
     }
 
     private static Verdict withoutBackup(Facts facts, Policy policy) {
@@ -244,11 +256,12 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                         .formatted(Plural.count(policy.backup().maxHours(), "hour")))
                 .actual(actual)
                 .evidence(evidence)
-                .remedy(facts.refusal().orElseGet(() -> DailyBackup.remedy(
-                        policy.backup(),
-                        facts.copies()
-                                .last()
-                                .map(ConfigBackups.ConfigBackup::to)
-                                .orElse(""))));
+                .remedy(facts.refusal()
+                        .orElseGet(() -> DailyBackup.remedy(
+                                policy.backup(),
+                                facts.copies()
+                                        .last()
+                                        .map(ConfigBackups.ConfigBackup::to)
+                                        .orElse(""))));
     }
 }

@@ -1,13 +1,12 @@
 package holdfast.checks.backup;
 
-import holdfast.remote.remedy.Remedy;
 import holdfast.base.text.BackupTarget;
-import holdfast.model.policy.Policy;
 import holdfast.base.text.Shell;
-import holdfast.remote.probe.Reading;
+import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
-
+import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,13 +27,13 @@ final class Destination {
                 .orElseGet(() -> new Probe.Several<>(List.of(), source -> Optional.empty())));
     }
 
-static Probe<Optional<Remedy>> probe(String directory) {
-return Probe.command(
-                        "backup.destination",
-                        "set -- " + Shell.quote(directory) + "\n" + SCRIPT,
-                        Duration.ofSeconds(25),
-                        output -> refusal(directory, output.stdout().strip()));
-}
+    static Probe<Optional<Remedy>> probe(String directory) {
+        return Probe.command(
+                "backup.destination",
+                "set -- " + Shell.quote(directory) + "\n" + SCRIPT,
+                Duration.ofSeconds(25),
+                output -> refusal(directory, output.stdout().strip()));
+    }
 
     private static Optional<Remedy> refusal(String directory, String state) {
         return switch (state) {

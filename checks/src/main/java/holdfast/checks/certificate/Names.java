@@ -1,12 +1,12 @@
 package holdfast.checks.certificate;
 
-import holdfast.audit.check.FaultId;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -91,8 +91,10 @@ public final class Names implements Check.OfNode<Names.Facts> {
                         .sent()
                         .leadsTo(one -> policy.certificates().caFile().trusts(one, facts.now()));
         Verdict validity = validity(facts, port, served);
-        return !missing.isEmpty() || (chainIncomplete && facts.files().authority().isKnown())
-            ? FaultId.withFurther(failed(facts, port, missing, chainIncomplete), validity) : validity;
+        return !missing.isEmpty()
+                        || (chainIncomplete && facts.files().authority().isKnown())
+                ? FaultId.withFurther(failed(facts, port, missing, chainIncomplete), validity)
+                : validity;
     }
 
     private static Verdict validity(Facts facts, int port, Certificate served) {

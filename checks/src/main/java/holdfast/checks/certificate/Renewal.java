@@ -75,19 +75,19 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                             "the timer is part of the pve-manager package, whose installation is damaged",
                             "apt install --reinstall pve-manager"));
         }
-return fail(
-                            "pve-daily-update.timer is %s and %s, so nothing renews the certificate%s",
-                            timer.active(),
-                            timer.unitFile(),
-                            current(facts)
-                                    .map(one -> ", which has %s left".formatted(Plural.count(days(one, facts), "day")))
-                                    .orElse(""))
-                    .comparedOn("timer-state", timer.active(), timer.unitFile())
-                    .comparedOn("issuer", issuer(facts))
-                    .expected("active and enabled")
-                    .actual(timer.active() + " and " + timer.unitFile())
-                    .evidence(evidence(facts, orders))
-                    .remedy(Remedy.steps(timer.start(START)));
+        return fail(
+                        "pve-daily-update.timer is %s and %s, so nothing renews the certificate%s",
+                        timer.active(),
+                        timer.unitFile(),
+                        current(facts)
+                                .map(one -> ", which has %s left".formatted(Plural.count(days(one, facts), "day")))
+                                .orElse(""))
+                .comparedOn("timer-state", timer.active(), timer.unitFile())
+                .comparedOn("issuer", issuer(facts))
+                .expected("active and enabled")
+                .actual(timer.active() + " and " + timer.unitFile())
+                .evidence(evidence(facts, orders))
+                .remedy(Remedy.steps(timer.start(START)));
     }
 
     private static Verdict certificate(Facts facts, AcmeOrders orders) {

@@ -1,6 +1,5 @@
 package holdfast.checks.cluster;
 
-import java.util.stream.Stream;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checks that every member counts all configured votes, including the QDevice's, and that the expected votes were not
@@ -48,7 +48,10 @@ public final class Votes implements Check.OfCluster<MemberState> {
     public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
         ClusterState cluster = Views.of(members);
         return Views.noResponse(cluster)
-                .or(() -> Stream.concat(lowered(cluster).stream(), Faults.all(List.of(missing(cluster), overridden(cluster))).stream()).reduce(FaultId::withFurther))
+                .or(() -> Stream.concat(
+                                lowered(cluster).stream(),
+                                Faults.all(List.of(missing(cluster), overridden(cluster))).stream())
+                        .reduce(FaultId::withFurther))
                 .or(() -> Views.unreachable(cluster))
                 .or(() -> Views.configUnread(cluster))
                 .orElseGet(() -> {

@@ -180,7 +180,7 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                 .advice(
                         "show the diff: holdfast scan --checks config.drift -v",
                         "revert the changes; or, to accept them, first repeat your usual scan: holdfast scan",
-"then approve that scan: holdfast approve last --why 'changes reviewed'");
+                        "then approve that scan: holdfast approve last --why 'changes reviewed'");
     }
 
     private static String name(String item) {

@@ -416,7 +416,8 @@ final class EnableFirewall {
     private static void refuseOpen(List<String> rules) throws Refusal {
         if (!rules.isEmpty()) {
             throw new Refusal(
-                    "a rule accepts traffic from any address, and holdfast cannot determine which clients need it: " + rules.getFirst(),
+                    "a rule accepts traffic from any address, and holdfast cannot determine which clients need it: "
+                            + rules.getFirst(),
                     "find the rule: grep -rn 'IN ACCEPT' /etc/pve/firewall/cluster.fw /etc/pve/local/host.fw",
                     "add a -source or -dport to the rule, or remove it, under Firewall for the datacenter or the node");
         }

@@ -329,7 +329,9 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     Optional.of(unknown("the nftables rules could not be read: %s", why));
                 case Reading.Known<ProxmoxChains>(var table) ->
                     table.hooked()
-                            ? table.open().stream().map(rule -> open("nftables", rule, evidence)).reduce(FaultId::withFurther)
+                            ? table.open().stream()
+                                    .map(rule -> open("nftables", rule, evidence))
+                                    .reduce(FaultId::withFurther)
                             : Optional.of(
                                     fail("the firewall is enabled, but the nftables table inet proxmox-firewall is not loaded")
                                             .comparedOn("table-missing")
@@ -363,8 +365,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 Optional.of(unknown("the %s rules could not be read: %s", family, why));
             case Reading.Known<ProxmoxChains>(var kernel) -> {
                 List<Verdict> faults = new ArrayList<>();
-for (String rule : kernel.hooked() ? kernel.bypass() : List.<String>of()) {
-faults.add(fail(
+                for (String rule : kernel.hooked() ? kernel.bypass() : List.<String>of()) {
+                    faults.add(fail(
                                     "a rule before the Proxmox VE chains accepts traffic from any address (%s): %s",
                                     family, rule)
                             .comparedOn("bypass-rule", family, rule)
@@ -373,7 +375,7 @@ faults.add(fail(
                             .evidence(evidence));
                 }
                 if (!kernel.hooked() || !kernel.hostChain()) {
-faults.add(fail(
+                    faults.add(fail(
                                     "the firewall is enabled, but its %s rules are not loaded (%s)",
                                     family,
                                     kernel.hooked()
@@ -385,7 +387,7 @@ faults.add(fail(
                             .evidence(evidence));
                 }
                 kernel.open().forEach(rule -> faults.add(open(family, rule, evidence)));
-yield faults.stream().reduce(FaultId::withFurther);
+                yield faults.stream().reduce(FaultId::withFurther);
             }
         };
     }

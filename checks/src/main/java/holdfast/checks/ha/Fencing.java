@@ -1,6 +1,5 @@
 package holdfast.checks.ha;
 
-import java.util.stream.Stream;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
@@ -35,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Checks that HA can recover guests: a watchdog resets a member that is cut off, so that no guest runs twice, and
@@ -108,8 +108,10 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                 .max(Comparator.comparingLong(one -> one.ha().timestamp()))
                 .orElseThrow();
         // A stopped service can cause the later faults, so the message names only that service.
-        return Stream.concat(Faults.all(List.of(open(views), inactive(status, views))).stream(),
- Faults.all(List.of(armed(views), unrecoverable(views, status.ha()))).stream()).reduce(FaultId::withFurther)
+        return Stream.concat(
+                        Faults.all(List.of(open(views), inactive(status, views))).stream(),
+                        Faults.all(List.of(armed(views), unrecoverable(views, status.ha()))).stream())
+                .reduce(FaultId::withFurther)
                 .or(() -> Optional.of(status.unrecognized())
                         .filter(lines -> !lines.isEmpty())
                         .map(Verdict::unrecognized))

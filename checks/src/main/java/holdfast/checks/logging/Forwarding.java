@@ -1,7 +1,5 @@
 package holdfast.checks.logging;
 
-import holdfast.audit.check.FaultId;
-import java.util.ArrayList;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.pass;
@@ -9,6 +7,7 @@ import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.access.LogPath;
@@ -25,6 +24,7 @@ import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -158,10 +158,7 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
                         : pass("the collector has received the marked line; only the journal was verified")
                                 .evidence("exit status 0", "logging.verify_command, on the controller");
             case Reading.Known<Integer>(var status)
-            when status == 1 ->
-                onNode instanceof Verdict.Fail
-                        ? onNode
-                        : notReceived(state);
+            when status == 1 -> onNode instanceof Verdict.Fail ? onNode : notReceived(state);
             case Reading.Known<Integer>(var status) ->
                 unknown("logging.verify_command exited with status %d; expected 0 (found) or 1 (not found)", status);
             case Reading.Unknown<Integer>(var why) -> unknown("%s", why);
@@ -169,14 +166,16 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
     }
 
     private static Verdict notReceived(State state) {
- return fail("logging.verify_command did not find %s at the collector", state.marker().orElse("the marked line"))
-                                .comparedOn("not-received")
-                                .expected("the marked line is stored at the collector")
-                                .actual("not found")
-                                .advice(
-                                        "check the filters of the forwarder and the collector",
-                                        "make the next scan write a new line: rm /run/holdfast-log-marker");
-}
+        return fail(
+                        "logging.verify_command did not find %s at the collector",
+                        state.marker().orElse("the marked line"))
+                .comparedOn("not-received")
+                .expected("the marked line is stored at the collector")
+                .actual("not found")
+                .advice(
+                        "check the filters of the forwarder and the collector",
+                        "make the next scan write a new line: rm /run/holdfast-log-marker");
+    }
 
     /** Evaluates only the node: a fix does not run the controller's command before it confirms. */
     @Override
@@ -210,11 +209,12 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
                     state,
                     policy));
         }
-        Optional<List<String>> sending =
-                rows.all("connection").stream().filter(one -> one.get(1).equals("sending")).findFirst();
+        Optional<List<String>> sending = rows.all("connection").stream()
+                .filter(one -> one.get(1).equals("sending"))
+                .findFirst();
         if (sending.isEmpty()) {
-faults.add(disconnected(state, target, policy));
-} else if (!rows.values("marker").contains("sent")) {
+            faults.add(disconnected(state, target, policy));
+        } else if (!rows.values("marker").contains("sent")) {
             faults.add(fixable(
                     fail("the marked line has not been sent to %s", target).comparedOn("marker-not-sent"),
                     state,
@@ -224,38 +224,38 @@ faults.add(disconnected(state, target, policy));
         if (!unread.isEmpty()) {
             Verdict.Fail failed = fail("no log forwarder reads %s", String.join(" or ", unread))
                     .comparedOn("unread", unread);
-            faults.add(Collector.of(policy).isPresent() && !rows.values("module").contains("imjournal")
-                    ? fixable(failed, state, policy)
-                    : described(failed)
-                            .advice(unread.stream()
-                                    .map(file -> input(rows, file))
-                                    .toArray(String[]::new)));
+            faults.add(
+                    Collector.of(policy).isPresent() && !rows.values("module").contains("imjournal")
+                            ? fixable(failed, state, policy)
+                            : described(failed)
+                                    .advice(unread.stream()
+                                            .map(file -> input(rows, file))
+                                            .toArray(String[]::new)));
         }
         sending.ifPresent(row -> faults.add(evaluateSender(row, state, policy)));
-state.gap().map(Forwarding::lost).ifPresent(faults::add);
+        state.gap().map(Forwarding::lost).ifPresent(faults::add);
         return faults.stream().distinct().reduce(FaultId::withFurther).orElseThrow();
     }
 
     private static Verdict disconnected(State state, String target, Policy policy) {
         Rows rows = state.rows();
-            // A forwarder that receives nothing opens no connection.
-            Verdict.Fail failed = notSending(rows.all("connection"), target, policy)
-                    .comparedOn("not-sending")
-                    .expected("a connection that delivers the logs")
-                    .actual("none")
-                    .evidence(state.gap().map(Gap::text).stream().toList());
-            if (rows.has("through-syslog")
-                    && Collector.of(policy).isEmpty()
-                    && state.gap().isPresent()) {
-                return failed.advice(state.gap().get().advice());
-            }
-            return rows.has("drop-in")
-                    ? failed.remedy(Remedy.refused(
-                            "forwarding is set up, but the collector is unreachable or its certificate is not trusted",
-                            "check the collector, and show rsyslog's errors: journalctl -u rsyslog -n 20"))
-                    : fixable(failed, state, policy);
+        // A forwarder that receives nothing opens no connection.
+        Verdict.Fail failed = notSending(rows.all("connection"), target, policy)
+                .comparedOn("not-sending")
+                .expected("a connection that delivers the logs")
+                .actual("none")
+                .evidence(state.gap().map(Gap::text).stream().toList());
+        if (rows.has("through-syslog")
+                && Collector.of(policy).isEmpty()
+                && state.gap().isPresent()) {
+            return failed.advice(state.gap().get().advice());
+        }
+        return rows.has("drop-in")
+                ? failed.remedy(Remedy.refused(
+                        "forwarding is set up, but the collector is unreachable or its certificate is not trusted",
+                        "check the collector, and show rsyslog's errors: journalctl -u rsyslog -n 20"))
+                : fixable(failed, state, policy);
     }
-
 
     /** Evaluates the row of a connection that delivers the logs. */
     private static Verdict evaluateSender(List<String> sending, State state, Policy policy) {

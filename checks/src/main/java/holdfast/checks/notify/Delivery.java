@@ -147,7 +147,7 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                     .advice(
                             "show the reason: journalctl -u pve-notify-worker.service",
                             "start the service: systemctl enable --now pve-notify-worker.service");
-return FaultId.withFurther(stopped, delivery);
+            return FaultId.withFurther(stopped, delivery);
         }
         return delivery instanceof Verdict.Pass && !facts.worker().matches("absent|active")
                 ? unknown(

@@ -1,11 +1,11 @@
 package holdfast.checks.storage;
 
-import java.util.Optional;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
 import holdfast.model.policy.Waiver;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

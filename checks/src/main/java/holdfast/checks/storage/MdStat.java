@@ -1,11 +1,11 @@
 package holdfast.checks.storage;
 
-import java.util.ArrayList;
-import java.util.List;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

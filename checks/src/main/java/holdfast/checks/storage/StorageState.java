@@ -26,7 +26,8 @@ import java.util.regex.Pattern;
  * @param pools the state of each ZFS pool
  * @param inactive local storages of Proxmox VE whose usage is not known
  */
-record StorageState(boolean isContainer, List<String> arrays, Map<String, String> pools, List<String> inactive, Health health)
+record StorageState(
+        boolean isContainer, List<String> arrays, Map<String, String> pools, List<String> inactive, Health health)
         implements Partial {
 
     private static final Pattern POOL =
@@ -51,7 +52,7 @@ record StorageState(boolean isContainer, List<String> arrays, Map<String, String
         List<String> arrays = new ArrayList<>();
         Map<String, String> pools = new TreeMap<>();
         if (!isContainer) {
-health.text(sections, "md").ifPresent(text -> arrays.addAll(MdStat.parse(text, health)));
+            health.text(sections, "md").ifPresent(text -> arrays.addAll(MdStat.parse(text, health)));
             health.eachLine(sections, "zfs", line -> pool(line, pools, health));
             health.eachLine(sections, "btrfs", line -> btrfs(line, health));
             List<String> volumes = new ArrayList<>();

@@ -1,13 +1,12 @@
 package holdfast.checks.time;
 
-import holdfast.audit.check.FaultId;
-import java.util.ArrayList;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policy;
@@ -15,6 +14,7 @@ import holdfast.remote.probe.ClockOffset;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -95,16 +95,17 @@ public final class Synchronized implements Check.OfNode<Synchronized.Facts> {
                     .evidence(evidence)
                     .remedy(ChronyFix.of(all, policy)));
         }
-for (String daemon : facts.active()) {
- faults.add(switch (facts.statuses().get(daemon)) {
-            case null -> unknown("%s was not queried", daemon);
-            case Reading.Unknown<TimeState.DaemonStatus>(var why) ->
-                unknown("%s is running but did not respond: %s", daemon, why);
-            case Reading.Known<TimeState.DaemonStatus>(var status) ->
-                evaluate(daemon, status, all, wanted, evidence, policy);
-        });
-}
-return faults.stream().reduce(FaultId::withFurther).orElseThrow();
+        for (String daemon : facts.active()) {
+            faults.add(
+                    switch (facts.statuses().get(daemon)) {
+                        case null -> unknown("%s was not queried", daemon);
+                        case Reading.Unknown<TimeState.DaemonStatus>(var why) ->
+                            unknown("%s is running but did not respond: %s", daemon, why);
+                        case Reading.Known<TimeState.DaemonStatus>(var status) ->
+                            evaluate(daemon, status, all, wanted, evidence, policy);
+                    });
+        }
+        return faults.stream().reduce(FaultId::withFurther).orElseThrow();
     }
 
     private static String describe(Reading<TimeState.DaemonStatus> reading) {

@@ -1,16 +1,15 @@
 package holdfast.checks.backup;
 
-import holdfast.testkit.ScriptNode;
-
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.ScriptNode;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class ClusterConfigTest {
 
@@ -62,7 +61,8 @@ final class ClusterConfigTest {
 
         FakeSource source(String untested) {
             return new FakeSource()
-                    .outputs("backup.destination", "usable").outputs("backup.script", section("script", "withdrawn=no") + section("finished", ""))
+                    .outputs("backup.destination", "usable")
+                    .outputs("backup.script", section("script", "withdrawn=no") + section("finished", ""))
                     .outputs("backup.pmxcfs-log", section("open", "config.db\nconfig.db-wal") + section("finished", ""))
                     .outputs(
                             "backup.copies",
@@ -231,23 +231,32 @@ final class ClusterConfigTest {
                 .isTheSameAfter(Node.copied(REMOTE, Duration.ofHours(51)).source());
     }
 
-@Test void oldBackupDoesNotHideDisabledTimer() {
-Node.copied(REMOTE, Duration.ofDays(9)).withoutTimer().bench().withSubjects("too-old", "timer-disabled");
-}
+    @Test
+    void oldBackupDoesNotHideDisabledTimer() {
+        Node.copied(REMOTE, Duration.ofDays(9)).withoutTimer().bench().withSubjects("too-old", "timer-disabled");
+    }
 
-@Test void fixIsRefusedForDirectoryThatTheScriptWouldRefuse(@TempDir Path root) {
-ScriptNode node = new ScriptNode(root).moving("var").file("/var/lib/pve-cluster/config.db", "");
-withDestination(node, root + "/backups").refusesToFix("is on the system disk");
-withDestination(node, root + "/nas/backups").refusesToFix("does not exist");
-withDestination(node, "/dev/shm").fixedBy(steps -> assertThat(steps.changes()).isNotEmpty());
-node.program("findmnt", "echo zfs rpool/data").program("zpool", "echo /dev/sda3").program("lsblk", "echo sda disk");
-withDestination(node, "/dev/shm").refusesToFix("is on the system disk");
-node.program("timeout", "exit 124");
-withDestination(node, "/dev/shm").fixedBy(steps -> assertThat(steps.changes()).isNotEmpty());
-}
+    @Test
+    void fixIsRefusedForDirectoryThatTheScriptWouldRefuse(@TempDir Path root) {
+        ScriptNode node = new ScriptNode(root).moving("var").file("/var/lib/pve-cluster/config.db", "");
+        withDestination(node, root + "/backups").refusesToFix("is on the system disk");
+        withDestination(node, root + "/nas/backups").refusesToFix("does not exist");
+        withDestination(node, "/dev/shm")
+                .fixedBy(steps -> assertThat(steps.changes()).isNotEmpty());
+        node.program("findmnt", "echo zfs rpool/data")
+                .program("zpool", "echo /dev/sda3")
+                .program("lsblk", "echo sda disk");
+        withDestination(node, "/dev/shm").refusesToFix("is on the system disk");
+        node.program("timeout", "exit 124");
+        withDestination(node, "/dev/shm")
+                .fixedBy(steps -> assertThat(steps.changes()).isNotEmpty());
+    }
 
-private static CheckBench withDestination(ScriptNode node, String directory) {
-String output = node.run(Destination.probe(directory).commands().findFirst().orElseThrow()).stdout();
-return CheckBench.bench(new ClusterConfig(), Node.BARE.source().outputs("backup.destination", output)).under("backup: { to: %s }".formatted(directory));
-}
+    private static CheckBench withDestination(ScriptNode node, String directory) {
+        String output = node.run(
+                        Destination.probe(directory).commands().findFirst().orElseThrow())
+                .stdout();
+        return CheckBench.bench(new ClusterConfig(), Node.BARE.source().outputs("backup.destination", output))
+                .under("backup: { to: %s }".formatted(directory));
+    }
 }

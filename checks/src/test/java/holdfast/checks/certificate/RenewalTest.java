@@ -108,7 +108,10 @@ final class RenewalTest {
         on(node().custom(Pem.lasting(Duration.ofDays(6), in(5)))).passes();
     }
 
-@Test void stoppedTimerDoesNotHideFailedOrder() {
-on(node().renewedBy("loaded", "inactive", "disabled").ordered(2, "order 17 failed")).fails("nothing renews").showing("further fault");
-}
+    @Test
+    void stoppedTimerDoesNotHideFailedOrder() {
+        on(node().renewedBy("loaded", "inactive", "disabled").ordered(2, "order 17 failed"))
+                .fails("nothing renews")
+                .showing("further fault");
+    }
 }

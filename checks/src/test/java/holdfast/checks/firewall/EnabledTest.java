@@ -1318,11 +1318,18 @@ final class EnabledTest {
                 .isEqualTo(isTunnel));
     }
 
-@Test void eachOpenRuleIsAFault() {
-String ssh = "-A INPUT -p tcp -m tcp --dport 22 -j ACCEPT";
-String api = "-A INPUT -p tcp -m tcp --dport 8006 -j ACCEPT";
-String all = "-A PVEFW-HOST-IN -p udp -j RETURN";
-ipv4 = table("iptables", String.join("\n", ssh, api, all, RULES));
-node().fails(ssh).withSubjects("bypass-rule IPv4", "bypass-rule " + ssh, "bypass-rule " + api, "accept-all-rule IPv4", "accept-all-rule " + all);
-}
+    @Test
+    void eachOpenRuleIsAFault() {
+        String ssh = "-A INPUT -p tcp -m tcp --dport 22 -j ACCEPT";
+        String api = "-A INPUT -p tcp -m tcp --dport 8006 -j ACCEPT";
+        String all = "-A PVEFW-HOST-IN -p udp -j RETURN";
+        ipv4 = table("iptables", String.join("\n", ssh, api, all, RULES));
+        node().fails(ssh)
+                .withSubjects(
+                        "bypass-rule IPv4",
+                        "bypass-rule " + ssh,
+                        "bypass-rule " + api,
+                        "accept-all-rule IPv4",
+                        "accept-all-rule " + all);
+    }
 }

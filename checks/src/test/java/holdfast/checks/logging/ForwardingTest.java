@@ -235,10 +235,13 @@ final class ForwardingTest {
                 .doesNotContain("SECRET");
     }
 
-@Test void unreadLogDoesNotHideLaterFaults() {
-String unread = FIXED + "unread /var/log/pve/tasks/index\n";
-bench(unread, COLLECTOR).withSubjects("unread /var/log/pve/tasks/index");
-bench(unread.replace("service enabled", "service disabled"), COLLECTOR).withSubjects("unread /var/log/pve/tasks/index", "disabled rsyslog.service").showing("does not start at boot");
-lookedUp(unread, 1).withSubjects("unread /var/log/pve/tasks/index", "not-received");
-}
+    @Test
+    void unreadLogDoesNotHideLaterFaults() {
+        String unread = FIXED + "unread /var/log/pve/tasks/index\n";
+        bench(unread, COLLECTOR).withSubjects("unread /var/log/pve/tasks/index");
+        bench(unread.replace("service enabled", "service disabled"), COLLECTOR)
+                .withSubjects("unread /var/log/pve/tasks/index", "disabled rsyslog.service")
+                .showing("does not start at boot");
+        lookedUp(unread, 1).withSubjects("unread /var/log/pve/tasks/index", "not-received");
+    }
 }

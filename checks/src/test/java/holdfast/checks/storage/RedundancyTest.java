@@ -377,12 +377,15 @@ final class RedundancyTest {
         check().failsAs(Severity.MEDIUM, "End-to-End_Error of disk sdb").notShowing("sda");
     }
 
-@Test void stripesAreNoEvidenceOfRedundancy() {
-zfs = section("pools", "") + finished();
-with("zfs", "").with("volumes", "pve-fast: 0 2097152 raid raid0 2 AA 2097152/2097152 idle 0 0 -");
-check().isEvidence(true);
-with("md", "md3 : active raid0 sdf[1] sdg[0]\n      2093056 blocks super 1.2 512k chunks\n\nunused devices: <none>");
-check().isEvidence(false);
-with("volumes", VOLUMES).check().isEvidence(true);
-}
+    @Test
+    void stripesAreNoEvidenceOfRedundancy() {
+        zfs = section("pools", "") + finished();
+        with("zfs", "").with("volumes", "pve-fast: 0 2097152 raid raid0 2 AA 2097152/2097152 idle 0 0 -");
+        check().isEvidence(true);
+        with(
+                "md",
+                "md3 : active raid0 sdf[1] sdg[0]\n      2093056 blocks super 1.2 512k chunks\n\nunused devices: <none>");
+        check().isEvidence(false);
+        with("volumes", VOLUMES).check().isEvidence(true);
+    }
 }

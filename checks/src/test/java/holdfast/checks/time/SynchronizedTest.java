@@ -712,8 +712,12 @@ final class SynchronizedTest {
                 .refusesToFix("b.test (ntpsec), which uses authentication");
     }
 
-@Test void secondDaemonDoesNotHideAnOffset() {
-on(node(Set.of("chrony", "ntpsec"), section("chrony-tracking", TRACKING.replace("0.000000607", "9.0")), section("chrony-sources", SOURCES)))
-.withSubjects("several-daemons chrony", "several-daemons ntpsec", "offset-too-large chrony");
-}
+    @Test
+    void secondDaemonDoesNotHideAnOffset() {
+        on(node(
+                        Set.of("chrony", "ntpsec"),
+                        section("chrony-tracking", TRACKING.replace("0.000000607", "9.0")),
+                        section("chrony-sources", SOURCES)))
+                .withSubjects("several-daemons chrony", "several-daemons ntpsec", "offset-too-large chrony");
+    }
 }

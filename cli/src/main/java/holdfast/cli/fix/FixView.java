@@ -174,8 +174,7 @@ public final class FixView {
         return switch (outcome.plan().stage()) {
             case ACCOUNT ->
                 "administrator account %s: %s"
-                        .formatted(
-                                Clean.line(outcome.plan().account().orElse("")), result(outcome));
+                        .formatted(Clean.line(outcome.plan().account().orElse("")), result(outcome));
             case INVENTORY -> (outcome.state() == State.APPLIED ? "" : "inventory entry: ") + result(outcome);
             case NODE, CLUSTER -> result(outcome);
         };

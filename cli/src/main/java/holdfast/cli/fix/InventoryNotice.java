@@ -1,13 +1,12 @@
 package holdfast.cli.fix;
 
-import holdfast.operation.fix.InventoryLogins;
-import holdfast.remote.remedy.EditException;
-
 import holdfast.checks.sshd.RootLogin;
+import holdfast.operation.fix.InventoryLogins;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Stage;
 import holdfast.operation.journal.Entry.State;
 import holdfast.remote.node.Target;
+import holdfast.remote.remedy.EditException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -33,7 +32,8 @@ final class InventoryNotice {
                 // A run that switches the inventory leaves nothing to change.
                 .filter(plan ->
                         outcomes.stream().noneMatch(outcome -> outcome.plan().stage() == Stage.INVENTORY))
-                .map(plan -> plan.executor().target()).filter(target -> mayUseRoot(logins, target.name()))
+                .map(plan -> plan.executor().target())
+                .filter(target -> mayUseRoot(logins, target.name()))
                 .toList();
         return closed.stream()
                 .findFirst()
@@ -49,7 +49,11 @@ final class InventoryNotice {
                                         first.user().orElse("USER")));
     }
 
-private static boolean mayUseRoot(InventoryLogins logins, String host) {
-try { return logins.read(host).variables().login().equals("root"); } catch (EditException e) { return true; }
-}
+    private static boolean mayUseRoot(InventoryLogins logins, String host) {
+        try {
+            return logins.read(host).variables().login().equals("root");
+        } catch (EditException e) {
+            return true;
+        }
+    }
 }

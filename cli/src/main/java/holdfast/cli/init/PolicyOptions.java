@@ -77,7 +77,9 @@ public final class PolicyOptions {
         if (!profile.equals("baseline") && !profile.equals("enhanced")) {
             throw new UsageError("--profile must be baseline or enhanced, not '%s'".formatted(profile));
         }
-        networks = networks.stream().map(network -> network("--admin-network: ", network)).toList();
+        networks = networks.stream()
+                .map(network -> network("--admin-network: ", network))
+                .toList();
         breakGlass.forEach(user -> user("--break-glass: ", user));
         if (adminUser != null) {
             Prompts.unlessNone(adminUser, name -> administrator("--admin-user: ", name));
@@ -281,10 +283,12 @@ public final class PolicyOptions {
     }
 
     private static String network(String option, String text) {
-Cidr network = Cidr.parse(text).orElseThrow(() -> new UsageError(
-"%s'%s' is not a valid network or address, such as 203.0.113.0/24 or 203.0.113.7".formatted(option, text)));
-return text.contains("/") ? text : text + "/" + network.prefix();
-}
+        Cidr network = Cidr.parse(text)
+                .orElseThrow(() ->
+                        new UsageError("%s'%s' is not a valid network or address, such as 203.0.113.0/24 or 203.0.113.7"
+                                .formatted(option, text)));
+        return text.contains("/") ? text : text + "/" + network.prefix();
+    }
 
     private static BackupTarget target(String option, String text) {
         return BackupTarget.parse(text)

@@ -1,12 +1,10 @@
 package holdfast.cli.maintain;
 
-import holdfast.operation.maintenance.Remark;
 import holdfast.base.text.Plural;
-
-import java.util.function.Predicate;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.operation.maintenance.NodeOutcome;
+import holdfast.operation.maintenance.Remark;
 import holdfast.output.notify.Channel;
 import holdfast.output.notify.Condition;
 import holdfast.output.notify.Notice;
@@ -18,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Reports each stopped node and the completion of a run. Unlike those of a scan, these events are not sent again. */
 final class MaintainNotifier {
@@ -55,14 +54,23 @@ final class MaintainNotifier {
                 Notification.Change.ENDED,
                 new Condition.Scope("run", run),
                 Topic.DRIFT,
-                MaintainView.totals(outcomes) + named("rebooted", outcomes, NodeOutcome::rebooted)
-+ named("reboot needed", outcomes, outcome -> !outcome.remarks().getOrDefault(Remark.REBOOT_NEEDED, List.of()).isEmpty()));
+                MaintainView.totals(outcomes)
+                        + named("rebooted", outcomes, NodeOutcome::rebooted)
+                        + named(
+                                "reboot needed",
+                                outcomes,
+                                outcome -> !outcome.remarks()
+                                        .getOrDefault(Remark.REBOOT_NEEDED, List.of())
+                                        .isEmpty()));
     }
 
-private static String named(String label, List<NodeOutcome> outcomes, Predicate<NodeOutcome> applies) {
-List<String> nodes = outcomes.stream().filter(applies).map(outcome -> outcome.node().name()).toList();
-return nodes.isEmpty() ? "" : "; %s: %s".formatted(label, Plural.list(nodes, 5));
-}
+    private static String named(String label, List<NodeOutcome> outcomes, Predicate<NodeOutcome> applies) {
+        List<String> nodes = outcomes.stream()
+                .filter(applies)
+                .map(outcome -> outcome.node().name())
+                .toList();
+        return nodes.isEmpty() ? "" : "; %s: %s".formatted(label, Plural.list(nodes, 5));
+    }
 
     boolean hasFailed() {
         return failed;

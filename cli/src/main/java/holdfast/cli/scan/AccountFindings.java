@@ -44,8 +44,9 @@ final class AccountFindings {
                     .forEach(id ->
                             failure.where().forEach(place -> accounts.put(new Account(place, id), failure.finding())));
         }
-// The report lists the waiver too, so a mere mention of the check would look waived.
-boolean isPartlyWaived = accounts.values().stream().anyMatch(finding -> !finding.basis().waivers().isEmpty());
+        // The report lists the waiver too, so a mere mention of the check would look waived.
+        boolean isPartlyWaived = accounts.values().stream()
+                .anyMatch(finding -> !finding.basis().waivers().isEmpty());
         if (!canFollow || isPartlyWaived || !leaders.keySet().containsAll(accounts.keySet())) {
             accounts.forEach((account, finding) -> leaders.putIfAbsent(account, finding.check()));
             return false;

@@ -1,10 +1,10 @@
 package holdfast.cli.scan;
 
-import holdfast.audit.result.DataGap;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
+import holdfast.audit.result.DataGap;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Resolution;

@@ -52,8 +52,11 @@ final class LoginCheck implements Prompter {
         List<Target> targets = scan.inventory().select(scan.inventory().load()).stream()
                 .map(host -> host.target(ssh.login()))
                 .toList();
-targets.stream().filter(Target::local).forEach(target -> notices.accept(
-"%s has a local connection, and the timer's sandbox will make many of its results unknown or wrong; schedule its scan on another machine".formatted(target.name())));
+        targets.stream()
+                .filter(Target::local)
+                .forEach(target -> notices.accept(
+                        "%s has a local connection, and the timer's sandbox will make many of its results unknown or wrong; schedule its scan on another machine"
+                                .formatted(target.name())));
         // Only the timer can read such a credential, so its first run tests the sudo passwords.
         boolean isVaultLocked = schedule.credentials().stream()
                 .anyMatch(one -> one.id().equals(Credentials.VAULT_PASSWORD)

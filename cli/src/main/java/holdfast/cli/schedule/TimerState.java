@@ -171,7 +171,10 @@ public record TimerState(
                 .filter(line -> line.startsWith("? ") || line.startsWith("holdfast: "))
                 .map(line -> line.substring(line.indexOf(' ') + 1))
                 .toList();
-        return lines.isEmpty() ? Optional.empty() : Optional.of(Plural.list(lines, 2) + "; complete output: journalctl _SYSTEMD_INVOCATION_ID=" + invocation);
+        return lines.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        Plural.list(lines, 2) + "; complete output: journalctl _SYSTEMD_INVOCATION_ID=" + invocation);
     }
 
     private static String reason(Run run) {

@@ -130,7 +130,11 @@ public final class StatusCommand implements Callable<Integer> {
         }
         List<TrendPoint> trend = scans.stream()
                 .sorted(Comparator.comparingLong(StoredRun::sequence))
-                .flatMap(run -> run.counts().map(counts -> new TrendPoint(run.id(), run.startedAt(), counts, run.command().equals("fix"))).stream())
+                .flatMap(run -> run
+                        .counts()
+                        .map(counts -> new TrendPoint(
+                                run.id(), run.startedAt(), counts, run.command().equals("fix")))
+                        .stream())
                 .toList();
         Optional<Run> last = trend.isEmpty()
                 ? Optional.empty()

@@ -1,7 +1,7 @@
 package holdfast.cli.status;
 
-import holdfast.audit.result.TrendPoint;
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.TrendPoint;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -178,8 +178,14 @@ record StatusView(Terminal terminal, Status status) {
                                             terminal.unicode()),
                                     failures.getFirst(),
                                     Plural.count(failures.getLast(), "failure"),
-                                    TrendPoint.count(runs, status.trend().stream().filter(TrendPoint::isFix).count()),
-                                    runs == failures.size() ? "" : " (%d incomplete, not shown)".formatted(runs - failures.size()))));
+                                    TrendPoint.count(
+                                            runs,
+                                            status.trend().stream()
+                                                    .filter(TrendPoint::isFix)
+                                                    .count()),
+                                    runs == failures.size()
+                                            ? ""
+                                            : " (%d incomplete, not shown)".formatted(runs - failures.size()))));
         }
     }
 

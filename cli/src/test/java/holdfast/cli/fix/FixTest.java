@@ -56,7 +56,8 @@ final class FixTest extends OwnState {
 
     @Test
     void failedChecksAreFixedAndSecondRunChangesNothing() throws IOException, JournalException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster =
+                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
             Invocation first = fix(cluster, servers());
             assertThat(first.out()).contains("changed:     pve1, pve2, pve3", "not changed: nothing");
             assertThat(first.code()).isZero();
@@ -200,7 +201,8 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void memberCanApplyBothNodeAndClusterChanges() throws IOException, JournalException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster =
+                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
             cluster.nodes()
                     .forEach(node -> node.file("/etc/pve/firewall/cluster.fw", disabledFirewall())
                             .file("/state/pve-firewall", "active"));
@@ -238,7 +240,8 @@ final class FixTest extends OwnState {
 
     @Test
     void dryRunChangesNothingOnNodes() throws IOException, JournalException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster =
+                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
             List<SortedMap<String, String>> before =
                     cluster.nodes().stream().map(SimulatedNode::snapshot).toList();
             Invocation dry = dry(cluster, servers());
@@ -287,7 +290,8 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void reportListsEveryChangeAndMatchesSchema() throws IOException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster =
+                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
             JsonNode planned = report(dry(cluster, all(servers(), "--format", "json")));
             assertThat(states(planned)).containsOnly("planned");
             JsonNode applied = report(fix(cluster, all(servers(), "--format", "json")));
@@ -328,7 +332,8 @@ final class FixTest extends OwnState {
 
     @Test
     void rootLoginFixIsRefusedWhenLoggedInAsRoot() throws IOException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster =
+                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
             Map<String, String> before = cluster.node(1).snapshot();
             Invocation run = Program.of(cluster)
                     .run(
@@ -391,7 +396,8 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void memberNeededForQuorumIsNotChanged() throws IOException, JournalException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster =
+                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
             SimulatedNode node = cluster.node(1);
             node.file(
                     "/state/quorum",
@@ -420,7 +426,8 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void memberIsNotChangedWhileAnotherIsShuttingDown() throws IOException, JournalException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster =
+                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
             cluster.systemState(cluster.node(3), "stopping");
             Map<String, String> before = configuration(cluster.node(1));
             Invocation refused = fix(cluster, "--checks", "sshd.*", "-l", "pve1");
@@ -445,8 +452,11 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void fixDoesNotQueryCeph() throws IOException {
-        try (SimulatedCluster cluster =
-                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults().ceph().stopCeph("osd.4")) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)
+                .withoutTcpDelays()
+                .withDemoFaults()
+                .ceph()
+                .stopCeph("osd.4")) {
             cluster.nodes().forEach(node -> node.file("/etc/pve/firewall/cluster.fw", disabledFirewall()));
             Invocation fixed = fix(cluster, servers());
             assertThat(fixed.out()).contains("changed:     ", "pve1, pve2, pve3");
@@ -531,7 +541,8 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void brokenLoginBetweenMembersTriggersRollback() throws IOException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster =
+                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.12.while", ROOT_LOGIN);
             Map<String, String> before = configuration(cluster.node(1));
             Invocation run = fix(cluster, "--checks", "sshd.*");

@@ -1,6 +1,5 @@
 package holdfast.cli.fix;
 
-import holdfast.operation.fix.Stage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import holdfast.model.policy.Policies;
 import holdfast.operation.fix.AccessSummary;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Peers;
+import holdfast.operation.fix.Stage;
 import holdfast.operation.fix.TargetPlan;
 import holdfast.operation.journal.Entry.State;
 import holdfast.remote.node.Target;

@@ -154,7 +154,9 @@ final class PolicyOptionsTest {
                 .doesNotContain("authorized_keys", "host:", "firewall:");
     }
 
-@Test void plainAddressIsANetworkOfOneHost() throws IOException {
-assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "192.0.2.9", "", "none"))).contains("192.0.2.9/32");
-}
+    @Test
+    void plainAddressIsANetworkOfOneHost() throws IOException {
+        assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "192.0.2.9", "", "none")))
+                .contains("192.0.2.9/32");
+    }
 }

@@ -126,10 +126,12 @@ class MaintainRealTest {
             RealNode node = cluster.nodes().getFirst();
             node.sh(PUBLISH + "install_example; publish example 2 '' 'touch /run/reboot-required'");
 
-Path notice = directory.resolve("notice.json");
-Invocation upgraded = expect(0, run(cluster, "maintain", "--upgrade", "--in-place", "--yes", "--notify", "command=cat >" + notice));
+            Path notice = directory.resolve("notice.json");
+            Invocation upgraded = expect(
+                    0,
+                    run(cluster, "maintain", "--upgrade", "--in-place", "--yes", "--notify", "command=cat >" + notice));
 
-assertThat(notice).content().contains("reboot needed: pve1");
+            assertThat(notice).content().contains("reboot needed: pve1");
             assertThat(upgraded.out())
                     .contains("pve1: done", "needed: ", "maintain --reboot if-needed --unmovable shutdown -l pve1 -i ");
             assertThat(expect(0, run(cluster, "maintain", "--upgrade", "--in-place", "--yes"))

@@ -47,9 +47,21 @@ final class FirstScanTest {
                         .out())
                 .contains("access.lists", "docs/guides/access-and-tokens.md");
 
-Path policy = Files.writeString(directory.resolve("waivers.yml"), "profile: baseline\n");
-cluster.run("waive", "access.token-ownership", "--subject", "ci@pve!deploy", "--until", "2099-01-01", "--why", "CI", "--policy", policy.toString());
-assertThat(cluster.run("scan", "--checks", checks, "--policy", policy.toString()).out()).contains("not covered by the waiver");
+        Path policy = Files.writeString(directory.resolve("waivers.yml"), "profile: baseline\n");
+        cluster.run(
+                "waive",
+                "access.token-ownership",
+                "--subject",
+                "ci@pve!deploy",
+                "--until",
+                "2099-01-01",
+                "--why",
+                "CI",
+                "--policy",
+                policy.toString());
+        assertThat(cluster.run("scan", "--checks", checks, "--policy", policy.toString())
+                        .out())
+                .contains("not covered by the waiver");
     }
 
     @Test

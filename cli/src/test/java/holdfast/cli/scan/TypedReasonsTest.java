@@ -1,27 +1,27 @@
 package holdfast.cli.scan;
 
-import holdfast.output.report.json.JsonReport;
-import holdfast.cli.JsonSchemas;
-import com.networknt.schema.InputFormat;
-import holdfast.cli.history.Baseline;
-import holdfast.audit.result.Finding;
-import holdfast.audit.result.DataGap;
-import holdfast.audit.result.Causes;
-import holdfast.cli.Invocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.networknt.schema.InputFormat;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.drift.Difference;
 import holdfast.audit.drift.Drift;
+import holdfast.audit.result.Causes;
 import holdfast.audit.result.ControlEvidence;
 import holdfast.audit.result.ControlStatus;
+import holdfast.audit.result.DataGap;
+import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
 import holdfast.checks.Catalogue;
 import holdfast.checks.Library;
+import holdfast.cli.Invocation;
+import holdfast.cli.JsonSchemas;
+import holdfast.cli.history.Baseline;
 import holdfast.cli.replay.Replay;
 import holdfast.output.notify.Notification;
 import holdfast.output.notify.Topic;
 import holdfast.output.report.json.JsonReader;
+import holdfast.output.report.json.JsonReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -163,7 +163,8 @@ final class TypedReasonsTest {
         report.findParents("fingerprint").forEach(finding -> ((ObjectNode) finding).put("message", "reworded"));
         Path file = Files.writeString(directory.resolve("report.json"), report.toString());
 
-        assertThat(Invocation.of("report", "show", file.toString(), "--all", "-v", "--format", format).out())
+        assertThat(Invocation.of("report", "show", file.toString(), "--all", "-v", "--format", format)
+                        .out())
                 .contains("not configured", "nothing to examine", "not applicable");
     }
 
@@ -172,13 +173,17 @@ final class TypedReasonsTest {
     void timeoutsAndAbsentMembersNeedTheMessageOnlyInOlderRuns(boolean isOlder) throws Exception {
         JsonNode report = Replay.of(Replay.PVE9, directory)
                 .down("pve3")
-                .edit("pve2", "time.state", output -> output.replace("#: units\n", "#: units\nthe query of the units timed out\n"))
+                .edit(
+                        "pve2",
+                        "time.state",
+                        output -> output.replace("#: units\n", "#: units\nthe query of the units timed out\n"))
                 .run("scan", "--format", "json")
                 .json();
         Run older = read(report, finding -> finding.remove(List.of("reason", "gap")));
         Run run = isOlder ? older : read(report, finding -> finding.put("message", "reworded"));
 
-        assertThat(JsonSchemas.at(JsonReport.SCHEMA_RESOURCE).validate(report.toString(), InputFormat.JSON)).isEmpty();
+        assertThat(JsonSchemas.at(JsonReport.SCHEMA_RESOURCE).validate(report.toString(), InputFormat.JSON))
+                .isEmpty();
         assertThat(Baseline.timedOut(run)).contains("time.synchronized").doesNotContain("sshd.root-login");
         assertThat(run.findings().map(Finding::gap).filter(DataGap::isPartial))
                 .isNotEmpty()
@@ -188,7 +193,8 @@ final class TypedReasonsTest {
 
     private static List<String> causedByPve3(Run run) {
         return run.clusters().getFirst().findings().stream()
-                .filter(finding -> Causes.absentMember(finding, List.of("pve1", "pve2"), List.of("pve3")).isPresent())
+                .filter(finding -> Causes.absentMember(finding, List.of("pve1", "pve2"), List.of("pve3"))
+                        .isPresent())
                 .map(Finding::check)
                 .toList();
     }

@@ -23,7 +23,8 @@ public record Basis(
         List<Waiver> waivers,
         DataGap recordedGap) {
 
-    public static final Basis NONE = new Basis(Optional.empty(), Optional.empty(), List.of(), List.of(), List.of(), DataGap.NONE);
+    public static final Basis NONE =
+            new Basis(Optional.empty(), Optional.empty(), List.of(), List.of(), List.of(), DataGap.NONE);
 
     public Basis {
         subjects = List.copyOf(subjects);

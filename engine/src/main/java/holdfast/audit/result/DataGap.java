@@ -1,8 +1,8 @@
 package holdfast.audit.result;
 
-import java.util.stream.Stream;
-import java.util.regex.Pattern;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The data that a result other than a failure lacks.

@@ -1,11 +1,11 @@
 package holdfast.audit.result;
 
-import java.util.regex.Matcher;
 import holdfast.audit.check.SkipReason;
 import holdfast.model.policy.Waiver;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Decodes the findings of versions that stored no {@link Basis}. The patterns are their messages, and never change. */

@@ -88,8 +88,8 @@ public record Subjects(List<String> faults, List<String> details) {
         List<String> faults = new ArrayList<>();
         List<String> details = new ArrayList<>();
         List<String> entries = identity.stream().map(String::stripLeading).toList();
-for (String entry : entries) {
- String[] parts = entry.split("=", 2);
+        for (String entry : entries) {
+            String[] parts = entry.split("=", 2);
             String value = parts.length == 1 ? "" : parts[1];
             boolean hasAttributes = check.startsWith("access.") && ("\t" + value).contains("\tsubject=");
             String text = parts[0] + " " + (hasAttributes ? withAttributes(value, details) : readable(check, value));

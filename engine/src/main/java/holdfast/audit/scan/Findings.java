@@ -1,8 +1,5 @@
 package holdfast.audit.scan;
 
-import java.util.HashSet;
-import java.util.Set;
-import holdfast.audit.result.DataGap;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckDefinition;
 import holdfast.audit.check.ChecksVersion;
@@ -11,6 +8,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.result.Basis;
 import holdfast.audit.result.Causes;
+import holdfast.audit.result.DataGap;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.Resolution;
@@ -28,9 +26,11 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -83,7 +83,10 @@ final class Findings {
         boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
         DataGap gap = gap(check, verdict, evaluated);
         String suffix = (isCurrent ? "" : asOf(check, evaluated))
-                .concat(gap.isPartial() ? " (checked on %d of %d members)".formatted(gap.membersRead(), gap.membersTotal()) : "")
+                .concat(
+                        gap.isPartial()
+                                ? " (checked on %d of %d members)".formatted(gap.membersRead(), gap.membersTotal())
+                                : "")
                 .concat(timeAdvice(verdict, evaluated));
         FindingKey key = new FindingKey(check, verdict, suffix, gap);
         return switch (verdict) {
@@ -197,17 +200,18 @@ final class Findings {
                 Fingerprint.of(status, info.severity(), List.of()),
                 Optional.empty(),
                 Optional.of(
-                        switch (key.verdict()) {
-                            case Verdict.Pass pass ->
-                                Basis.of(pass.reason(), pass.exemption().map(Clean::line));
-                            case Verdict.NotApplicable skip ->
-                                Basis.of(
-                                        Optional.of(skip.reason()),
-                                        skip.exemption().map(Clean::line));
-                            default ->
-                                waiver.map(one -> Basis.of(List.of(Waiver.UNKNOWN), List.of(), List.of(one)))
-                                        .orElse(Basis.NONE);
-                        }).map(basis -> basis.with(key.gap())));
+                                switch (key.verdict()) {
+                                    case Verdict.Pass pass ->
+                                        Basis.of(pass.reason(), pass.exemption().map(Clean::line));
+                                    case Verdict.NotApplicable skip ->
+                                        Basis.of(
+                                                Optional.of(skip.reason()),
+                                                skip.exemption().map(Clean::line));
+                                    default ->
+                                        waiver.map(one -> Basis.of(List.of(Waiver.UNKNOWN), List.of(), List.of(one)))
+                                                .orElse(Basis.NONE);
+                                })
+                        .map(basis -> basis.with(key.gap())));
     }
 
     private Finding plain(FindingKey key, Finding.Status status) {
@@ -242,12 +246,14 @@ final class Findings {
     private static DataGap gap(Check<?> check, Verdict verdict, List<ScannedNode> evaluated) {
         boolean isUnknown = verdict instanceof Verdict.Unknown;
         boolean timedOut = isUnknown
-                && (verdict.because().contains(TimeFactor.ADVICE) || !timeAdvice(verdict, evaluated).isEmpty());
+                && (verdict.because().contains(TimeFactor.ADVICE)
+                        || !timeAdvice(verdict, evaluated).isEmpty());
         DataGap ofTime = timedOut ? new DataGap(true, 0, 0, List.of()) : DataGap.NONE;
         if (!(check instanceof Check.OfCluster<?>) || verdict instanceof Verdict.Fail) {
             return ofTime;
         }
-        int read = Math.toIntExact(evaluated.stream().filter(ScannedNode::wasRead).count());
+        int read =
+                Math.toIntExact(evaluated.stream().filter(ScannedNode::wasRead).count());
         Set<String> names = new HashSet<>();
         evaluated.forEach(node -> node.clustered().ifPresent(membership -> names.addAll(membership.memberNames())));
         int members = names.size();
@@ -257,7 +263,10 @@ final class Findings {
         evaluated.forEach(node -> names.add(Causes.shortName(node.name())));
         List<String> concerns = verdict instanceof Verdict.Pass
                 ? List.of()
-                : DataGap.words(verdict.because()).filter(names::contains).distinct().toList();
+                : DataGap.words(verdict.because())
+                        .filter(names::contains)
+                        .distinct()
+                        .toList();
         return isUnknown ? new DataGap(timedOut, 0, 0, concerns) : new DataGap(false, read, members, concerns);
     }
 

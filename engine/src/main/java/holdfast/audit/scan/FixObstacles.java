@@ -78,9 +78,10 @@ public final class FixObstacles {
                         "select all cluster members and make sure that each is reachable"));
     }
 
-/** Whether these commands or changed files can cost a member its vote. */
-public static boolean risksVote(Stream<String> commands, Stream<String> paths) {
-// The commands of the fail2ban fix replace a reload, and fail2ban does not ban members.
-return commands.anyMatch(command -> !command.contains("fail2ban")) || paths.anyMatch(path -> path.startsWith("/etc/pve/"));
-}
+    /** Whether these commands or changed files can cost a member its vote. */
+    public static boolean risksVote(Stream<String> commands, Stream<String> paths) {
+        // The commands of the fail2ban fix replace a reload, and fail2ban does not ban members.
+        return commands.anyMatch(command -> !command.contains("fail2ban"))
+                || paths.anyMatch(path -> path.startsWith("/etc/pve/"));
+    }
 }

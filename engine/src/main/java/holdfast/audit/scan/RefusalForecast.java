@@ -1,6 +1,5 @@
 package holdfast.audit.scan;
 
-import java.util.stream.Stream;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Resolution;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Marks the failures of a scan whose fix is already known to be refused. */
 final class RefusalForecast {

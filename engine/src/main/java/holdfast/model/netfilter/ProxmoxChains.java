@@ -1,7 +1,7 @@
 package holdfast.model.netfilter;
 
-import java.util.ArrayList;
 import holdfast.model.policy.InputPolicy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,8 +50,8 @@ public record ProxmoxChains(
     private static final int DEPTH = 16;
 
     public ProxmoxChains {
-bypass = List.copyOf(bypass);
-open = List.copyOf(open);
+        bypass = List.copyOf(bypass);
+        open = List.copyOf(open);
         unrecognized = List.copyOf(unrecognized);
     }
 
@@ -93,11 +93,13 @@ open = List.copyOf(open);
         List<Ruleset.Hook> hooks = rulesets.getFirst().hooks().stream()
                 .filter(hook -> hook.chain().equals(NFT + "input"))
                 .toList();
-        Function<Search, Stream<String>> open = search -> Stream.concat(search.open(rules(search.ruleset(), NFT + "host-in"), true), search.open(withoutPolicy(rules(search.ruleset(), NFT + "cluster-in")), true));
+        Function<Search, Stream<String>> open = search -> Stream.concat(
+                search.open(rules(search.ruleset(), NFT + "host-in"), true),
+                search.open(withoutPolicy(rules(search.ruleset(), NFT + "cluster-in")), true));
         return new ProxmoxChains(
                 !hooks.isEmpty(),
-List.of(),
- !hooks.isEmpty(),
+                List.of(),
+                !hooks.isEmpty(),
                 all(rulesets, false, open),
                 rules(rulesets.getFirst(), NFT + "cluster-in").reversed().stream()
                         .findFirst()
@@ -270,6 +272,8 @@ List.of(),
     private static List<String> all(
             List<Ruleset> rulesets, boolean suspicious, Function<Search, Stream<String>> search) {
         return rulesets.stream()
-                .flatMap(ruleset -> search.apply(new Search(ruleset, suspicious))).distinct().toList();
+                .flatMap(ruleset -> search.apply(new Search(ruleset, suspicious)))
+                .distinct()
+                .toList();
     }
 }

@@ -119,8 +119,14 @@ final class Drafts {
             Scan.Seen seen = proposals.get(0).seen();
             proposals.stream()
                     .collect(Collectors.groupingBy(Drafts::account, LinkedHashMap::new, Collectors.toList()))
-                    .forEach(
-                            (account, own) -> drafts.add(new Draft(account.map(user -> "account %s on %s".formatted(user, name)).orElse(name), account, Optional.empty(), seen, List.of(seen), own)));
+                    .forEach((account, own) -> drafts.add(new Draft(
+                            account.map(user -> "account %s on %s".formatted(user, name))
+                                    .orElse(name),
+                            account,
+                            Optional.empty(),
+                            seen,
+                            List.of(seen),
+                            own)));
         });
         // A node has one cluster state directory per run, so its cluster changes must be merged into one.
         ofMembers.forEach((cluster, proposals) -> proposals.removeIf(proposal -> {

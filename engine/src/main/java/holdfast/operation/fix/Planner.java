@@ -89,8 +89,8 @@ public final class Planner {
                 ? Map.of()
                 : AdminHandover.byNode(scanned, accounts, new Logins(sessions), inventory, forks);
         List<TargetPlan> targets = new ArrayList<>();
-        accounts.forEach(account -> targets.add(account.with(
-                node -> AdminHandover.verifying(account.account().orElseThrow(), node))));
+        accounts.forEach(account -> targets.add(
+                account.with(node -> AdminHandover.verifying(account.account().orElseThrow(), node))));
         handovers.values().forEach(handover -> handover.inventory().ifPresent(targets::add));
         for (TargetPlan target : make(drafts.stream().filter(isAccount.negate()).toList(), handovers, refusals)) {
             targets.add(target.with(node -> handovers

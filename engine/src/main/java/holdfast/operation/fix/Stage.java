@@ -1,9 +1,9 @@
 package holdfast.operation.fix;
 
-import java.util.stream.Stream;
-import java.util.Locale;
 import holdfast.operation.journal.Entry;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The kinds of targets, in the order in which a fix applies them. */
 public enum Stage {

@@ -1,7 +1,6 @@
 package holdfast.operation.fix;
 
 import holdfast.audit.scan.FixObstacles;
-
 import holdfast.base.text.PublicKeyLine;
 import holdfast.inventory.Assignment;
 import holdfast.operation.journal.Entry;
@@ -120,7 +119,10 @@ public record TargetPlan(
             return QuorumGuard.QuorumImpact.NOTHING;
         }
         boolean reloads = leftBy.isEmpty()
-&& rescues.isEmpty() && !FixObstacles.risksVote(commands.stream().map(PlannedCommand::command), files.stream().map(file -> file.path()));
+                && rescues.isEmpty()
+                && !FixObstacles.risksVote(
+                        commands.stream().map(PlannedCommand::command),
+                        files.stream().map(file -> file.path()));
         return reloads || stage() == Stage.ACCOUNT ? QuorumGuard.QuorumImpact.SERVICE : QuorumGuard.QuorumImpact.MEMBER;
     }
 

@@ -257,7 +257,8 @@ public final class Undoer {
         if (!status.ok() || outcome.isEmpty()) {
             throw new PlanException(
                     "%s did not report the outcome of run %s".formatted(entry.node(), run.id()),
-                    "inspect %s/%s on the node".formatted(NodeScript.BASE, NodeScript.state(run.id(), Stage.of(entry))));
+                    "inspect %s/%s on the node"
+                            .formatted(NodeScript.BASE, NodeScript.state(run.id(), Stage.of(entry))));
         }
     }
 

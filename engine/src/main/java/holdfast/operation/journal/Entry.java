@@ -121,10 +121,30 @@ public sealed interface Entry {
         }
 
         /** Creates the plan of a node, or of a cluster if there are members. */
-        public Planned(Instant at, String target, String node, List<String> members, List<String> checks, boolean guarded,
-                List<FileChange> files, List<CommandChange> commands, List<Purpose> validations, List<Purpose> reloads) {
-            this(at, target, node, members, checks, guarded, files, commands, validations, reloads,
-                    Optional.of(members.isEmpty() ? "node" : "cluster"), Optional.empty());
+        public Planned(
+                Instant at,
+                String target,
+                String node,
+                List<String> members,
+                List<String> checks,
+                boolean guarded,
+                List<FileChange> files,
+                List<CommandChange> commands,
+                List<Purpose> validations,
+                List<Purpose> reloads) {
+            this(
+                    at,
+                    target,
+                    node,
+                    members,
+                    checks,
+                    guarded,
+                    files,
+                    commands,
+                    validations,
+                    reloads,
+                    Optional.of(members.isEmpty() ? "node" : "cluster"),
+                    Optional.empty());
         }
 
         /** Returns the entry as the line that a node keeps. */

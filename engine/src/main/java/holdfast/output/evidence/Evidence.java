@@ -1,7 +1,7 @@
 package holdfast.output.evidence;
 
-import holdfast.audit.result.TrendPoint;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.TrendPoint;
 import holdfast.base.text.Plural;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalDirectory;

@@ -119,7 +119,8 @@ record EventLines(List<Event> events, Map<Event, Event> causes) {
                         Clean.line(Plural.list(names, isShort ? 3 : 12), 400),
                         event.description(),
                         event.check().isEmpty() ? "" : ": " + Clean.line(event.check(), 80),
-                        (isShort && event.change() != Notification.Change.CHANGED) || event.message().isEmpty()
+                        (isShort && event.change() != Notification.Change.CHANGED)
+                                        || event.message().isEmpty()
                                 ? ""
                                 : (isExample ? ": on %s: ".formatted(Clean.line(names.getFirst(), 80)) : ": ")
                                         + Clean.line(

@@ -1,10 +1,10 @@
 package holdfast.output.notify;
 
-import java.util.HashSet;
-import java.util.Set;
 import holdfast.audit.result.Basis;
 import holdfast.audit.result.Finding;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A failure as a channel remembers it: the fingerprint, then a line for each subject, detail and waived subject. Older versions stored

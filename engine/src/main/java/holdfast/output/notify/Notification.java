@@ -1,8 +1,8 @@
 package holdfast.output.notify;
 
-import holdfast.audit.result.Basis;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.audit.result.Basis;
 import holdfast.audit.result.FaultChange;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
@@ -131,7 +131,9 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         }
 
         boolean isWorse() {
-            return (change == Change.BEGAN || change == Change.CHANGED) && detail != Detail.IMPROVED && detail != Detail.PARTLY_WAIVED;
+            return (change == Change.BEGAN || change == Change.CHANGED)
+                    && detail != Detail.IMPROVED
+                    && detail != Detail.PARTLY_WAIVED;
         }
 
         /** Higher is worse. Only a critical failure outranks an unreachable node. */
@@ -266,7 +268,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         }
         List<String> reopened = FailureState.waivedOnlyIn(former, now.state());
         if (!reopened.isEmpty()) {
-            String message = "no longer waived: %s; %s".formatted(Plural.list(reopened, 5), failures.describe(now, former));
+            String message =
+                    "no longer waived: %s; %s".formatted(Plural.list(reopened, 5), failures.describe(now, former));
             return Optional.of(began(now, Change.CHANGED, hasBaseline, message, Detail.NONE));
         }
         return failures.hasChanged(now, former)
@@ -281,11 +284,20 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         if (waived.isEmpty()) {
             return Optional.empty();
         }
-        Basis basis = finding(new Condition.Key(now.kind(), now.subject(), now.check()), run).orElseThrow().basis();
+        Basis basis = finding(new Condition.Key(now.kind(), now.subject(), now.check()), run)
+                .orElseThrow()
+                .basis();
         String message = "%s, %s; still failing: %s"
                 .formatted(Plural.list(waived, 5), Waiver.describe(basis.waivers()), Plural.list(basis.open(), 5));
         return Optional.of(new Event(
-                Change.CHANGED, now.kind(), now.subject(), now.check(), now.severity(), EnumSet.of(Topic.DRIFT), message, Detail.PARTLY_WAIVED));
+                Change.CHANGED,
+                now.kind(),
+                now.subject(),
+                now.check(),
+                now.severity(),
+                EnumSet.of(Topic.DRIFT),
+                message,
+                Detail.PARTLY_WAIVED));
     }
 
     /** Determines the events to report when the run itself failed. */

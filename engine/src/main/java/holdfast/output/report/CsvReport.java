@@ -65,7 +65,10 @@ final class CsvReport {
         out.write(Csv.text(columns));
         for (Scope subject : Scope.of(reported.run())) {
             for (Finding finding : subject.findings()) {
-                out.write(line(row(reported.run(), subject, finding, changes.of(subject, finding.check())), finding.reason(), columns));
+                out.write(line(
+                        row(reported.run(), subject, finding, changes.of(subject, finding.check())),
+                        finding.reason(),
+                        columns));
             }
             if (subject.findings().isEmpty() && subject.error().isPresent()) {
                 // Without this row, an unreachable node would be missing from the report.

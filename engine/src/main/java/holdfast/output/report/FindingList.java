@@ -323,7 +323,8 @@ final class FindingList {
                         || !finding.advice().equals(reference.advice())
                         || !finding.snippet().equals(reference.snippet()));
         boolean fixable = finding.fixable() && (first || !reference.fixable());
-        boolean refused = finding.refusal().isPresent() && (first || !finding.refusal().equals(reference.refusal()));
+        boolean refused =
+                finding.refusal().isPresent() && (first || !finding.refusal().equals(reference.refusal()));
         if (!expected && !actual && !evidence && !fix && !fixable && !refused) {
             return;
         }

@@ -1,9 +1,7 @@
 package holdfast.output.report;
 
-import java.util.StringJoiner;
-import java.util.TreeMap;
-import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.drift.Difference;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Counts;
@@ -17,6 +15,8 @@ import holdfast.model.policy.Waiver;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**

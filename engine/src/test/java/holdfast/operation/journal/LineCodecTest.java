@@ -1,9 +1,9 @@
 package holdfast.operation.journal;
 
-import holdfast.base.text.Digests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.base.text.Digests;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +87,8 @@ final class LineCodecTest {
         String open = """
                 {"type":"planned","at":"%s","target":"%s","node":"pve1","members":[%s],"checks":[],"guarded":true,\
                 "files":[],"commands":[],"validations":[],"reloads":[]%s,"previous":"%s\"""".formatted(AT, target, members, more, LineCodec.INITIAL_DIGEST);
-        return Entry.Planned.parse(open + ",\"digest\":\"" + Digests.sha256(open) + "\"}").orElseThrow();
+        return Entry.Planned.parse(open + ",\"digest\":\"" + Digests.sha256(open) + "\"}")
+                .orElseThrow();
     }
 
     @Test
@@ -98,7 +99,8 @@ final class LineCodecTest {
         assertThat(planned("pve1", "", "").stage()).contains("node");
         assertThat(planned("cluster lab", "\"pve1\"", "").stage()).contains("cluster");
 
-        assertThat(planned("account ops on pve1", "", ",\"stage\":\"node\"").account()).isEmpty();
+        assertThat(planned("account ops on pve1", "", ",\"stage\":\"node\"").account())
+                .isEmpty();
         assertThat(planned("reworded", "", ",\"stage\":\"inventory\"").stage()).contains("inventory");
     }
 }

@@ -1,10 +1,5 @@
 package holdfast.output.notify;
 
-import java.util.stream.IntStream;
-import java.time.LocalDate;
-import holdfast.output.report.FrameworkSamples;
-import holdfast.model.policy.Waiver;
-import holdfast.audit.result.Basis;
 import static holdfast.audit.scan.Runs.cluster;
 import static holdfast.audit.scan.Runs.finding;
 import static holdfast.audit.scan.Runs.node;
@@ -14,18 +9,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.Basis;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
 import holdfast.audit.scan.Runs;
+import holdfast.model.policy.Waiver;
+import holdfast.output.report.FrameworkSamples;
+import java.time.LocalDate;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class NotificationTest {
@@ -273,16 +273,23 @@ class NotificationTest {
     }
 
     private static String text(Notification notification) {
-        return Notice.of("s", Optional.empty(), "desk", Optional.empty(), notification, Runs.START).text();
+        return Notice.of("s", Optional.empty(), "desk", Optional.empty(), notification, Runs.START)
+                .text();
     }
 
     private static Run twoFaults(Waiver... waivers) {
-        return day(0, node("pve1", FrameworkSamples.with(root(Status.FAIL), Basis.of(List.of("ann", "bob"), List.of(), List.of(waivers)))));
+        return day(
+                0,
+                node(
+                        "pve1",
+                        FrameworkSamples.with(
+                                root(Status.FAIL), Basis.of(List.of("ann", "bob"), List.of(), List.of(waivers)))));
     }
 
     @Test
     void partialWaiverAndItsRemovalAreEachNotifiedOnce() {
-        Run partly = twoFaults(new Waiver("sshd.root-login", List.of("*"), "later", "ops", LocalDate.of(2099, 1, 1), List.of("ann")));
+        Run partly = twoFaults(
+                new Waiver("sshd.root-login", List.of("*"), "later", "ops", LocalDate.of(2099, 1, 1), List.of("ann")));
         Notification open = first(twoFaults());
         Notification waived = next(partly, open);
         Notification removed = next(twoFaults(), waived);
@@ -298,10 +305,13 @@ class NotificationTest {
     }
 
     private static NodeResult manyFailures(String name, String value) {
-        return node(name, IntStream.range(0, 21)
-                .mapToObj(i -> FrameworkSamples.with(
-                        finding("site.c" + i, Severity.LOW, Status.FAIL, value), Basis.of(List.of(value), List.of(), List.of())))
-                .toArray(Finding[]::new));
+        return node(
+                name,
+                IntStream.range(0, 21)
+                        .mapToObj(i -> FrameworkSamples.with(
+                                finding("site.c" + i, Severity.LOW, Status.FAIL, value),
+                                Basis.of(List.of(value), List.of(), List.of())))
+                        .toArray(Finding[]::new));
     }
 
     @Test

@@ -71,7 +71,9 @@ final class CsvReportTest {
                         .setHeader()
                         .setSkipHeaderRecord(true)
                         .get())) {
-            assertThat(parser.getHeaderNames()).startsWith(CsvReport.COLUMNS.toArray(String[]::new)).endsWith("resolution", "reason");
+            assertThat(parser.getHeaderNames())
+                    .startsWith(CsvReport.COLUMNS.toArray(String[]::new))
+                    .endsWith("resolution", "reason");
             return parser.getRecords();
         }
     }

@@ -332,7 +332,9 @@ class HtmlReportTest {
                 FrameworkSamples.node("pve1", "13", failure.refusedInAdvance("<b> is in use", List.of())),
                 FrameworkSamples.node("pve2", "13", failure.refusedInAdvance("no quorum", List.of())));
 
-        assertThat(page(new ReportModel(run, Optional.empty(), List.of(), Map.of())).select("#findings dd").text())
+        assertThat(page(new ReportModel(run, Optional.empty(), List.of(), Map.of()))
+                        .select("#findings dd")
+                        .text())
                 .contains("before holdfast can fix it: <b> is in use", "before holdfast can fix it: no quorum");
     }
 }

@@ -1,10 +1,10 @@
 package holdfast.lab.embedded;
 
-import java.util.function.BooleanSupplier;
-import java.util.Set;
 import java.io.IOException;
 import java.net.SocketOption;
 import java.nio.channels.NetworkChannel;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.sshd.common.io.IoSession;
 import org.apache.sshd.common.io.nio2.Nio2Session;
 import org.apache.sshd.common.util.Readable;

@@ -494,5 +494,4 @@ public final class SimulatedCluster implements AutoCloseable {
         nodes().forEach(SimulatedNode::disableTcpDelays);
         return this;
     }
-
 }

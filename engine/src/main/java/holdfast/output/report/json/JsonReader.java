@@ -1,11 +1,11 @@
 package holdfast.output.report.json;
 
-import holdfast.audit.result.DataGap;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.AppliedChange;
 import holdfast.audit.result.Basis;
 import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.DataGap;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.NodeResult;

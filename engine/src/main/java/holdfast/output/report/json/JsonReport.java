@@ -1,6 +1,5 @@
 package holdfast.output.report.json;
 
-import holdfast.audit.result.DataGap;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.drift.Drift;
@@ -8,6 +7,7 @@ import holdfast.audit.result.AppliedChange;
 import holdfast.audit.result.Basis;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Counts;
+import holdfast.audit.result.DataGap;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
