@@ -173,7 +173,7 @@ final class PackageTest {
             controller.sh(
                     "mkdir -p /var/lib/holdfast/armed && touch /etc/holdfast/fleet.yml && dpkg -i /packages/new.deb");
             assertThat(as(controller, scan).exit()).isEqualTo(1);
-            assertThat(as(controller, "history").out().lines().filter(line -> line.contains(" scan")))
+            assertThat(as(controller, "history").out().lines().filter(line -> line.contains(" scan ")))
                     .hasSize(2);
             assertThat(as(controller, "--version").out()).startsWith("holdfast 0.");
 
