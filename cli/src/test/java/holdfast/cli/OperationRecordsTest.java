@@ -157,7 +157,9 @@ final class OperationRecordsTest {
         Launched run = Launched.in(directory, signal, words(command + " --yes"));
         cluster.node(1).withoutFaults();
         record.append("$ %s\n".formatted(command));
-        run.output().lines().filter(line -> line.contains("interrupted;")).forEach(line -> record.append(line + "\n"));
+        // The cause of a rollback depends on what the signal has interrupted.
+        String output = run.output().replaceAll("(?m)^.*(?=; token \\S+ was not created)", "holdfast: interrupted");
+        output.lines().filter(line -> line.contains("interrupted;")).forEach(line -> record.append(line + "\n"));
         assertThat(run.code()).as(run.output()).isEqualTo(143);
         newEntries().stream()
                 .filter(entry -> entry.path("type").asString().matches("started|finished|ended"))
