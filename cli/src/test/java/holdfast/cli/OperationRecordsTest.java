@@ -157,6 +157,7 @@ final class OperationRecordsTest {
         Launched run = Launched.in(directory, signal, words(command + " --yes"));
         cluster.node(1).withoutFaults();
         record.append("$ %s\n".formatted(command));
+        assertThat(run.output()).doesNotContain("login shell");
         // The cause of a rollback depends on what the signal has interrupted.
         String output = run.output().replaceAll("(?m)^.*(?=; token \\S+ was not created)", "holdfast: interrupted");
         output.lines().filter(line -> line.contains("interrupted;")).forEach(line -> record.append(line + "\n"));

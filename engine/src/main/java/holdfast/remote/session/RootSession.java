@@ -310,6 +310,10 @@ public final class RootSession implements AutoCloseable {
         if (become == Become.SUDO_WITH_PROMPT && isRejected(execution)) {
             return target.sudoPassword().orElseThrow().reject();
         }
+        if (execution.ended() != null && Thread.currentThread().isInterrupted()) {
+            // The script may have started, and the node is not at fault.
+            return new NodeException(Phase.PROBE, "interrupted");
+        }
         String stderr = new String(execution.stderr(), UTF_8).replace(Become.PROMPT, "");
         if (stderr.contains("sudo")) {
             return sudoError(stderr);
