@@ -2,6 +2,7 @@ package holdfast.cli.schedule;
 
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
+import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.options.RunOptions;
@@ -169,7 +170,7 @@ public record TimerState(
                 .lines()
                 .map(String::strip)
                 .filter(line -> line.startsWith("? ") || line.startsWith("holdfast: "))
-                .map(line -> line.substring(line.indexOf(' ') + 1))
+                .map(line -> Clean.line(line.substring(line.indexOf(' ') + 1), 200))
                 .toList();
         return lines.isEmpty()
                 ? Optional.empty()

@@ -164,7 +164,9 @@ final class ScheduleRealTest {
         node.sh("sed -i 's/ansible_host: [0-9.]*, ansible_port: 9/ansible_host: " + node.address()
                 + "/' /etc/holdfast/fleet.yml");
         assertThat(failed.exit()).isEqualTo(1);
-        assertThat(failed.out()).contains("pve1 could not be read");
+        assertThat(failed.out()).contains("pve1 could not be read", "journalctl _SYSTEMD_INVOCATION_ID=");
+        String hint = failed.out().replaceFirst("(?s).*(journalctl _SYSTEMD_INVOCATION_ID=\\w+).*", "$1");
+        assertThat(node.sh(hint)).contains("pve1 could not be read");
         assertThat(overview.out()).contains("\"name\" : \"nightly\"", "\"failed\" : true", "pve1 could not be read");
 
         // A manual edit is not lost.
