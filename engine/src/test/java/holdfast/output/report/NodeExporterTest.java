@@ -1,7 +1,6 @@
 package holdfast.output.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The metrics as a real node_exporter reads and exposes them, also checked by promtool if it is installed. */
+/** The metrics as a real node_exporter reads and exposes them, also checked by promtool. */
 @Tag("prometheus")
 @Timeout(60)
 final class NodeExporterTest {
@@ -97,11 +96,9 @@ final class NodeExporterTest {
 
     @Test
     void promtoolReportsNoProblems() throws Exception {
-        Path promtool = Path.of("/usr/bin/promtool");
-        assumeTrue(Files.isExecutable(promtool), "promtool is not installed; ./verify installs it");
         Path file = Files.writeString(
                 directory.resolve("holdfast.prom"), PrometheusReport.render(ReportSamples.fleet(100, 60)));
-        Process check = new ProcessBuilder(promtool.toString(), "check", "metrics")
+        Process check = new ProcessBuilder("promtool", "check", "metrics")
                 .redirectInput(file.toFile())
                 .redirectErrorStream(true)
                 .start();
