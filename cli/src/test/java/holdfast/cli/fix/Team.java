@@ -136,7 +136,7 @@ final class Team implements AutoCloseable {
         Result undo(String run, String... more) {
             // An undo waits for daemons that simulated nodes do not have: 13 s, or a third of the timeout if that is
             // less.
-            return run("undo --yes --confirm-timeout 21 " + run + " " + String.join(" ", more));
+            return run("undo --yes --confirm-timeout 30 " + run + " " + String.join(" ", more));
         }
 
         Result offboard(String person) {
