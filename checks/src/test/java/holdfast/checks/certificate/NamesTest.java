@@ -192,4 +192,13 @@ final class NamesTest {
     void noServedCertificateIsUnknown() {
         on(own("pve1").serves("")).isUnknown("see pveproxy.listening");
     }
+
+    @Test
+    void incompleteChainDoesNotHideMissingAlternativeNames() {
+        on(new CertificateNode()
+                        .custom(Pem.certificate("CN=pve1", "CN=R11", in(80)))
+                        .issuerMissing())
+                .fails("does not chain")
+                .showing("further fault: the certificate on port 8006 has no subject alternative names");
+    }
 }

@@ -136,6 +136,7 @@ final class VotesTest {
                         Severity.CRITICAL,
                         "corosync on pve1 expects 1 vote, but 3 are configured: 'pvecm expected' was used")
                 .advising("pvecm expected 3")
+                .showing("further fault: only 1 of 3 votes")
                 .refusesToFix(
                         "3 votes are configured, and the expected vote count cannot be raised again until all of them are present");
     }

@@ -211,4 +211,12 @@ final class FencingTest {
     void unarmedWatchdogDoesNotHideLocalDisk() {
         on("open\n", "local-lvm", "").fails("no watchdog is armed").fails("cannot restart these guests");
     }
+
+    @Test
+    void stoppedWatchdogDoesNotHideUnrecoverableGuest() {
+        on("", "local-lvm", "")
+                .fails("watchdog-mux is not running")
+                .showing("further fault")
+                .showing("vm:100");
+    }
 }

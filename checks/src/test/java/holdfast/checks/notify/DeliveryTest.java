@@ -280,4 +280,14 @@ final class DeliveryTest {
         Files.delete(root.resolve("etc/pve/local"));
         bench().isUnknown("/etc/pve is not mounted");
     }
+
+    @Test
+    void stoppedWorkerDoesNotHideMissingRecipient() {
+        node.program("systemctl", "echo inactive")
+                .file("/usr/libexec/proxmox/pve-notify-worker", "")
+                .file("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
+        bench().fails("pve-notify-worker.service is not running")
+                .showing("further fault")
+                .showing("has no recipient");
+    }
 }

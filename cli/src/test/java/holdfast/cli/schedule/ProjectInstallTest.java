@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@code init} and {@code schedule install} as an ordinary user, with a stand-in for systemctl. */
 @Tag("integration")
@@ -96,5 +97,19 @@ final class ProjectInstallTest {
                             .output())
                     .contains("policy      " + project + "/policy.yml", "the timer does not read new.yml");
         }
+    }
+
+    @Test
+    void timerWithLocalConnectionGetsWarning(@TempDir Path home) throws IOException, InterruptedException {
+        Files.setPosixFilePermissions(
+                Files.writeString(home.resolve("systemctl"), SYSTEMCTL), PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.writeString(home.resolve("holdfast.yml"), "inventory: fleet.yml\n");
+        Files.writeString(home.resolve("fleet.yml"), "all: {hosts: {pve: {ansible_connection: local}}}\n");
+
+        Launched installed =
+                Launched.in(home, BEFORE, "schedule", "install", "--user-unit", "--program", "/bin/true", "--trust");
+
+        assertThat(installed.output()).contains("pve has a local connection");
+        assertThat(home.resolve("units/holdfast-scan.timer")).exists();
     }
 }

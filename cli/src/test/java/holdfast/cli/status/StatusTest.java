@@ -80,8 +80,8 @@ final class StatusTest {
         String waiver = "  - { check: %s, nodes: ['*'], reason: later, owner: ops, expires: %s }\n";
         Path policy = Files.writeString(
                 directory.resolve("waivers.yml"),
-                "waivers:\n" + waiver.formatted("firewall.enabled", today.plusDays(5))
-                        + waiver.formatted("sshd.root-login", today.plusDays(90)));
+                "waivers:\n" + waiver.formatted("firewall.enabled", today.plusDays(30))
+                        + waiver.formatted("sshd.root-login", today.plusDays(31)));
         replay.run("scan", "--policy", policy.toString());
 
         assertThat(status(replay.program(), Duration.ZERO).get("waivers").findValuesAsString("check"))
