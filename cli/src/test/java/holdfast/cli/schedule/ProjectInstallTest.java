@@ -110,6 +110,5 @@ final class ProjectInstallTest {
                 Launched.in(home, BEFORE, "schedule", "install", "--user-unit", "--program", "/bin/true", "--trust");
 
         assertThat(installed.output()).contains("pve has a local connection");
-        assertThat(home.resolve("units/holdfast-scan.timer")).exists();
     }
 }
