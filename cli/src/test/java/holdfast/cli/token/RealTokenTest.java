@@ -531,4 +531,25 @@ final class RealTokenTest extends OwnState {
             cluster = members;
         }
     }
+
+    @Test
+    void interruptDuringPveumLeavesNoToken() throws InterruptedException {
+        first().writeFile("/root/slow-pveum", """
+        #!/bin/sh
+        case "$*" in *'token add'*) touch /root/adding; sleep 3; trap 'touch /root/added' EXIT ;; esac
+        /root/pveum "$@"
+        """);
+        first().sh("cp /usr/sbin/pveum /root/ && cat /root/slow-pveum >/usr/sbin/pveum");
+        try {
+            Thread command = Thread.ofPlatform()
+                    .start(() -> run(cluster, create("rev@pve!late", "--secret-command", "cat >/dev/null")));
+            first().await("adding", "[ -e /root/adding ]");
+            command.interrupt();
+            command.join();
+            first().await("added", "[ -e /root/added ]");
+        } finally {
+            first().sh("cd /root && mv pveum /usr/sbin/ && rm -f slow-pveum adding added");
+        }
+        assertThat(users()).doesNotContain("rev@pve!late");
+    }
 }

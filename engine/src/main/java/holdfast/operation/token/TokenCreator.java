@@ -21,6 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -122,18 +125,18 @@ public final class TokenCreator {
                 // If the connection is lost, the step may have run.
                 started.add(step);
                 try {
-                    TokenOperator.run(state.executor(), step.command());
+                    runToEnd(state.executor(), step.command());
                 } catch (TokenException e) {
                     // pveum refused, possibly because another administrator has just created the same name.
                     started.removeLast();
                     throw e;
                 }
             }
-            secret = secret(TokenOperator.run(state.executor(), add), token);
+            secret = secret(runToEnd(state.executor(), add), token);
             for (int i = 0; i < grants.size(); i++) {
                 UserConfig.Grant grant = request.grants().get(i);
                 withdrawals.add(0, Pveum.withdraw(grant.path(), own, grant.role()));
-                TokenOperator.run(state.executor(), grants.get(i));
+                runToEnd(state.executor(), grants.get(i));
             }
             List<String> verified = verify(state, token, secret, request, port);
             sink.deliver(token, secret);
@@ -154,6 +157,24 @@ public final class TokenCreator {
             Thread.currentThread().interrupt();
             throw rollBack(state.executor(), own, withdrawals, started, secret != null, "interrupted");
         }
+    }
+
+    /** Defers an interrupt. The command would continue on the node, and make its change after the rollback. */
+    private static String runToEnd(Member executor, String command)
+            throws NodeException, TokenException, InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        FutureTask<String> task = new FutureTask<>(() -> TokenOperator.run(executor, command));
+        CompletableFuture.runAsync(task, Thread.ofPlatform().daemon()::start).join();
+        if (task.state() == Future.State.FAILED) {
+            switch (task.exceptionNow()) {
+                case NodeException e -> throw e;
+                case TokenException e -> throw e;
+                case Throwable e -> throw new IllegalStateException(e);
+            }
+        }
+        return task.resultNow();
     }
 
     private TokenException rollBack(
