@@ -2,6 +2,7 @@ package holdfast.inventory;
 
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
+import holdfast.base.process.Subprocess;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.yaml.Confusables;
@@ -140,7 +141,7 @@ final class InventoryFiles {
      */
     private Optional<String> file(Path file, boolean listed) {
         String name = file.toString();
-        if (InventoryProgram.isProgram(file)) {
+        if (Subprocess.isProgram(file)) {
             return program(file, listed);
         }
         Problems found = new Problems();

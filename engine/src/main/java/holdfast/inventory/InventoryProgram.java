@@ -35,20 +35,6 @@ final class InventoryProgram {
         this.problems = problems;
     }
 
-    /** Whether a file is executable and starts like a script or an ELF binary. */
-    static boolean isProgram(Path file) {
-        // Opening a named pipe would block.
-        if (!Files.isRegularFile(file) || !Files.isExecutable(file)) {
-            return false;
-        }
-        try (InputStream in = Files.newInputStream(file)) {
-            String start = new String(in.readNBytes(4), StandardCharsets.ISO_8859_1);
-            return start.startsWith("#!") || start.equals("\u007fELF");
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
     /** Whether a failing program looks like an inventory script, in which case hosts may be missing. */
     static boolean looksLikeInventory(Path file) {
         try (InputStream in = Files.newInputStream(file)) {

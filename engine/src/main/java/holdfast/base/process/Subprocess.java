@@ -5,12 +5,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /** A running program on this machine. Closing it kills the program and its descendants if it has not ended. */
 public final class Subprocess implements AutoCloseable {
@@ -20,6 +23,10 @@ public final class Subprocess implements AutoCloseable {
 
     private static final int TAIL = 64 * 1024;
 
+    /** An interpreter line, ELF, and the thin and universal formats of macOS. */
+    private static final Pattern PROGRAM =
+            Pattern.compile("#![ \\t]*\\S|\\x7fELF|\\xcf\\xfa\\xed\\xfe|\\xca\\xfe\\xba\\xbe");
+
     private final Process process;
 
     private Subprocess(Process process) {
@@ -28,6 +35,22 @@ public final class Subprocess implements AutoCloseable {
 
     public static Subprocess start(ProcessBuilder program) throws IOException {
         return new Subprocess(program.start());
+    }
+
+    /**
+     * Whether a file is executable and starts like a script or a binary. Java passes any other executable file to
+     * {@code /bin/sh}, which would run its data as commands and print it in an error.
+     */
+    public static boolean isProgram(Path file) {
+        // Opening a named pipe would block.
+        if (!Files.isRegularFile(file) || !Files.isExecutable(file)) {
+            return false;
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return PROGRAM.matcher(new String(in.readNBytes(64), StandardCharsets.ISO_8859_1)).lookingAt();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** The exit status, and the standard output and error if they are piped. */

@@ -1,6 +1,7 @@
 package holdfast.inventory.ansible;
 
 import holdfast.base.process.Subprocess;
+import holdfast.base.text.Shell;
 import holdfast.remote.node.Secret;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,10 +53,14 @@ public final class VaultPassword {
         if (!Files.exists(file)) {
             throw new UnreadableValueException("does not exist");
         }
+        boolean isProgram = Subprocess.isProgram(file);
+        if (!isProgram && Files.isRegularFile(file) && Files.isExecutable(file)) {
+            throw new UnreadableValueException(
+                    "is executable, but is not a program; start a script with a line such as #!/bin/sh, or remove the execute permission of a plain file: chmod a-x "
+                            + Shell.word(file.toString()));
+        }
         try {
-            byte[] bytes = Files.isRegularFile(file) && Files.isExecutable(file)
-                    ? printed(file, label, timeout)
-                    : readFile(file);
+            byte[] bytes = isProgram ? printed(file, label, timeout) : readFile(file);
             String text = StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(bytes))

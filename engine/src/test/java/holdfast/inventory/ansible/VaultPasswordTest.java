@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A vault password comes from a file or a script, and a script that returns none does not block the run. */
 final class VaultPasswordTest {
@@ -42,6 +43,18 @@ final class VaultPasswordTest {
         assertThatThrownBy(() -> VaultPassword.read(program, "default", limit))
                 .isInstanceOf(UnreadableValueException.class)
                 .hasMessage(why);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "#!\n", "\uFEFF#!/bin/sh\n"})
+    void executableFileThatIsNoProgramIsNeverRun(String start) throws IOException {
+        Path trace = directory.resolve("trace");
+        Path file = Files.writeString(program(""), start + "s3cret>" + trace + "\n");
+
+        assertThatThrownBy(() -> VaultPassword.read(file))
+                .hasMessageEndingWith("chmod a-x " + file)
+                .hasMessageNotContaining("s3cret");
+        assertThat(trace).doesNotExist();
     }
 
     /** For example, an agent that the script started. It exits when the test directory is deleted. */
