@@ -6,6 +6,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -133,6 +134,14 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
     /** Whether the networks share an address, which means that one covers the other. */
     public boolean overlaps(Cidr other) {
         return covers(other) || other.covers(this);
+    }
+
+    /** Returns the networks that no other one covers, each once and in their order. */
+    public static List<Cidr> widest(Collection<Cidr> networks) {
+        return networks.stream()
+                .distinct()
+                .filter(network -> networks.stream().noneMatch(other -> other.covers(network) && !other.equals(network)))
+                .toList();
     }
 
     /** Whether this network is not routed on the internet. */

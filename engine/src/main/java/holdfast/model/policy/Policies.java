@@ -39,7 +39,7 @@ public final class Policies {
             PolicyKeys.PROFILES.stream().collect(Collectors.toUnmodifiableMap(name -> name, Policies::profile));
 
     private static final Pattern LATER_KEYS = Pattern.compile(
-            "host\\.(?:admin|root_password)|access\\.re(?:view|quire)_|vars:|frameworks:|checks_version:|updates\\.|storage\\.|cluster\\.max_latency|access\\.max_denied|guests\\.|logging\\.(?!max_failed_logins)");
+            "sshd\\.(?:root_login_from|password_logins):|host\\.(?:admin|root_password)|access\\.re(?:view|quire)_|vars:|frameworks:|checks_version:|updates\\.|storage\\.|cluster\\.max_latency|access\\.max_denied|guests\\.|logging\\.(?!max_failed_logins)");
 
     private final Map<String, Setting> file;
     private final List<String> notices = new ArrayList<>();
@@ -139,7 +139,30 @@ public final class Policies {
         if (admins != null) {
             checkAdmins(policy.host(), admins.where(), problems);
         }
+        Setting exceptions = merged.getOrDefault(LoginExceptions.PASSWORD_KEY, merged.get(LoginExceptions.ROOT_KEY));
+        if (exceptions != null) {
+            checkExceptions(policy.sshd().exceptions(), exceptions.where(), problems);
+        }
         return policy;
+    }
+
+    private static void checkExceptions(LoginExceptions exceptions, SourceLocation where, Problems problems) {
+        for (boolean ipv6 : List.of(false, true)) {
+            if (exceptions.coverAll(ipv6)) {
+                problems.add(
+                        where,
+                        "the sources in sshd.root_login_from and sshd.password_logins cover every %s address: list only the clients' addresses; to allow any address, set 'sshd.root_login: prohibit-password' or 'sshd.password_authentication: true'"
+                                .formatted(ipv6 ? "IPv6" : "IPv4"));
+            }
+        }
+        for (LoginExceptions.Password entry : exceptions.passwords()) {
+            if (entry.from().isEmpty()) {
+                problems.add(
+                        where,
+                        "sshd.password_logins: %s has no source: add an address to 'from', or remove the entry"
+                                .formatted(entry.user()));
+            }
+        }
     }
 
     private static void checkAdmins(Policy.Host host, SourceLocation where, Problems problems) {

@@ -60,7 +60,8 @@ public record Policy(
                 sshd.passwordAuthentication(),
                 sshd.maxAuthTries(),
                 users,
-                sshd.authorizedKeys());
+                sshd.authorizedKeys(),
+                sshd.exceptions());
         return new Policy(
                 profile,
                 other,
@@ -152,7 +153,8 @@ public record Policy(
             boolean passwordAuthentication,
             int maxAuthTries,
             List<String> breakGlass,
-            List<String> authorizedKeys) {
+            List<String> authorizedKeys,
+            LoginExceptions exceptions) {
         public Sshd {
             authorizedKeys = List.copyOf(authorizedKeys);
             breakGlass = List.copyOf(breakGlass);

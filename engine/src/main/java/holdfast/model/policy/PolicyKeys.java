@@ -313,6 +313,12 @@ public final class PolicyKeys {
                             true,
                             "its SSH public keys, each as the line from its .pub file")));
 
+    private static final Type PASSWORD_LOGINS = new Type.Maps(
+            "a login",
+            List.of(
+                    required("user", Item.USER, "the name of the Linux account"),
+                    new Field("from", new Type.ListOf(Item.NETWORK), true, "the addresses that it logs in from")));
+
     private static final Type TENANTS = new Type.Maps(
             "a tenant",
             List.of(
@@ -429,10 +435,22 @@ public final class PolicyKeys {
                     p -> p.sshd().rootLoginFromPeers().label(),
                     "How root may log in from other cluster members. Migration, replication and node shells need key-based login (prohibit-password)."),
             new Key(
+                    LoginExceptions.ROOT_KEY,
+                    new Type.ListOf(Item.NETWORK),
+                    p -> texts(p.sshd().exceptions().rootFrom()),
+                    "Addresses and networks from which root must be able to log in with a key, such as a backup server or an Ansible controller. The firewall keeps SSH open for them. Their keys still need approval in sshd.authorized_keys."),
+            new Key(
                     "sshd.password_authentication",
                     FLAG,
                     p -> p.sshd().passwordAuthentication(),
                     "Whether SSH password authentication is allowed. This includes keyboard-interactive authentication through PAM."),
+            new Key(
+                    LoginExceptions.PASSWORD_KEY,
+                    PASSWORD_LOGINS,
+                    p -> p.sshd().exceptions().passwords().stream()
+                            .map(entry -> new TreeMap<>(Map.of("user", entry.user(), "from", texts(entry.from()))))
+                            .toList(),
+                    "Users that must be able to log in with a password from the listed addresses. The firewall keeps SSH open for those. Root's password needs an entry that names root, which also admits root's keys from there."),
             new Key(
                     "sshd.max_auth_tries",
                     new Type.IntegerRange(1, 100),
@@ -904,6 +922,10 @@ public final class PolicyKeys {
             entry.put("from", token.from().stream().map(Cidr::toString).toList());
         }
         return entry;
+    }
+
+    private static List<String> texts(List<Cidr> networks) {
+        return networks.stream().map(Cidr::text).toList();
     }
 
     private static Map<String, Object> plain(Admin admin) {

@@ -394,17 +394,21 @@ final class PolicyReader {
                         flag(s, "sshd.password_authentication"),
                         number(s, "sshd.max_auth_tries"),
                         texts(s, "sshd.break_glass"),
-                        texts(s, "sshd.authorized_keys")),
+                        texts(s, "sshd.authorized_keys"),
+                        new LoginExceptions(
+                                networks(texts(s, LoginExceptions.ROOT_KEY)),
+                                list(s, LoginExceptions.PASSWORD_KEY).stream()
+                                        .map(Fields::of)
+                                        .map(entry -> new LoginExceptions.Password(
+                                                entry.text("user"), networks(entry.texts("from"))))
+                                        .toList())),
                 new Policy.Time(
                         texts(s, "time.servers"), number(s, "time.max_offset_ms"), number(s, "time.max_skew_ms")),
                 new Policy.Pveproxy(number(s, "pveproxy.port"), texts(s, "pveproxy.addresses")),
                 new Policy.Firewall(
                         flag(s, "firewall.enabled"),
                         InputPolicy.valueOf(text(s, "firewall.input_policy")),
-                        texts(s, "firewall.admin_networks").stream()
-                                .map(Cidr::parse)
-                                .flatMap(Optional::stream)
-                                .toList(),
+                        networks(texts(s, "firewall.admin_networks")),
                         texts(s, "firewall.public_ports").stream()
                                 .map(Integer::valueOf)
                                 .toList()),
@@ -501,6 +505,10 @@ final class PolicyReader {
                 /* revokeInUse= */ false);
     }
 
+    private static List<Cidr> networks(List<String> texts) {
+        return texts.stream().flatMap(text -> Cidr.parse(text).stream()).toList();
+    }
+
     private static List<PublicKeyLine> keys(List<String> lines) {
         return lines.stream()
                 .map(PublicKeyLine::parse)
@@ -543,9 +551,7 @@ final class PolicyReader {
                                 token.day("expires"),
                                 token.flag("privilege_separation", true),
                                 token.flag("in_use", false),
-                                token.texts("from").stream()
-                                        .flatMap(network -> Cidr.parse(network).stream())
-                                        .toList(),
+                                networks(token.texts("from")),
                                 token.number("rotate_days")))
                         .toList(),
                 list.maps("roles")

@@ -3,7 +3,9 @@ checks_version: latest
 sshd:
   root_login: no
   root_login_from_peers: prohibit-password
+  root_login_from: []
   password_authentication: no
+  password_logins: []
   max_auth_tries: 4
   break_glass: []
   authorized_keys: []

@@ -1,0 +1,74 @@
+package holdfast.model.policy;
+
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Plural;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The SSH logins that the policy keeps in spite of {@code sshd.root_login} and {@code sshd.password_authentication}.
+ *
+ * @param rootFrom the sources from which root logs in with a key
+ */
+public record LoginExceptions(List<Cidr> rootFrom, List<Password> passwords) {
+
+    public static final String ROOT_KEY = "sshd.root_login_from";
+    public static final String PASSWORD_KEY = "sshd.password_logins";
+
+    /** A user that logs in with a password. */
+    public record Password(String user, List<Cidr> from) {
+        public Password {
+            from = List.copyOf(from);
+        }
+
+        @Override
+        public String toString() {
+            return "%s from %s".formatted(user, Plural.list(from.stream().map(Cidr::text).toList(), from.size()));
+        }
+    }
+
+    public LoginExceptions {
+        rootFrom = List.copyOf(rootFrom);
+        passwords = List.copyOf(passwords);
+    }
+
+    /** Returns the sources from which this user logs in with a password. */
+    public List<Cidr> passwordFrom(String user) {
+        return passwords.stream()
+                .filter(entry -> entry.user().equals(user))
+                .flatMap(entry -> entry.from().stream())
+                .distinct()
+                .toList();
+    }
+
+    public boolean allowsPassword(String user, Cidr source) {
+        return passwordFrom(user).stream().anyMatch(network -> network.covers(source));
+    }
+
+    /** Returns root's access from a source. sshd cannot accept root's password and refuse root's keys. */
+    public RootLogin rootLogin(Cidr source) {
+        if (allowsPassword("root", source)) {
+            return RootLogin.YES;
+        }
+        return rootFrom.stream().anyMatch(network -> network.covers(source))
+                ? RootLogin.PROHIBIT_PASSWORD
+                : RootLogin.NO;
+    }
+
+    /** Returns the sources of all entries. */
+    public List<Cidr> sources() {
+        return Stream.concat(rootFrom.stream(), passwords.stream().flatMap(entry -> entry.from().stream()))
+                .distinct()
+                .toList();
+    }
+
+    /** Whether the sources together are an entire address family. */
+    boolean coverAll(boolean ipv6) {
+        return Cidr.widest(sources()).stream()
+                .filter(network -> network.isIpv6() == ipv6)
+                .map(network -> BigInteger.ONE.shiftLeft(128 - network.prefix()))
+                .reduce(BigInteger.ZERO, BigInteger::add)
+                .testBit(128);
+    }
+}
