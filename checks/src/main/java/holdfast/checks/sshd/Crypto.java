@@ -74,12 +74,13 @@ public final class Crypto implements Check.OfNode<Sshd> {
         if (lists.values().stream().anyMatch(List::isEmpty)) {
             return unknown("the SSH server did not report all of its algorithms");
         }
-        Map<String, List<String>> weak = weak(lists, offered.get().software());
+        StrongAlgorithms allowed = allowed(facts, policy);
+        Map<String, List<String>> weak = weak(lists, allowed);
         boolean isStrict = offered.get().keyExchanges().contains("kex-strict-s-v00@openssh.com");
         if (!isStrict && offered.get().ciphers().contains(TERRAPIN)) {
             weak.computeIfAbsent("Ciphers", keyword -> new ArrayList<>()).add(TERRAPIN);
         }
-        return verdict(facts, lists, weak, offered.get().software());
+        return verdict(facts, lists, weak, allowed);
     }
 
     @Override
@@ -92,9 +93,14 @@ public final class Crypto implements Check.OfNode<Sshd> {
             }
             lists.put(keyword, names);
         }
-        String software =
-                facts.login().offered().map(OfferedAlgorithms::software).orElse("");
-        return verdict(facts, lists, weak(lists, software), software);
+        StrongAlgorithms allowed = allowed(facts, policy);
+        return verdict(facts, lists, weak(lists, allowed), allowed);
+    }
+
+    private static StrongAlgorithms allowed(Sshd facts, Policy policy) {
+        return StrongAlgorithms.of(
+                        facts.login().offered().map(OfferedAlgorithms::software).orElse(""))
+                .under(policy);
     }
 
     static List<String> names(Sshd facts, String keyword) {
@@ -105,8 +111,7 @@ public final class Crypto implements Check.OfNode<Sshd> {
                 .toList();
     }
 
-    private static Map<String, List<String>> weak(Map<String, List<String>> lists, String software) {
-        StrongAlgorithms strong = StrongAlgorithms.of(software);
+    private static Map<String, List<String>> weak(Map<String, List<String>> lists, StrongAlgorithms strong) {
         Map<String, List<String>> weak = new LinkedHashMap<>();
         lists.forEach((keyword, names) -> {
             List<String> found =
@@ -119,7 +124,7 @@ public final class Crypto implements Check.OfNode<Sshd> {
     }
 
     private static Verdict verdict(
-            Sshd facts, Map<String, List<String>> lists, Map<String, List<String>> weak, String software) {
+            Sshd facts, Map<String, List<String>> lists, Map<String, List<String>> weak, StrongAlgorithms allowed) {
         List<String> all = weak.values().stream().flatMap(List::stream).toList();
         if (all.isEmpty()) {
             Verdict.Pass strong = pass("the SSH key exchange algorithms, host keys, ciphers and MACs are strong");
@@ -145,11 +150,10 @@ public final class Crypto implements Check.OfNode<Sshd> {
                 .evidence(weak.entrySet().stream()
                         .map(entry -> "%s: %s".formatted(entry.getKey(), String.join(", ", entry.getValue())))
                         .toList())
-                .remedy(remedy(facts, weak, software));
+                .remedy(remedy(facts, weak, allowed));
     }
 
-    private static Remedy remedy(Sshd facts, Map<String, List<String>> weak, String software) {
-        StrongAlgorithms strong = StrongAlgorithms.of(software);
+    private static Remedy remedy(Sshd facts, Map<String, List<String>> weak, StrongAlgorithms strong) {
         List<AlgorithmSetting> settings = new ArrayList<>();
         List<DropInFix.Cause> causes = new ArrayList<>();
         Sshd.Caller anyClient = new Sshd.Caller("root", "", "", Sshd.Kind.OUTSIDE, facts.algorithms(), List.of());
@@ -160,6 +164,11 @@ public final class Crypto implements Check.OfNode<Sshd> {
                     .filter(name -> offered.contains(name) || !strong.has(keyword, name))
                     .toList();
             if (out.isEmpty() && offered.isEmpty()) {
+                // The fix replaces the whole file, so it repeats the earlier removals.
+                if (!now.isEmpty()
+                        && lines(facts, keyword).anyMatch(line -> line.file().equals(DROP_IN))) {
+                    settings.add(setting(facts, keyword, out, now));
+                }
                 continue;
             }
             if (out.isEmpty()) {
@@ -173,22 +182,44 @@ public final class Crypto implements Check.OfNode<Sshd> {
                         "no strong algorithm would remain in %s".formatted(keyword),
                         "enable at least one strong algorithm in the sshd configuration: see man sshd_config");
             }
-            boolean isSet = facts.written().lines().stream()
-                    .anyMatch(line -> line.keyword().equalsIgnoreCase(keyword)
-                            && !line.file().equals(DROP_IN));
-            // If a custom list exists, subtracting names from sshd's default list would enable other algorithms again.
-            settings.add(new AlgorithmSetting(keyword, isSet ? left : out, !isSet));
+            settings.add(setting(facts, keyword, out, left));
             causes.add(new DropInFix.Cause(keyword.toLowerCase(Locale.ROOT), anyClient));
         }
-        return DropInFix.refusal(facts, DROP_IN, causes)
-                .orElseGet(
-                        () -> DropInFix.steps(
-                                        facts,
-                                        new Change.WriteFile(DROP_IN, "sshd/crypto.conf", new DropIn(settings)),
-                                        causes.stream()
-                                                .map(DropInFix.Cause::keyword)
-                                                .toList())
-                                .noting(
-                                        "clients from before 2014, and some backup and monitoring programs, may not support the remaining algorithms"));
+        return DropInFix.refusal(facts, DROP_IN, causes).orElseGet(() -> steps(facts, settings, weak));
+    }
+
+    private static Remedy steps(Sshd facts, List<AlgorithmSetting> settings, Map<String, List<String>> weak) {
+        Remedy.Steps steps = DropInFix.steps(
+                        facts,
+                        new Change.WriteFile(DROP_IN, "sshd/crypto.conf", new DropIn(settings)),
+                        settings.stream()
+                                .map(setting -> setting.keyword().toLowerCase(Locale.ROOT))
+                                .toList())
+                .noting("appliances and programs with old SSH libraries may not support the remaining algorithms");
+        List<String> ended = weak.getOrDefault("MACs", List.of()).stream()
+                .filter(StrongAlgorithms.COMPATIBLE_MACS::contains)
+                .toList();
+        return ended.isEmpty()
+                ? steps
+                : steps.given(Change.Precondition.ends(
+                        "SSH connections that need " + String.join(" or ", ended),
+                        List.of("programs that use libssh2 before 1.11, such as curl on Debian 12")));
+    }
+
+    /** If a custom list is effective, subtracting names from sshd's default list would enable other algorithms again. */
+    private static AlgorithmSetting setting(Sshd facts, String keyword, List<String> out, List<String> left) {
+        Optional<ConfigLines.Line> first = lines(facts, keyword).findFirst();
+        if (first.isPresent()
+                && !(first.get().file().equals(DROP_IN) && first.get().value().matches("-[a-z0-9@.,-]+"))) {
+            return new AlgorithmSetting(keyword, left, false);
+        }
+        Stream<String> earlier = first.stream()
+                .flatMap(line -> Stream.of(line.value().substring(1).split(",")));
+        return new AlgorithmSetting(
+                keyword, Stream.concat(earlier, out.stream()).distinct().toList(), true);
+    }
+
+    private static Stream<ConfigLines.Line> lines(Sshd facts, String keyword) {
+        return facts.written().lines().stream().filter(line -> line.keyword().equalsIgnoreCase(keyword));
     }
 }

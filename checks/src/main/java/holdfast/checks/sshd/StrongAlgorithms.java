@@ -1,5 +1,6 @@
 package holdfast.checks.sshd;
 
+import holdfast.model.policy.Policy;
 import holdfast.remote.probe.ScriptFile;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +13,9 @@ final class StrongAlgorithms {
 
     /** In the order and spelling of sshd_config(5). */
     static final List<String> KEYWORDS = List.of("KexAlgorithms", "HostKeyAlgorithms", "Ciphers", "MACs");
+
+    /** Not broken, and the best MACs of clients without encrypt-then-MAC, such as libssh2 before 1.11. */
+    static final List<String> COMPATIBLE_MACS = List.of("hmac-sha2-256", "hmac-sha2-512");
 
     /** The releases of Debian 11, 12 and 13. A release in between uses the older one's lists. */
     private static final List<String> RELEASES = List.of("8.4", "9.2", "10.0");
@@ -63,6 +67,16 @@ final class StrongAlgorithms {
             }
         }
         return ALL.getOrDefault(best, new StrongAlgorithms(Map.of()));
+    }
+
+    /** Returns the lists for the policy's profile. */
+    StrongAlgorithms under(Policy policy) {
+        if (policy.profile().equals("enhanced")) {
+            return this;
+        }
+        Map<String, String> wider = new LinkedHashMap<>(lists);
+        wider.merge("MACs", "," + String.join(",", COMPATIBLE_MACS), String::concat);
+        return new StrongAlgorithms(wider);
     }
 
     private static int number(String major, String minor) {

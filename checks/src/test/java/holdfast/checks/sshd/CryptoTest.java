@@ -1,9 +1,11 @@
 package holdfast.checks.sshd;
 
 import static holdfast.testkit.CheckBench.bench;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
 import holdfast.remote.probe.OfferedAlgorithms;
+import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -66,11 +68,71 @@ final class CryptoTest {
                         offer(DEBIAN_KEX, "aes256-ctr", DEBIAN_MACS))
                 .failsAs(
                         Severity.LOW,
-                        "weak algorithms: ecdh-sha2-nistp256, ecdh-sha2-nistp384, ecdh-sha2-nistp521, and 8 more")
+                        "weak algorithms: ecdh-sha2-nistp256, ecdh-sha2-nistp384, ecdh-sha2-nistp521, and 6 more")
                 .offers(Crypto.DROP_IN, """
                         # Written by holdfast for the check sshd.crypto.
                         KexAlgorithms -ecdh-sha2-nistp256,ecdh-sha2-nistp384,ecdh-sha2-nistp521,diffie-hellman-group14-sha256
-                        MACs -umac-64-etm@openssh.com,hmac-sha1-etm@openssh.com,umac-64@openssh.com,umac-128@openssh.com,hmac-sha2-256,hmac-sha2-512,hmac-sha1
+                        MACs -umac-64-etm@openssh.com,hmac-sha1-etm@openssh.com,umac-64@openssh.com,umac-128@openssh.com,hmac-sha1
+                        """)
+                .fixedBy(steps -> assertThat(steps.changes()).noneMatch(Change.Precondition.class::isInstance));
+    }
+
+    @Test
+    void enhancedAfterBaselineKeepsEarlierRemovalsAndNamesLibssh2() {
+        String macs = "hmac-sha2-512-etm@openssh.com,hmac-sha2-256,hmac-sha2-512";
+        on(
+                        node().allows("macs", macs)
+                                .line(Crypto.DROP_IN, 2, "KexAlgorithms -ecdh-sha2-nistp256")
+                                .line(Crypto.DROP_IN, 3, "MACs -hmac-sha1")
+                                .end(Crypto.DROP_IN),
+                        offer("curve25519-sha256", "aes256-ctr", macs))
+                .passes()
+                .under("profile: enhanced")
+                .fails("hmac-sha2-256, hmac-sha2-512")
+                .offers(Crypto.DROP_IN, """
+                        # Written by holdfast for the check sshd.crypto.
+                        KexAlgorithms -ecdh-sha2-nistp256
+                        MACs -hmac-sha1,hmac-sha2-256,hmac-sha2-512
+                        """)
+                .fixedBy(steps -> assertThat(steps.changes())
+                        .anyMatch(change -> change instanceof Change.Precondition ends
+                                && ends.why().contains("libssh2")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "-hmac-sha2-256,hmac-sha2-512 | -hmac-sha2-256,hmac-sha2-512",
+                "umac-128-etm@openssh.com | umac-128-etm@openssh.com",
+                "-hmac-* | umac-128-etm@openssh.com"
+            })
+    void baselineNeverLoosensStricterFile(String before, String after) {
+        String kex = "curve25519-sha256,ecdh-sha2-nistp256";
+        on(
+                        node().allows("macs", "umac-128-etm@openssh.com")
+                                .allows("kexalgorithms", kex)
+                                .line(Crypto.DROP_IN, 2, "MACs " + before)
+                                .end(Crypto.DROP_IN),
+                        offer(kex, "aes256-ctr", "umac-128-etm@openssh.com"))
+                .offers(Crypto.DROP_IN, """
+                        # Written by holdfast for the check sshd.crypto.
+                        KexAlgorithms -ecdh-sha2-nistp256
+                        MACs %s
+                        """.formatted(after));
+    }
+
+    @Test
+    void removalsOfCheckFilesAreKept() {
+        String macs = "hmac-sha2-512,hmac-sha1";
+        on(
+                        node().allows("macs", macs)
+                                .line(KeywordFix.DROP_IN, 2, "MACs " + macs)
+                                .end(KeywordFix.DROP_IN),
+                        offer("curve25519-sha256", "aes256-ctr", macs))
+                .offers(Crypto.DROP_IN, """
+                        # Written by holdfast for the check sshd.crypto.
+                        MACs hmac-sha2-512
                         """);
     }
 
@@ -149,7 +211,6 @@ final class CryptoTest {
         "OpenSSH_9.2p1, gss-group14-sha1-toWM5Slw5Ew8Mqkay+al2g==, true"
     })
     void strongAlgorithmsDependOnRelease(String software, String name, boolean strong) {
-        org.assertj.core.api.Assertions.assertThat(StrongAlgorithms.of(software).has("KexAlgorithms", name))
-                .isEqualTo(strong);
+        assertThat(StrongAlgorithms.of(software).has("KexAlgorithms", name)).isEqualTo(strong);
     }
 }
