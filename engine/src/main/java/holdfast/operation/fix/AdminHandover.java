@@ -6,6 +6,8 @@ import holdfast.base.text.Clean;
 import holdfast.inventory.Assignment;
 import holdfast.model.accounts.Accounts;
 import holdfast.model.policy.Admin;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.RootLogin;
 import holdfast.operation.fix.InventoryLogins.Variables;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.probe.Reading;
@@ -26,7 +28,7 @@ import java.util.stream.Stream;
  *
  * @param ready the operator's account, if it was verified or is verified before any other change
  * @param inventory the switch of the inventory to the account
- * @param obstacle why the inventory is not switched; empty if it is, or if the run does not log in as root
+ * @param obstacle why the inventory is not switched; empty if it is, or if the run keeps its login
  */
 record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Optional<RefusalReason> obstacle) {
 
@@ -113,7 +115,8 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
                         "add one of this machine's SSH keys to host.admins or host.admin_keys, then try again");
             }
         }
-        if (!source.login().user().equals("root")) {
+        if (!source.login().user().equals("root")
+                || keepsRoot(node, source.login().byKey(), logins)) {
             return new AdminHandover(Optional.of(admin), Optional.empty(), Optional.empty());
         }
         if (finding.isEmpty()) {
@@ -141,6 +144,19 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
                             .formatted(admin, name),
                     "then run the fix again");
         }
+    }
+
+    /** Whether the policy allows this run's login as root. The inventory then needs no change. */
+    private static boolean keepsRoot(Assignment node, boolean byKey, Logins logins) {
+        Policy.Sshd sshd = node.policy().sshd();
+        RootLogin needed = byKey ? RootLogin.PROHIBIT_PASSWORD : RootLogin.YES;
+        if (sshd.rootLogin().compareTo(needed) >= 0 && (byKey || sshd.passwordAuthentication())) {
+            return true;
+        }
+        return !sshd.exceptions().sources().isEmpty()
+                && logins.source(node.target())
+                        .filter(address -> sshd.exceptions().rootLogin(address).compareTo(needed) >= 0)
+                        .isPresent();
     }
 
     private static boolean isMissing(String admin, Assignment node, Source source) {

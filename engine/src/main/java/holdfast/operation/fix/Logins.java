@@ -1,5 +1,6 @@
 package holdfast.operation.fix;
 
+import holdfast.base.text.Cidr;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
@@ -126,5 +127,16 @@ final class Logins {
     /** Whether an ssh error from a node indicates a connection failure rather than a rejected login. */
     static boolean isUnreachable(String message) {
         return UNREACHABLE.matcher(message).find();
+    }
+
+    /** Returns this machine's address as the node sees it; empty if it could not be read. */
+    Optional<Cidr> source(Target target) {
+        try (RootSession session = sessions.open(target)) {
+            return Cidr.parse(session.query("echo \"${SSH_CONNECTION%% *}\"", Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT)
+                    .output()
+                    .strip());
+        } catch (NodeException e) {
+            return Optional.empty();
+        }
     }
 }
