@@ -3,10 +3,12 @@ package holdfast.cli.inventory;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.Login;
@@ -62,8 +64,11 @@ public final class InventoryCommand implements Runnable {
         @Option(names = "--list", description = "Print JSON in Ansible's dynamic inventory format")
         private boolean json;
 
-        ListCommand(Terminal terminal) {
-            this.terminal = terminal;
+        private final SshOptionGroup ssh;
+
+        ListCommand(Environment environment) {
+            this.terminal = environment.terminal();
+            this.ssh = new SshOptionGroup(environment);
         }
 
         @Override
@@ -84,12 +89,23 @@ public final class InventoryCommand implements Runnable {
                 }
                 return ExitCode.OK;
             }
+            Login login = ssh.login(hosts);
+            hosts.stream()
+                    .filter(host -> host.access().user().isEmpty())
+                    .flatMap(host -> host.ansible().remoteUser().stream())
+                    .filter(user -> !user.equals(login.user().orElse(user)))
+                    .findFirst()
+                    .ifPresent(user -> terminal.err()
+                            .println(
+                                    "note: for hosts without ansible_user, holdfast uses your user setting, and Ansible uses "
+                                            + user));
             int width =
                     hosts.stream().mapToInt(host -> host.name().length()).max().orElse(4);
             for (Host host : hosts) {
                 terminal.out()
                         .println("%s  %s  %s"
-                                .formatted(Text.pad(host.name(), width), Text.pad(address(host), 24), groups(host))
+                                .formatted(
+                                        Text.pad(host.name(), width), Text.pad(address(host, login), 24), groups(host))
                                 .stripTrailing());
                 host.unusable()
                         .ifPresent(why ->
@@ -98,11 +114,11 @@ public final class InventoryCommand implements Runnable {
             return ExitCode.OK;
         }
 
-        private static String address(Host host) {
+        private static String address(Host host, Login login) {
             if (host.access().local().orElse(false)) {
                 return "local";
             }
-            Target target = host.target(Login.NONE);
+            Target target = host.target(login);
             String address = target.host();
             OptionalInt port = target.port();
             return Clean.line(target.user()

@@ -17,21 +17,25 @@ import holdfast.remote.probe.LoginTest;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Corrects the advice for a refused root login where the journals show that a fix disabled that login. */
+/** Corrects the advice for a refused login if a fix disabled root's login, or if a new node may still need it. */
 final class RootLoginHint implements Connector {
 
     private final Connector connector;
     private final Supplier<JournalDirectory> history;
+    private final Predicate<Target> usesUserSetting;
 
     /** The run that disabled root's login, by node; read at the first refusal. */
     private @Nullable Map<String, String> runs;
 
-    RootLoginHint(Connector connector, Supplier<JournalDirectory> history) {
+    RootLoginHint(Connector connector, Supplier<JournalDirectory> history, Predicate<Target> usesUserSetting) {
+        this.usesUserSetting = usesUserSetting;
         this.history = history;
         this.connector = connector;
     }
@@ -68,6 +72,16 @@ final class RootLoginHint implements Connector {
     private NodeException explained(Target target, NodeException e) {
         String why = e.why();
         int advice = why.indexOf("): ", why.indexOf("server accepts "));
+        String user = target.user().orElse("root");
+        if (advice >= 0 && e.phase() == Phase.AUTHENTICATE && !user.equals("root") && usesUserSetting.test(target)) {
+            return new NodeException(
+                    Objects.requireNonNullElse(e.getCause(), e),
+                    e.phase(),
+                    "%s): %s is your user setting. If the node is new and lacks that account, set ansible_user to root on its inventory entry and run the fix; otherwise %s",
+                    why.substring(0, advice),
+                    user,
+                    why.substring(advice + "): ".length()));
+        }
         if (!why.startsWith("root@") || !why.contains(": permission denied (") || advice < 0) {
             return e;
         }

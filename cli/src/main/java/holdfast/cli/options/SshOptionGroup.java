@@ -33,11 +33,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -95,6 +97,9 @@ public final class SshOptionGroup {
     /** The user setting of the project that the inventory belongs to, once the hosts are known. */
     private Optional<String> inventoryUser = Optional.empty();
 
+    /** The login name of each host that takes it from the user setting. */
+    private Map<String, String> personalLogins = Map.of();
+
     /** Whether recorded options were applied. They take precedence over the current settings. */
     private boolean recorded;
 
@@ -146,6 +151,13 @@ public final class SshOptionGroup {
                 become || askBecomePassword);
     }
 
+    /** Returns the login options, with the user setting of the project that these hosts belong to. */
+    public Login login(List<Host> hosts) {
+        inventoryUser = Settings.ofInventory(
+                hosts.stream().limit(1).map(host -> host.where().file()).toList(), SettingKey.USER);
+        return login();
+    }
+
     /**
      * Returns the hosts with their connection parameters.
      *
@@ -153,9 +165,12 @@ public final class SshOptionGroup {
      * @param facts receives the connection parameters taken from Ansible's configuration
      */
     public List<Assignment> assignments(List<Host> hosts, Consumer<String> notices, Consumer<String> facts) {
-        inventoryUser = Settings.ofInventory(
-                hosts.stream().limit(1).map(host -> host.where().file()).toList(), SettingKey.USER);
-        Login login = login();
+        Login login = login(hosts);
+        personalLogins = hosts.stream()
+                .filter(host -> user == null
+                        && login.user().isPresent()
+                        && host.access().user().isEmpty())
+                .collect(Collectors.toMap(Host::name, host -> login.user().orElseThrow(), (first, same) -> first));
         List<Assignment> assignments =
                 hosts.stream().map(host -> host.assignment(login)).toList();
         reportOverridden(
@@ -420,7 +435,12 @@ public final class SshOptionGroup {
         Optional<Secret> sudoPassword = sudoPassword();
         Connector remote = environment.connector().apply(() -> sshConnector(notices, timeouts, process, prompter));
         return new Sessions(
-                new RootLoginHint(new RoutingConnector(remote, new LocalConnector()), environment::runs),
+                new RootLoginHint(
+                        new RoutingConnector(remote, new LocalConnector()),
+                        environment::runs,
+                        target -> target.user()
+                                .filter(name -> name.equals(personalLogins.get(target.name())))
+                                .isPresent()),
                 sudoPassword,
                 environment.clock(),
                 timeFactor());
