@@ -382,6 +382,7 @@ final class SelectionTest {
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
+                false,
                 false);
         Path file = Files.writeString(dir.resolve("h.ini"), """
                 pve1 ansible_user=inv ansible_port=22 ansible_ssh_common_args='-J x'

@@ -38,7 +38,7 @@ final class ChangeReport {
     }
 
     /** Shows the plan. If a report takes standard output, the plan is shown only for a prompt. */
-    void plan(Plan plan, List<String> unreachable, List<String> unknown) {
+    void plan(Plan plan, List<String> unreachable, List<String> unknown, List<PlanLine> advice) {
         boolean isConsole = options.printed().isEmpty();
         if (isConsole
                 || (fixing.confirmation().needsPrompt() && !plan.changing().isEmpty())) {
@@ -49,7 +49,7 @@ final class ChangeReport {
                             options.verbose(),
                             fixing.timer(journaled.fleet().sessions().factor()),
                             typed)
-                    .show(plan, unreachable, unknown);
+                    .show(plan, unreachable, unknown, advice);
         }
     }
 
@@ -59,12 +59,22 @@ final class ChangeReport {
      * @param files the report files; a write failure does not hide the outcome
      * @param console prints the outcome, unless a report takes standard output
      */
-    int finish(Run run, int code, Archive archive, List<RunOptions.ReportFile> files, Runnable console) {
+    int finish(
+            ChangeOperation.Result done,
+            Run run,
+            int code,
+            Archive archive,
+            List<RunOptions.ReportFile> files,
+            Runnable console) {
         journaled.end(code).ifPresent(journaled.fleet().notices());
         archive.save(run, journaled.fleet().hosts(), Optional.of(run.id()));
         Function<ReportFormat, ReportModel> report = format -> options.heading.on(
                 ReportData.of(registry, archive, run, Optional.empty(), format).withCheckOptions(typed.checkOptions()));
         options.printed().ifPresentOrElse(format -> RunOptions.print(screen, format, report.apply(format)), console);
+        if (options.printed().isPresent()) {
+            FixView.editedFiles(done.outcomes())
+                    .forEach(file -> journaled.fleet().notices().accept("to commit: " + file));
+        }
         if (!journaled.release()) {
             RunOptions.write(files, report);
         }
@@ -72,7 +82,7 @@ final class ChangeReport {
     }
 
     /** In a dry run of a fix the plan is the main result, so it is printed last. */
-    void dryRunOfFix(ChangeOperation.Result done, Run run, List<String> unknown) {
+    void dryRunOfFix(ChangeOperation.Result done, Run run, List<String> unknown, List<PlanLine> advice) {
         ConsoleView view = view();
         if (done.planned()) {
             view.beforePlan(run);
@@ -80,7 +90,7 @@ final class ChangeReport {
             view.showBriefly(run);
             screen.out().println();
         }
-        plan(done.plan(), List.of(), unknown);
+        plan(done.plan(), List.of(), unknown, advice);
         if (!done.planned()) {
             screen.out().println(noChangesMessage(done, run));
         }

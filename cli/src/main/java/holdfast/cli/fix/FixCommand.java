@@ -28,11 +28,13 @@ import holdfast.cli.scan.Waivers;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.inventory.ansible.AnsibleConfig;
 import holdfast.operation.fix.KeyRemovals;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Planner;
 import holdfast.operation.fix.Rollout;
+import holdfast.operation.fix.TargetPlan;
 import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
@@ -228,8 +230,13 @@ public final class FixCommand implements Callable<Integer> {
                         planner.plan(before, editor, new Planner.Restoring(Set.copyOf(restoredKeys), others(in))),
                         before));
         ChangeReport report = new ChangeReport(run, options, fixing, in.registry());
+        Inventory shared = inventory.withoutExtraVars(in.inventory());
+        AnsibleConfig ansible = inventory.ansible.ofAnsible();
+        List<PlanLine> advice = new AnsibleAdvice(plan.changing(), before, shared, ansible).summary();
         if (!isDryRun) {
-            report.plan(plan, unreachable, unknownResults(before));
+            report.plan(plan, unreachable, unknownResults(before), advice);
+        } else if (options.printed().isPresent()) {
+            advice.forEach(line -> fleet.notices().accept(line.text().replace('\n', ' ')));
         }
         Rollout.Settings settings = fixing.rollout(
                 run,
@@ -248,10 +255,11 @@ public final class FixCommand implements Callable<Integer> {
                         Changes.onClusters(after.clusters(), plan, done.outcomes()))
                 .withWaivers(Waivers.reviewed(in.registry(), in.inventory(), in.nodes(), after, run.started()));
         Runnable console = isDryRun
-                ? () -> report.dryRunOfFix(done, result, unknownResults(before))
+                ? () -> report.dryRunOfFix(done, result, unknownResults(before), advice)
                 : () -> report.afterFix(done, result);
-        int code = report.finish(result, done.exitCode(result.exitCode(options.failOn)), archive, in.files(), console);
-        InventoryNotice.after(done.outcomes(), inventory.sources, editor).ifPresent(fleet.notices());
+        int code = report.finish(
+                done, result, done.exitCode(result.exitCode(options.failOn)), archive, in.files(), console);
+        new AnsibleAdvice(applied(done), before, shared, ansible).notices().forEach(fleet.notices());
         return code;
     }
 
@@ -281,14 +289,16 @@ public final class FixCommand implements Callable<Integer> {
 
     /** Returns the nodes with the logins that the applied changes have given them. */
     private static List<Assignment> switched(List<Assignment> nodes, ChangeOperation.Result done) {
-        Plan applied = new Plan(
-                done.outcomes().stream()
-                        .filter(outcome -> outcome.state() == State.APPLIED)
-                        .map(Outcome::plan)
-                        .toList(),
-                List.of(),
-                List.of());
-        return nodes.stream().map(applied::switched).toList();
+        return nodes.stream()
+                .map(new Plan(applied(done), List.of(), List.of())::switched)
+                .toList();
+    }
+
+    private static List<TargetPlan> applied(ChangeOperation.Result done) {
+        return done.outcomes().stream()
+                .filter(outcome -> outcome.state() == State.APPLIED)
+                .map(Outcome::plan)
+                .toList();
     }
 
     /** Nodes that could not be read are listed by name instead. */

@@ -7,6 +7,7 @@ import holdfast.base.text.Shell;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.options.RunOptions;
 import holdfast.operation.fix.Outcome;
+import holdfast.operation.fix.Stage;
 import holdfast.operation.fix.TargetPlan;
 import holdfast.operation.journal.Entry.State;
 import java.io.PrintStream;
@@ -64,7 +65,18 @@ public final class FixView {
                 .filter(outcome -> outcome.state() == State.APPLIED)
                 .map(Outcome::plan)
                 .toList();
+        editedFiles(outcomes).forEach(file -> out.println("to commit:   " + Clean.line(file)));
         PlanView.remains(applied).forEach(text -> out.println("remains:     " + Clean.line(text, 1000)));
+    }
+
+    /** Returns the inventory files that were edited. Other clones cannot log in without these edits. */
+    static List<String> editedFiles(List<Outcome> outcomes) {
+        return outcomes.stream()
+                .filter(outcome ->
+                        outcome.state() == State.APPLIED && outcome.plan().stage() == Stage.INVENTORY)
+                .flatMap(outcome -> outcome.plan().commands().getFirst().touches().stream())
+                .distinct()
+                .toList();
     }
 
     /** Returns the target's name with its aliases, so that a search for any of them finds the outcome. */

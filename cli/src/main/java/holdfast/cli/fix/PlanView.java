@@ -75,6 +75,11 @@ public final class PlanView {
      * @param unknown the unknown results, for which no fix can be planned
      */
     public void show(Plan plan, List<String> unreachable, List<String> unknown) {
+        show(plan, unreachable, unknown, List.of());
+    }
+
+    /** Prints the plan, with further lines in its summary. */
+    void show(Plan plan, List<String> unreachable, List<String> unknown, List<PlanLine> advice) {
         if (!plan.targets().isEmpty() && !plan.aliases().isEmpty()) {
             plan.aliases().forEach(this::alias);
             out.println();
@@ -99,7 +104,7 @@ public final class PlanView {
                 .toList();
         refusals(refusals);
         if (!plan.changing().isEmpty()) {
-            summary(plan.changing(), members, refusals, unreachable, unknown);
+            summary(plan.changing(), members, refusals, unreachable, unknown, advice);
         }
     }
 
@@ -236,7 +241,8 @@ public final class PlanView {
             MemberLines members,
             List<Refusal> refusals,
             List<String> unreachable,
-            List<String> unknown) {
+            List<String> unknown,
+            List<PlanLine> advice) {
         long checks = targets.stream()
                 .flatMap(target -> PlanSteps.checks(target).stream())
                 .distinct()
@@ -248,6 +254,7 @@ public final class PlanView {
         access(targets, AccessSummary::ends).forEach(text -> line("ends", text));
         endsOfChecks(targets, members);
         remains(targets).forEach(text -> line("remains", text));
+        advice.forEach(one -> line(one.label(), one.text()));
         names("skipped", refusals.stream().map(Refusal::check).distinct().toList());
         names("not read", unreachable);
         if (!unknown.isEmpty()) {

@@ -210,7 +210,7 @@ public final class UndoCommand implements Callable<Integer> {
         // The journal has everything that an undo needs, so no check file is read.
         CheckRegistry registry = environment.builtInChecks().get();
         ChangeReport report = new ChangeReport(run, options, fixing, registry);
-        report.plan(plan, List.of(), List.of());
+        report.plan(plan, List.of(), List.of(), List.of());
         boolean restartsNothing = in.recorded()
                 .map(earlier -> earlier.started().command())
                 .filter(command -> command.startsWith("access ") || command.equals(ObservationPlan.COMMAND))
@@ -231,7 +231,7 @@ public final class UndoCommand implements Callable<Integer> {
         int code = done.exitCode(ExitCode.combine(
                 result.exitCode(options.failOn),
                 !unread.isEmpty() ? ExitCode.INCOMPLETE : plan.refusals().isEmpty() ? ExitCode.OK : ExitCode.NEGATIVE));
-        return report.finish(result, code, archive, in.files(), () -> report.afterUndo(done, result, undone));
+        return report.finish(done, result, code, archive, in.files(), () -> report.afterUndo(done, result, undone));
     }
 
     /** Adds the nodes whose records could not be read to {@code unread}. */

@@ -84,6 +84,11 @@ public final class AnsibleOptions {
                         file(notice -> {}), workingDirectory(), home, AnsibleOptions::variable, new Problems());
     }
 
+    /** Returns the configuration that Ansible uses, even if holdfast ignores it. */
+    public AnsibleConfig ofAnsible() {
+        return (noConfig ? new AnsibleOptions() : this).configuration();
+    }
+
     /** Returns the configuration file if it sets anything and another directory or user would find a different one. */
     public Optional<Path> ownFile() {
         return file(notice -> {})
@@ -162,8 +167,8 @@ public final class AnsibleOptions {
 
     private Optional<String> consult(String name) {
         Optional<String> value = variable(name);
-        // A schedule specifies the inventory explicitly.
-        if (value.isPresent() && !name.equals("HOME") && !name.equals("ANSIBLE_INVENTORY")) {
+        // A schedule specifies the inventory explicitly, and never uses Ansible's SSH password.
+        if (value.isPresent() && !name.matches("HOME|ANSIBLE_(INVENTORY|ASK_PASS|CONNECTION_PASSWORD_FILE)")) {
             consulted.add(name);
         }
         return value;

@@ -1,5 +1,6 @@
 package holdfast.cli.options;
 
+import holdfast.base.problem.ProblemsException;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
@@ -184,6 +185,20 @@ public final class InventoryOptions {
                     "logging.verify_command runs a program, which an untrusted holdfast.yml cannot do: specify the files with -i and --policy, or trust the directory in config.yml");
         }
         return strict ? inventory.strict() : inventory;
+    }
+
+    /** Returns the loaded inventory as Ansible sees it, which does not get this command's {@code -e}. */
+    public Inventory withoutExtraVars(Inventory loaded) {
+        if (extraVars.isEmpty()) {
+            return loaded;
+        }
+        InventoryContext context = ansible.inventoryContext(false);
+        try {
+            return Inventory.load(sources, List.of(), policies, untrusted ? context.untrusted() : context);
+        } catch (ProblemsException e) {
+            // The inventory depends on these variables, so Ansible needs them too.
+            return loaded;
+        }
     }
 
     /** Returns the selected hosts, or throws with the errors that must be fixed first. */

@@ -56,10 +56,10 @@ final class ShortPlanTest {
     private static void assertShort(SimulatedCluster cluster, String... command) {
         for (int columns : List.of(80, 100)) {
             Invocation run = run(cluster, columns, command);
-            assertThat((run.err() + run.out()).lines()).hasSizeLessThan(72);
+            assertThat((run.err() + run.out()).lines()).hasSizeLessThan(80);
             assertThat(run.out().lines()).allMatch(line -> line.length() <= columns || line.contains("holdfast fix"));
             assertThat(run.out().substring(run.out().indexOf("Summary: ")).lines())
-                    .hasSizeLessThanOrEqualTo(15);
+                    .hasSizeLessThanOrEqualTo(23);
             assertThat(run.out())
                     .contains("3 nodes and 1 cluster", "could lock you out")
                     .doesNotContain("systemctl", "firewall.exposure");
@@ -106,7 +106,7 @@ final class ShortPlanTest {
     void resultAndUndoPlanAreShort() throws IOException {
         try (SimulatedCluster cluster = fresh()) {
             String out = run(cluster, 80, "fix", "--yes").out();
-            assertThat(out.substring(out.indexOf("Summary: ")).lines()).hasSizeLessThan(30);
+            assertThat(out.substring(out.indexOf("Summary: ")).lines()).hasSizeLessThan(39);
             assertShort(cluster, "undo", "last", "--check");
         }
     }

@@ -43,6 +43,7 @@ import java.util.stream.Stream;
  * @param otherBecome the setting that selects a become user other than root or a method other than sudo
  * @param ignoredFiles regular expressions for the names to skip in an inventory directory
  * @param mergesHashes whether {@code hash_behaviour} is {@code merge}
+ * @param hasPassword whether Ansible prompts for the SSH password, or reads it from a file
  */
 public record AnsibleConfig(
         Optional<Path> file,
@@ -56,7 +57,8 @@ public record AnsibleConfig(
         Optional<String> uncheckedHostKeys,
         Optional<String> otherBecome,
         List<String> ignoredFiles,
-        boolean mergesHashes) {
+        boolean mergesHashes,
+        boolean hasPassword) {
 
     /** Nothing is configured. */
     public static final AnsibleConfig NONE = new AnsibleConfig(
@@ -71,6 +73,7 @@ public record AnsibleConfig(
             Optional.empty(),
             Optional.empty(),
             List.of(),
+            false,
             false);
 
     /** A file or program with a vault password, and the label that a client script is called with. */
@@ -111,7 +114,8 @@ public record AnsibleConfig(
                 uncheckedHostKeys,
                 otherBecome,
                 ignoredFiles,
-                mergesHashes));
+                mergesHashes,
+                hasPassword));
     }
 
     /** Whether Ansible skips an inventory directory entry with this name. */
@@ -189,10 +193,7 @@ public record AnsibleConfig(
                         .map(text -> OptionalInt.of(Integer.parseInt(text)))
                         .orElse(OptionalInt.empty()),
                 reader.path("ANSIBLE_PRIVATE_KEY_FILE", "defaults.private_key_file"),
-                reader.text("ANSIBLE_BECOME", "privilege_escalation.become")
-                        .filter(text ->
-                                List.of("true", "yes", "on", "1", "y", "t").contains(text.toLowerCase(Locale.ROOT)))
-                        .isPresent(),
+                reader.isEnabled("ANSIBLE_BECOME", "privilege_escalation.become"),
                 new SshArgs(
                         reader.text("ANSIBLE_SSH_ARGS", "ssh_connection.ssh_args"),
                         reader.text("ANSIBLE_SSH_COMMON_ARGS", "ssh_connection.ssh_common_args"),
@@ -210,7 +211,10 @@ public record AnsibleConfig(
                 reader.ignoredFiles(),
                 reader.text("ANSIBLE_HASH_BEHAVIOUR", "defaults.hash_behaviour")
                         .filter("merge"::equals)
-                        .isPresent());
+                        .isPresent(),
+                reader.isEnabled("ANSIBLE_ASK_PASS", "defaults.ask_pass")
+                        || reader.text("ANSIBLE_CONNECTION_PASSWORD_FILE", "defaults.connection_password_file")
+                                .isPresent());
     }
 
     /** Parses the file like Python's configparser, including the inline comments that Ansible allows. */
@@ -300,6 +304,12 @@ public record AnsibleConfig(
                             "%s must be %s, not \"%s\""
                                     .formatted(key.substring(key.indexOf('.') + 1), rule, Clean.line(wrong, 80))));
             return text.filter(valid);
+        }
+
+        boolean isEnabled(String variable, String key) {
+            return text(variable, key)
+                    .filter(text -> List.of("true", "yes", "on", "1", "y", "t").contains(text.toLowerCase(Locale.ROOT)))
+                    .isPresent();
         }
 
         /** Returns the origin of a setting that is disabled, for messages. */

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Switches a host's inventory entry between root and the administrator account. It is a target of its own. */
-final class LoginSwitch {
+public final class LoginSwitch {
 
     private LoginSwitch() {}
 
@@ -68,7 +68,8 @@ final class LoginSwitch {
         return !variables(plan).login().equals("root");
     }
 
-    private static Variables variables(TargetPlan plan) {
+    /** Returns the variables that the plan writes. */
+    public static Variables variables(TargetPlan plan) {
         return Variables.parse(plan.commands().getFirst().command());
     }
 

@@ -1,0 +1,56 @@
+package holdfast.cli.fix;
+
+import holdfast.base.yaml.Value;
+import holdfast.inventory.Host;
+import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.inventory.ansible.Jinja;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** How Ansible logs in to a host, without holdfast's options and settings. */
+record AnsibleLogin(Host host, AnsibleConfig config) {
+
+    /** Unlike holdfast, Ansible prefers the older name. */
+    String userVariable() {
+        return isSet("ansible_ssh_user") ? "ansible_ssh_user" : "ansible_user";
+    }
+
+    /** Returns the user; empty if a playbook or the SSH configuration decides. */
+    Optional<String> user() {
+        return host.vars().get(userVariable()) instanceof Value.Scalar name
+                        && name.kind() == Value.Kind.STRING
+                        && !Jinja.isTemplate(name.text())
+                ? Optional.of(name.text())
+                : host.access().user().or(config::remoteUser);
+    }
+
+    /** Returns the file in which a variable of this host alone replaces the user. */
+    String file() {
+        return Optional.ofNullable(host.vars().get(userVariable()))
+                .map(value -> value.where().file())
+                .filter(file -> !file.contains("group_vars/"))
+                .orElse(host.where().file());
+    }
+
+    Optional<Path> key() {
+        return host.access().privateKey().or(config::privateKey);
+    }
+
+    /** Returns the names of the settings that supply an SSH password. */
+    List<String> passwordSettings() {
+        return Stream.concat(
+                        Stream.of("ansible_password", "ansible_ssh_pass", "ansible_ssh_password")
+                                .filter(this::isSet),
+                        config.hasPassword()
+                                ? Stream.of("ask_pass or connection_password_file in " + config.source())
+                                : Stream.empty())
+                .toList();
+    }
+
+    private boolean isSet(String variable) {
+        Value value = host.vars().get(variable);
+        return value != null && !value.isNull();
+    }
+}

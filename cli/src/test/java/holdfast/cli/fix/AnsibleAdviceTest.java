@@ -1,0 +1,190 @@
+package holdfast.cli.fix;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.Launched;
+import holdfast.cli.Program;
+import holdfast.lab.embedded.SimulatedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Fixes in an Ansible project. */
+@Tag("integration")
+final class AnsibleAdviceTest {
+
+    private static final String SSHD = "sshd.root-login,sshd.password-authentication";
+    private static final String ALL = "host.admin-account," + SSHD;
+    private static final String WHOAMI = "ansible pve1 -m raw -a 'echo login=$PRACTICE_USER' -e ansible_become=false";
+
+    private final SimulatedCluster cluster = SimulatedCluster.start(1).withoutTcpDelays();
+    private final Path project = cluster.inventory().resolveSibling(".").normalize();
+    private final Path hosts = project.resolve("hosts.ini");
+
+    AnsibleAdviceTest() throws IOException {}
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private void given(String variables, String defaults, String sshd) throws IOException {
+        cluster.node(1).file("/etc/ssh/sshd_config", "Include sshd_config.d/*.conf\nPermitRootLogin yes\nUsePAM yes\n");
+        Files.writeString(hosts, "pve1 %s\n".formatted(variables));
+        Files.writeString(
+                project.resolve("ansible.cfg"), "[defaults]\ninventory = hosts.ini\n%s\n".formatted(defaults));
+        Files.writeString(
+                project.resolve("own.yml"),
+                "host: { admins: [{name: alice, keys: ['%s']}] }\nsshd: { %s }"
+                        .formatted(AdminAccountFixTest.loginKey(cluster), sshd));
+    }
+
+    private String[] words(String checks, String... more) {
+        return Stream.concat(
+                        Stream.of(
+                                "fix",
+                                "--checks",
+                                checks,
+                                "-F",
+                                cluster.sshConfig().toString(),
+                                "--ansible-config",
+                                project.resolve("ansible.cfg").toString(),
+                                "--policy",
+                                project.resolve("own.yml").toString()),
+                        Stream.of(more))
+                .toArray(String[]::new);
+    }
+
+    private Invocation fix(String checks, String... more) {
+        return Program.of(cluster).runWithColumns(1000, words(checks, more));
+    }
+
+    private String summaryAsOps() {
+        String out = fix(SSHD, "--check", "-e", "ansible_user=ops", "-b").out();
+        assertThat(out).contains("Summary:");
+        return out.substring(out.indexOf("Summary:"));
+    }
+
+    private String ansible(String command) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", command)
+                .directory(project.toFile())
+                .redirectErrorStream(true);
+        builder.environment().put("HOME", project.toString());
+        builder.environment().put("LC_ALL", "C.UTF-8");
+        builder.environment().put("ANSIBLE_SSH_ARGS", "-n -F " + cluster.sshConfig());
+        builder.environment().put("ANSIBLE_SSH_USETTY", "false");
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        process.waitFor();
+        return output;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ansible_user=root, '', ansible_user",
+        "'', remote_user = root, ansible_user",
+        "ansible_ssh_user=root, '', ansible_ssh_user"
+    })
+    void summaryHasBothOptionsAlthoughHoldfastUsesAnotherLogin(String variables, String defaults, String name)
+            throws IOException {
+        given(variables, defaults, "root_login_from: [192.0.2.9]");
+
+        assertThat(summaryAsOps())
+                .contains(
+                        "Ansible's login as root.",
+                        "%s=ops".formatted(name),
+                        hosts.toString(),
+                        "sshd: { root_login_from: [192.0.2.9, 127.0.0.1] }");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ansible_password=hunter2, '', ansible_password", "'', ask_pass = True, ask_pass"})
+    void summaryNamesPasswordLogin(String variables, String defaults, String name) throws IOException {
+        given("ansible_user=deploy " + variables, defaults, "");
+
+        assertThat(summaryAsOps())
+                .contains("remove " + name, "password_logins: [{ user: deploy, from: [127.0.0.1] }]")
+                .doesNotContain("hunter2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "ansible_user=deploy | ''",
+                "ansible_user=root | root_login: prohibit-password",
+                "ansible_user=root | root_login_from: [127.0.0.1]",
+                "ansible_user=ops ansible_password=x | password_logins: [{user: ops, from: [127.0.0.1]}]"
+            })
+    void loginThatKeepsWorkingGetsNoAdvice(String variables, String sshd) throws IOException {
+        given(variables, "", sshd);
+
+        assertThat(summaryAsOps()).doesNotContain("Ansible");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"root_login: prohibit-password", "root_login_from: [127.0.0.1]"})
+    void keptRootLoginLeavesInventoryUnchanged(String sshd) throws IOException {
+        given("ansible_user=root", "", sshd);
+
+        Invocation fixed = fix("host.admin-account,sshd.password-authentication", "--yes");
+
+        assertThat(fixed.code()).as(fixed.out()).isZero();
+        assertThat(hosts).hasContent("pve1 ansible_user=root");
+        assertThat(cluster.node(1).has("/home/alice")).isTrue();
+        assertThat(Program.of(cluster).run("undo", "last", "--yes").code()).isZero();
+        assertThat(cluster.node(1).has("/home/alice")).isFalse();
+    }
+
+    @Test
+    @Tag("ansible")
+    void adviceForColleaguesAndLocalTasksWorks() throws IOException, InterruptedException {
+        given("", "remote_user = root", "");
+        String local = "vars: { ansible_become: false }";
+
+        assertThat(fix(ALL, "--yes").out()).contains("-e ansible_user=NAME", local, "to commit:   " + hosts);
+
+        assertThat(ansible(WHOAMI + " -u ops")).contains("login=alice");
+        assertThat(ansible(WHOAMI + " -e ansible_user=ops")).contains("login=ops");
+        Files.writeString(project.resolve("play.yml"), """
+                - hosts: all
+                  gather_facts: false
+                  tasks:
+                    - { raw: 'true', connection: local, %s }
+                    - { raw: 'true', connection: local, become: false }
+                """.formatted(local));
+        assertThat(ansible("ANSIBLE_BECOME_EXE=false ANSIBLE_BECOME_ALLOW_SAME_USER=1 ansible-playbook play.yml"))
+                .contains("ok=1", "failed=1");
+    }
+
+    @Test
+    @Tag("ansible")
+    void userSettingDoesNotCountForAnsible() throws IOException, InterruptedException {
+        String setting = "export HOLDFAST_USER=alice; ";
+        String advice = "export ANSIBLE_REMOTE_USER=alice";
+        given("", "remote_user = root", "");
+        cluster.node(1).file("/state/refuse-alice", "");
+        assertThat(Launched.in(project, setting, "inventory", "list").output())
+                .contains("alice@pve1", "Ansible uses root");
+        assertThat(Launched.in(project, setting, words(ALL, "--check")).output())
+                .containsIgnoringWhitespaces("ansible_user to root");
+
+        cluster.node(1).without("/state/refuse-alice");
+        given("ansible_user=root", "remote_user = root", "");
+        Launched fixed = Launched.in(project, setting + "chgrp $(id -g) hosts.ini; ", words(ALL, "--yes"));
+
+        assertThat(fixed.output())
+                .containsSubsequence("Summary:", advice, "root_login_from: [127.0.0.1]", "to commit:");
+        assertThat(ansible(WHOAMI)).contains("login=root");
+        assertThat(ansible(advice + "; " + WHOAMI)).contains("login=alice");
+    }
+}
