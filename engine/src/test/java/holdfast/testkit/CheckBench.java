@@ -340,12 +340,27 @@ public final class CheckBench {
             FakeSource source = members.get(i).cachingCopy();
             for (ProbeCommand command :
                     check.probe(policy).commands().distinct().toList()) {
-                corrupted(replaced, source, command, positions);
+                if (!supplementary(check.probe(policy)).contains(command.name())) {
+                    corrupted(replaced, source, command, positions);
+                }
             }
             if (check.probe(policy).commands().findAny().isEmpty()) {
                 assertDoesNotPass(replaced, "the clock", members.get(i).copy().clockUnread("not read"));
             }
         }
+    }
+
+    /** The commands that only add evidence, and those that a check reads only from the other members' sources. */
+    static List<String> supplementary(Probe<?> probe) {
+        List<String> own = probe.inputs()
+                .filter(input -> !(input instanceof Probe.Members))
+                .flatMap(Probe::commands)
+                .map(ProbeCommand::name)
+                .toList();
+        return probe.commands()
+                .map(ProbeCommand::name)
+                .filter(name -> !own.contains(name) || name.equals("sshd.refused-keys"))
+                .toList();
     }
 
     private void corrupted(

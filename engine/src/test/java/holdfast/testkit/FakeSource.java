@@ -30,6 +30,7 @@ public final class FakeSource implements Source {
     private final Map<String, Reading<Output>> outputs = new TreeMap<>();
     private Reading<ClockOffset> clock = Reading.known(new ClockOffset(0, 1));
     private Instant now = NOW;
+    private List<Source> members = List.of();
     private LoginUsed login = new LoginUsed("ops", true);
     private final Map<String, LoginTest.Result> loginResults = new TreeMap<>();
     private Optional<Review> review = Optional.empty();
@@ -82,6 +83,7 @@ public final class FakeSource implements Source {
         copy.outputs.putAll(outputs);
         copy.clock = clock;
         copy.now = now;
+        copy.members = members;
         copy.login = login;
         copy.loginResults.putAll(loginResults);
         copy.memory = memory;
@@ -147,13 +149,29 @@ public final class FakeSource implements Source {
     }
 
     public FakeSource tunneled() {
-        login = new LoginUsed(login.user(), true, login.key(), login.offered(), List.of(), true);
+        login = new LoginUsed(login.user(), true, login.key(), login.offered(), List.of(), true, false);
         return this;
+    }
+
+    public FakeSource throughJumpHost() {
+        login = new LoginUsed(login.user(), true, login.key(), login.offered(), List.of(), false, true);
+        return this;
+    }
+
+    /** Sets the members that the run has read. */
+    public FakeSource among(Source... cluster) {
+        members = List.of(cluster);
+        return this;
+    }
+
+    @Override
+    public List<Source> members() {
+        return members;
     }
 
     /** Sets a password login as root, which refused this key. */
     public FakeSource passwordLoginAfter(String fingerprint) {
-        login = new LoginUsed("root", false, Optional.empty(), Optional.empty(), List.of(fingerprint), false);
+        login = new LoginUsed("root", false, Optional.empty(), Optional.empty(), List.of(fingerprint), false, false);
         return this;
     }
 

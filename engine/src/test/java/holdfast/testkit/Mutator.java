@@ -61,6 +61,8 @@ public final class Mutator {
             if (passes(subject, members)) {
                 subject.probe()
                         .commands()
+                        .filter(command ->
+                                !CheckBench.supplementary(check.probe(policy)).contains(command.name()))
                         .distinct()
                         .forEach(command -> readers.computeIfAbsent(command, key -> new ArrayList<>())
                                 .add(subject));

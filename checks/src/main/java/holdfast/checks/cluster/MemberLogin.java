@@ -16,6 +16,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.remote.probe.Probe;
@@ -50,9 +51,12 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
     private static final Duration UPDATECERTS = Duration.ofSeconds(100);
 
     /** A failed login, with the members' names in the cluster. */
-    private record FailedLogin(String from, String to, String why) {
+    private record FailedLogin(String from, String to, String network, String why) {
         /** The kind of fault is taken from the error message of ssh. */
         FaultId id() {
+            if (!network.isEmpty()) {
+                return FaultId.of(MemberLogins.NETWORK_FAULT, from, to, network);
+            }
             String key = why.contains("Permission denied")
                     ? "login-denied"
                     : why.contains("Host key verification failed")
@@ -62,8 +66,13 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         }
 
         String describe() {
-            return "%s to %s: %s".formatted(Clean.line(from, 64), Clean.line(to, 64), Clean.line(why, 200));
+            return "%s to %s%s: %s"
+                    .formatted(Clean.line(from, 64), Clean.line(to, 64), through(network), Clean.line(why, 200));
         }
+    }
+
+    private static String through(String network) {
+        return network.isEmpty() ? "" : " through " + Clean.line(network, 64);
     }
 
     /** A member whose keys the cluster does not know. */
@@ -87,15 +96,18 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
                     // Both members of a pair test its login. Only a success can come from the cache, so a failure takes
                     // precedence.
                     for (MemberLogins.Login login : logins.logins()) {
-                        List<String> pair = List.of(login.from(), login.to());
+                        List<String> pair = List.of(login.from(), login.to(), login.network());
                         tried.add(pair);
                         if (login.timedOut()) {
-                            unread.add("the login from %s to %s timed out"
-                                    .formatted(Clean.line(login.from(), 64), Clean.line(login.to(), 64)));
+                            unread.add("the login from %s to %s%s timed out"
+                                    .formatted(
+                                            Clean.line(login.from(), 64),
+                                            Clean.line(login.to(), 64),
+                                            through(login.network())));
                         } else {
                             login.error()
-                                    .ifPresent(why ->
-                                            refused.putIfAbsent(pair, new FailedLogin(login.from(), login.to(), why)));
+                                    .ifPresent(why -> refused.putIfAbsent(
+                                            pair, new FailedLogin(login.from(), login.to(), login.network(), why)));
                         }
                     }
                     if (!logins.isRootKeyKnown() || !logins.isHostKeyKnown() || !logins.isLinked()) {
@@ -108,37 +120,48 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
                 .sorted(Comparator.comparing(FailedLogin::from).thenComparing(FailedLogin::to))
                 .toList();
         if (!refusals.isEmpty()) {
-            return FaultId.addTo(
-                            fail("%s", summary(refusals)), refusals.stream().map(refusal -> refusal.id()))
+            List<FailedLogin> main =
+                    refusals.stream().filter(login -> login.network().isEmpty()).toList();
+            Verdict.Fail fail = FaultId.addTo(
+                            fail("%s", main.isEmpty() ? networkSummary(refusals) : summary(main)),
+                            refusals.stream().map(refusal -> refusal.id()))
                     .expected("key-based SSH login from each member to every other member")
                     .actual("%d of %d logins fail".formatted(refusals.size(), tried.size()))
-                    .evidence(refusals.stream().map(FailedLogin::describe).toList())
-                    .remedy(remedy(refusals, suspects));
+                    .evidence(refusals.stream().map(FailedLogin::describe).toList());
+            return !main.isEmpty()
+                    ? fail.remedy(remedy(main, suspects))
+                    : fail.advice(
+                            "make sure that each member has an address in that network",
+                            "allow those addresses in sshd and the firewall: holdfast fix --checks sshd.root-login,firewall.admin-networks");
         }
         if (!unread.isEmpty()) {
             return unknown("%s", String.join("; ", unread));
         }
-        long online = tried.stream().flatMap(List::stream).distinct().count();
-        if (tried.size() < online * (online - 1)) {
-            return pass(
-                            "%d of the %d SSH logins between members were tested and succeeded",
-                            tried.size(), online * (online - 1))
-                    .evidence(
-                            "successful logins as root",
-                            tried.stream()
-                                    .map(pair -> String.join(" to ", pair))
-                                    .toList(),
-                            "ssh -o BatchMode=yes MEMBER true");
+        if (tried.isEmpty()) {
+            return nothingToExamine("no other member is online");
         }
-        return tried.isEmpty()
-                ? nothingToExamine("no other member is online")
-                : pass("all %d SSH logins between members succeeded", tried.size())
-                        .evidence(
-                                "successful logins as root",
-                                tried.stream()
-                                        .map(pair -> String.join(" to ", pair))
-                                        .toList(),
-                                "ssh -o BatchMode=yes MEMBER true");
+        long online = tried.stream()
+                .flatMap(login -> login.stream().limit(2))
+                .distinct()
+                .count();
+        long all = online
+                * (online - 1)
+                * tried.stream().map(List::getLast).distinct().count();
+        return (tried.size() < all
+                        ? pass("%d of the %d SSH logins between members were tested and succeeded", tried.size(), all)
+                        : pass("all %d SSH logins between members succeeded", tried.size()))
+                .evidence(
+                        "successful logins as root",
+                        tried.stream()
+                                .map(login -> login.get(0) + " to " + login.get(1) + through(login.get(2)))
+                                .sorted()
+                                .toList(),
+                        "ssh -o BatchMode=yes MEMBER true");
+    }
+
+    private static String networkSummary(List<FailedLogin> refusals) {
+        return "root cannot log in through a migration or replication network: %s%s"
+                .formatted(refusals.getFirst().describe(), Plural.moreClauses(refusals.size(), 1));
     }
 
     /** Summarizes the failures. If all of them involve one member, only that member is named. */

@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.InventoryGap;
 import holdfast.audit.check.Member;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
@@ -29,6 +30,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -89,6 +91,29 @@ final class Assessor {
             }
         }
         return List.of(found);
+    }
+
+    /** Evaluates the members' node checks again that have not passed, and that read the other members. */
+    void reassess(Datacenter cluster, Map<ScannedNode, List<Finding>> found) {
+        List<Source> members = List.of();
+        for (ScannedNode node : cluster.nodes()) {
+            List<Finding> own = new ArrayList<>(Objects.requireNonNull(found.get(node)));
+            List<CheckGroup.Entry> open = node.probePlan.groups().stream()
+                    .flatMap(group -> group.entries.stream())
+                    .filter(entry -> entry.readsMembers() && !isSettled(own.get(entry.position())))
+                    .toList();
+            if (!open.isEmpty()) {
+                members = members.isEmpty() ? cluster.sources() : members;
+                Reading<Source> source = node.source(ApiUsageHistory.NONE, members);
+                open.forEach(entry ->
+                        own.set(entry.position(), finding(entry.check(), evaluate(entry.check(), node, source), node)));
+                found.put(node, List.copyOf(own));
+            }
+        }
+    }
+
+    private static boolean isSettled(Finding finding) {
+        return finding.status() == Finding.Status.PASS || finding.has(SkipReason.NOT_CONFIGURED);
     }
 
     /** Evaluates the cluster checks. Synchronized because a large cluster uses a lot of memory. */

@@ -12,6 +12,7 @@ import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -32,6 +33,11 @@ record CachingSource(
     @Override
     public Reading<ClockOffset> clock() {
         return source.clock();
+    }
+
+    @Override
+    public List<Source> members() {
+        return source.members();
     }
 
     @Override

@@ -49,13 +49,17 @@ final class CheckGroup {
      * @param position its position among all node checks
      * @param subsets its inputs if each can be compared on its own; otherwise empty
      */
-    record Entry(Check.OfNode<?> check, int position, List<Probe<?>> subsets) {
+    record Entry(Check.OfNode<?> check, int position, List<Probe<?>> subsets, boolean readsMembers) {
 
         static Entry of(Check.OfNode<?> check, int position, Probe<?> probe) {
             List<Probe<?>> inputs = probe.inputs().toList();
             boolean isPartial =
                     inputs.stream().allMatch(one -> one instanceof Probe.Batch || one instanceof Probe.Excerpt);
-            return new Entry(check, position, isPartial ? inputs : List.of());
+            return new Entry(
+                    check,
+                    position,
+                    isPartial ? inputs : List.of(),
+                    inputs.stream().anyMatch(Probe.Members.class::isInstance));
         }
     }
 

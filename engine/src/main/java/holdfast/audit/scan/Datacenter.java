@@ -1,5 +1,7 @@
 package holdfast.audit.scan;
 
+import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.remote.probe.Source;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +16,15 @@ import java.util.Set;
  * @param key its key in the history: CA and name, since a cloned node has the CA of the original
  */
 record Datacenter(List<ScannedNode> nodes, Optional<Clusters.Group<ScannedNode>> cluster, Optional<String> key) {
+
+    /** Unpacks the data of the members; empty for a node that is not in a cluster. */
+    List<Source> sources() {
+        return cluster.isEmpty()
+                ? List.of()
+                : nodes.stream()
+                        .flatMap(node -> node.source(ApiUsageHistory.NONE).stream())
+                        .toList();
+    }
 
     /** Groups nodes into datacenters: clusters in the order of their first members, then the other nodes. */
     static List<Datacenter> among(List<ScannedNode> scanned) {

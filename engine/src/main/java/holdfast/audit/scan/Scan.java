@@ -244,6 +244,7 @@ public final class Scan {
             Map<String, ApiUse> uses = new HashMap<>();
             for (Datacenter datacenter : datacenters) {
                 Assessor.DatacenterResult together = together(datacenter);
+                datacenter.cluster().ifPresent(group -> assessor.reassess(datacenter, found));
                 List<Finding> shared = withRefusals(datacenter, together, found);
                 datacenter.nodes().forEach(node -> homes.put(node, datacenter));
                 datacenter.key().ifPresent(key -> together.use().ifPresent(use -> uses.put(key, use)));
@@ -263,11 +264,17 @@ public final class Scan {
             }
             List<NodeResult> nodes = new ArrayList<>();
             List<Seen> seen = new ArrayList<>();
+            Map<Datacenter, List<Source>> members = new HashMap<>();
             for (Evaluated one : all) {
                 ScannedNode node = one.node();
                 Datacenter home = Objects.requireNonNull(homes.get(node));
                 nodes.add(node.result(home.cluster().map(Scan::name), Objects.requireNonNull(found.get(node))));
-                seen.add(new Seen(node.assignment, isForFix ? node.source(memory(home)) : NOT_KEPT, node.membership));
+                seen.add(new Seen(
+                        node.assignment,
+                        isForFix
+                                ? node.source(memory(home), members.computeIfAbsent(home, Datacenter::sources))
+                                : NOT_KEPT,
+                        node.membership));
             }
             return compared(new Result(nodes, clusters, seen, ScannedNode.aliases(scanned), uses), datacenters);
         }

@@ -95,6 +95,13 @@ final class ScannedNode {
         return source(memory, Optional.empty(), Optional.empty());
     }
 
+    /** As {@link #source(ApiUsageHistory)}, with the data of the cluster's members. */
+    Reading<Source> source(ApiUsageHistory memory, List<Source> members) {
+        return outputs.then(SpooledOutputs::readings)
+                .map(readings ->
+                        new CachingSource(readings.among(members), memory, Optional.empty(), Optional.empty()));
+    }
+
     Reading<Source> source(
             ApiUsageHistory memory, Optional<ConfigSnapshot.Approved> approved, Optional<Review> review) {
         return outputs.then(SpooledOutputs::readings)

@@ -47,7 +47,8 @@ public final class Subprocess implements AutoCloseable {
             return false;
         }
         try (InputStream in = Files.newInputStream(file)) {
-            return PROGRAM.matcher(new String(in.readNBytes(64), StandardCharsets.ISO_8859_1)).lookingAt();
+            return PROGRAM.matcher(new String(in.readNBytes(64), StandardCharsets.ISO_8859_1))
+                    .lookingAt();
         } catch (IOException e) {
             return false;
         }

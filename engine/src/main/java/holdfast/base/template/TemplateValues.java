@@ -3,6 +3,7 @@ package holdfast.base.template;
 import holdfast.base.text.AlgorithmSetting;
 import holdfast.base.text.CalendarEvent;
 import holdfast.base.text.Labelled;
+import holdfast.base.text.MatchCriteria;
 import holdfast.base.text.Pem;
 import holdfast.base.text.Printable;
 import holdfast.base.text.UnitArgument;
@@ -68,6 +69,7 @@ final class TemplateValues {
             case Enum<?> constant
             when constant instanceof Labelled labelled -> word(template, model, component, labelled.label());
             case AlgorithmSetting setting -> setting(template, model, component, setting.text());
+            case MatchCriteria criteria -> criteria.text();
             case Pem pem -> pem.text();
             case Printable printable -> word(template, model, component, printable.text());
             case CalendarEvent event -> event(template, model, component, event.text());

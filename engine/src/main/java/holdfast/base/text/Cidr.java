@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -140,7 +141,8 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
     public static List<Cidr> widest(Collection<Cidr> networks) {
         return networks.stream()
                 .distinct()
-                .filter(network -> networks.stream().noneMatch(other -> other.covers(network) && !other.equals(network)))
+                .filter(network ->
+                        networks.stream().noneMatch(other -> other.covers(network) && !other.equals(network)))
                 .toList();
     }
 
@@ -246,6 +248,28 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
         } catch (UnknownHostException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns the first and the last address, and the two addresses next to the network where they exist. */
+    public List<Cidr> boundaries() {
+        int bits = address.getAddress().length * 8;
+        BigInteger first = new BigInteger(1, address.getAddress());
+        BigInteger next = first.add(BigInteger.ONE.shiftLeft(bits - prefix));
+        return Stream.of(first, next.subtract(BigInteger.ONE), next, first.subtract(BigInteger.ONE))
+                .filter(value -> value.signum() >= 0 && value.bitLength() <= bits)
+                .distinct()
+                .map(value -> of(address(value, bits / 8)))
+                .toList();
+    }
+
+    /** Whether one of the networks covers this one. */
+    public boolean isWithin(Collection<Cidr> networks) {
+        return networks.stream().anyMatch(network -> network.covers(this));
+    }
+
+    /** Lists networks for a message. */
+    public static String list(Collection<Cidr> networks) {
+        return networks.stream().map(Cidr::text).collect(Collectors.joining(", "));
     }
 
     public boolean isIpv6() {

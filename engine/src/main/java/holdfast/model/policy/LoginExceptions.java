@@ -1,7 +1,6 @@
 package holdfast.model.policy;
 
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Plural;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,7 +23,7 @@ public record LoginExceptions(List<Cidr> rootFrom, List<Password> passwords) {
 
         @Override
         public String toString() {
-            return "%s from %s".formatted(user, Plural.list(from.stream().map(Cidr::text).toList(), from.size()));
+            return "%s from %s".formatted(user, Cidr.list(from));
         }
     }
 
@@ -43,7 +42,7 @@ public record LoginExceptions(List<Cidr> rootFrom, List<Password> passwords) {
     }
 
     public boolean allowsPassword(String user, Cidr source) {
-        return passwordFrom(user).stream().anyMatch(network -> network.covers(source));
+        return source.isWithin(passwordFrom(user));
     }
 
     /** Returns root's access from a source. sshd cannot accept root's password and refuse root's keys. */
@@ -51,9 +50,18 @@ public record LoginExceptions(List<Cidr> rootFrom, List<Password> passwords) {
         if (allowsPassword("root", source)) {
             return RootLogin.YES;
         }
-        return rootFrom.stream().anyMatch(network -> network.covers(source))
-                ? RootLogin.PROHIBIT_PASSWORD
-                : RootLogin.NO;
+        return source.isWithin(rootFrom) ? RootLogin.PROHIBIT_PASSWORD : RootLogin.NO;
+    }
+
+    public List<String> passwordUsers() {
+        return passwords.stream().map(Password::user).distinct().toList();
+    }
+
+    /** Returns the sources from which root logs in, by either method. */
+    public List<Cidr> rootSources() {
+        return Stream.concat(rootFrom.stream(), passwordFrom("root").stream())
+                .distinct()
+                .toList();
     }
 
     /** Returns the sources of all entries. */

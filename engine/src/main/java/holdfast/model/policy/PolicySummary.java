@@ -79,8 +79,12 @@ public record PolicySummary(
                         setting("sshd.password_authentication", policy.sshd().passwordAuthentication(), "true"),
                         setting("firewall.enabled", !policy.firewall().enabled(), "false"),
                         list("access.without_second_factor", policy.access().withoutSecondFactor()),
-                        list(LoginExceptions.ROOT_KEY, policy.sshd().exceptions().rootFrom()),
-                        list(LoginExceptions.PASSWORD_KEY, policy.sshd().exceptions().passwords()),
+                        list(
+                                LoginExceptions.ROOT_KEY,
+                                policy.sshd().exceptions().rootFrom()),
+                        list(
+                                LoginExceptions.PASSWORD_KEY,
+                                policy.sshd().exceptions().passwords()),
                         list("backup.guests_without", policy.backup().guestsWithout()),
                         list("guests.unconfined", policy.guests().unconfined()),
                         list("guests.without_firewall", policy.guests().withoutFirewall()),

@@ -5,6 +5,7 @@ import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,10 +28,14 @@ public record MemberLogins(
     /**
      * One login, by the members' names in the cluster.
      *
+     * @param network the migration or replication network; empty for the members' main addresses
      * @param error what ssh printed; empty if the login worked
      * @param timedOut whether it was ended at the time limit, which a busy node can cause
      */
-    public record Login(String from, String to, Optional<String> error, boolean timedOut) {}
+    public record Login(String from, String to, String network, Optional<String> error, boolean timedOut) {}
+
+    /** The fingerprint key of a login that fails only in a network. Its values are the two members and the network. */
+    public static final String NETWORK_FAULT = "network-login-failed";
 
     /** The exit status of timeout(1). */
     private static final int TIMED_OUT = 124;
@@ -38,15 +43,18 @@ public record MemberLogins(
     /** The shell function {@code peer_ssh NAME ADDRESS COMMAND [OPTION]}. */
     public static final String PEER_SSH = ScriptFile.beside(MemberLogins.class, "peer-ssh.sh");
 
-    private static final String LOGIN = "login ";
-    private static final String RETURN = "return ";
+    /** {@link #PEER_SSH} and the shell function {@code network_ssh NAME ADDRESS NETWORK}. */
+    public static final String NETWORK_SSH = PEER_SSH + ScriptFile.beside(MemberLogins.class, "network-ssh.sh");
 
     /** Cached: each login needs processes on both sides, and takes seconds if a member does not respond. */
     public static final Probe<MemberLogins> PROBE = Probe.recalling(
             Probe.command(
                     "cluster.member-logins",
                     Perl.command(
-                            ClusterFiles.COMMON + ScriptFile.beside(MemberLogins.class, "member-logins.pl"), PEER_SSH),
+                            ClusterFiles.COMMON
+                                    + SourceReader.code(SourceReader.DATACENTER)
+                                    + ScriptFile.beside(MemberLogins.class, "member-logins.pl"),
+                            NETWORK_SSH),
                     Duration.ofSeconds(25),
                     output -> of(Sections.parse(output.stdout()).finished())),
             new CacheMode.Daily(
@@ -66,10 +74,11 @@ public record MemberLogins(
         new TreeMap<>(sections.all()).forEach((key, section) -> {
             Optional<String> error = section.ok() ? Optional.empty() : Optional.of(reason(section.text()));
             boolean timedOut = section.exit() == TIMED_OUT;
-            if (key.startsWith(LOGIN)) {
-                logins.add(new Login(name, key.substring(LOGIN.length()), error, timedOut));
-            } else if (key.startsWith(RETURN)) {
-                logins.add(new Login(key.substring(RETURN.length()), name, error, timedOut));
+            String[] words = (key + "  ").split(" ", -1);
+            if (words[0].equals("login")) {
+                logins.add(new Login(name, words[1], words[2], error, timedOut));
+            } else if (words[0].equals("return")) {
+                logins.add(new Login(words[1], name, words[2], error, timedOut));
             }
         });
         return new MemberLogins(

@@ -1,11 +1,15 @@
-# Root's logins to the other members, all at once, and then from each of them back to this one. Given: sections.pl, etc-pve.pl, and peer-ssh.sh as an argument.
+# Root's logins to the other members, all at once, and then from each of them back to this one. Given: sections.pl, etc-pve.pl, datacenter.pl, and
+# peer-ssh.sh with network-ssh.sh as an argument.
 my ($function) = @ARGV;
 my $factor = $ENV{HOLDFAST_TIME_FACTOR} // 1;
 mounted();
 my $members = needed("/etc/pve/.members");
 my ($me) = $members =~ /"nodename":\s*"([A-Za-z0-9-]+)"/ or give_up("/etc/pve/.members does not contain the node's name");
+my %networks = map { ($_ => 1) } datacenter_networks(needed("/etc/pve/datacenter.cfg"));
+my @networks = sort keys %networks;
 sub files_in { my ($directory, $named) = @_; opendir(my $all, $directory) or return; return map { "$directory/$_" } sort grep { /$named/ } readdir $all }
 inputs(\join(" ", $members =~ /("[^"]+":\s*\{\s*"id"[^}]*)/g), \needed("/etc/pve/nodes/$me/ssh_known_hosts"),
+    @networks ? (\join(" ", @networks, own_addresses()), \needed("/etc/pve/firewall/cluster.fw"), \needed("/etc/pve/local/host.fw")) : (),
     files_in("/etc/ssh", qr/^ssh/), files_in("/etc/ssh/sshd_config.d", qr/\.conf$/), files_in("/root/.ssh", qr/^(?:id_|config|authorized_keys)/));
 my (@before, @behind, $met, $own);
 while ($members =~ /"([A-Za-z0-9-]+)":\s*\{\s*"id":\s*\d+,\s*"online":\s*1,\s*"ip":\s*"([0-9a-fA-F.:]+)"/g) {
@@ -20,7 +24,11 @@ splice @queried, 8 if @queried > 8;
 my ($begun, @running) = time;
 for my $peer (@queried) {
     my $child = open(my $in, "-|") // give_up("cannot fork: $!");
-    if (!$child) { login("login", @$peer, "true"); exit 0 }
+    if (!$child) {
+        my $works = login("login $peer->[0]", "peer_ssh", @$peer, "true");
+        $works &&= login("login $peer->[0] $_", "network_ssh", @$peer, $_) for @networks;
+        exit 0;
+    }
     push @running, $in;
 }
 section("name", $me);
@@ -29,22 +37,30 @@ for my $in (@running) {
     my ($peer, $printed) = (shift @queried, join "", <$in>);
     close($in) or give_up("a login test was interrupted");
     print $printed;
-    push @reached, $peer if $printed =~ /^#= 0\n\z/m;
+    push @reached, $peer if $printed =~ /\A.*\n\n#= 0\n/;
 }
 # A change on this node breaks logins to it, which the others have cached, or which a member outside the inventory never tries.
 # One at a time, to stay below MaxStartups.
-for my $peer ($own ? @reached : ()) {
-    login("return", @$peer, "$function\nHOLDFAST_TIME_FACTOR=$factor\npeer_ssh $me $own true -oLogLevel=VERBOSE") if time - $begun < 8 * ($ENV{HOLDFAST_TIME_FACTOR} // 1);
+my %failed;
+for my $network ($own ? ("", @networks) : ()) {
+    my $command = $network ? "network_ssh $me $own $network" : "peer_ssh $me $own true -oLogLevel=VERBOSE";
+    for my $peer (grep { !$failed{$_} } @reached) {
+        last if time - $begun >= 8 * $factor;
+        $failed{$peer} = !login(join(" ", "return", $peer->[0], $network || ()), "peer_ssh", @$peer, "$function\nHOLDFAST_TIME_FACTOR=$factor\n$command");
+    }
 }
-# Retry a connection that is dropped before sshd's banner while time remains; newer clients report this only in verbose
-# mode. Retry nothing else: failed logins count against this member.
+# Prints a section, and returns whether the login worked. Retry a connection that is dropped before sshd's banner while
+# time remains; newer clients report this only in verbose mode. Retry nothing else: failed logins count against this member.
 sub login {
-    my ($kind, $name, $address, $command) = @_;
+    my ($section, @call) = @_;
+    my $dropped = $section =~ / .* / ? qr/^Connection (?:closed|reset) by /m : qr/^kex_exchange_identification: /m;
     while (1) {
-        my ($printed, $status) = output("sh", "-c", "$function\npeer_ssh \"\$1\" \"\$2\" \"\$3\" -oLogLevel=VERBOSE", "sh", $name, $address, $command);
-        return section("$kind $name") if !$status;
+        my ($printed, $status) = output("sh", "-c", "$function\n\"\$@\" -oLogLevel=VERBOSE", "sh", @call);
         $printed =~ s/^(?:OpenSSH_|Authenticated to |Transferred: |Bytes per second: |Killed by signal ).*\n//mg;
-        return section("$kind $name", $printed, $status) if $printed !~ /^kex_exchange_identification: /m || time - $begun > 6 * ($ENV{HOLDFAST_TIME_FACTOR} // 1);
+        if (!$status || $printed !~ $dropped || time - $begun > 6 * $factor) {
+            section($section, $status ? $printed : "", $status);
+            return !$status;
+        }
         select undef, undef, undef, 0.3 + rand 1;
     }
 }

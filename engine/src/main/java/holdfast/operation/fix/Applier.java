@@ -396,7 +396,7 @@ final class Applier {
         if (!first.isEmpty()) {
             attempt.step("judge the merged files");
             Policy policy = plan.executor().policy();
-            Source source = session.read(ChangeVerifier.commands(first, policy));
+            Source source = ChangeVerifier.read(session, first, policy);
             for (PlannedCheck planned : first) {
                 if (planned.check() instanceof Check.OfNode<?> check
                         && Evaluator.written(check, source, policy) instanceof Verdict.Fail fail) {

@@ -9,7 +9,6 @@ import holdfast.inventory.Assignment;
 import holdfast.model.policy.Policy;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Target;
-import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import holdfast.remote.session.Parallel;
@@ -203,7 +202,7 @@ final class ChangeVerifier {
         Map<String, Optional<String>> problems = onEach(attempt.plan.verifiedOn(), assignment -> {
             String name = assignment.target().name();
             try (RootSession session = logins.open(assignment.target(), attempt.connectDeadline)) {
-                sources.put(name, read(session, commands(checks, assignment.policy())));
+                sources.put(name, tryRead(session, checks, assignment.policy()));
                 return Optional.empty();
             } catch (NodeException e) {
                 return Optional.of("a new login on %s failed: %s".formatted(name, Clean.line(e.why(), 500)));
@@ -231,9 +230,9 @@ final class ChangeVerifier {
         return failing;
     }
 
-    private Reading<Source> read(RootSession session, List<ProbeCommand> commands) {
+    private Reading<Source> tryRead(RootSession session, List<PlannedCheck> checks, Policy policy) {
         try {
-            return Reading.known(session.read(commands));
+            return Reading.known(read(session, checks, policy));
         } catch (NodeException e) {
             return Reading.unknown("%s", Clean.line(e.why(), 500));
         }
@@ -310,11 +309,12 @@ final class ChangeVerifier {
                 .orElse(Duration.ZERO);
     }
 
-    /** Returns the probe commands that the checks need. */
-    static List<ProbeCommand> commands(List<PlannedCheck> checks, Policy policy) {
-        return checks.stream()
-                .flatMap(planned -> planned.check().probe(policy).commands())
-                .distinct()
-                .toList();
+    /** Reads what the checks need. The other members are not read again. */
+    static Source read(RootSession session, List<PlannedCheck> checks, Policy policy) throws NodeException {
+        return session.collect(checks.stream()
+                        .flatMap(planned -> planned.check().probe(policy).commands())
+                        .distinct()
+                        .toList())
+                .among(checks.getFirst().members());
     }
 }

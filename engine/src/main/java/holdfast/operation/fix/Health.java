@@ -12,6 +12,7 @@ import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.SourceReader;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
@@ -32,10 +33,11 @@ final class Health {
 
     static final String STEP = "health check";
 
-    private static final String FUNCTIONS = "peer_ssh_text=%s\n%s%s%s"
+    private static final String FUNCTIONS = "peer_ssh_text=%s\ndatacenter_text=%s\n%s%s%s"
             .formatted(
-                    Shell.quote(MemberLogins.PEER_SSH),
-                    MemberLogins.PEER_SSH,
+                    Shell.quote(MemberLogins.NETWORK_SSH),
+                    Shell.quote(SourceReader.code(SourceReader.DATACENTER)),
+                    MemberLogins.NETWORK_SSH,
                     PasswordLogins.FUNCTIONS,
                     Nat.FUNCTIONS + ScriptFile.beside(Health.class, "health.sh"));
 
@@ -148,6 +150,8 @@ final class Health {
         if (plan.isUndo()) {
             // The root login drop-in of earlier versions denies this, and an undo may restore it.
             items.remove(HealthItem.loginToItself(peers));
+            // The same applies to a network that the undone run has admitted.
+            items.removeIf(item -> item.call().getFirst().equals(HealthItem.THROUGH_NETWORK));
         }
         List<Failure> failures = new ArrayList<>();
         List<HealthItem> pending = items;

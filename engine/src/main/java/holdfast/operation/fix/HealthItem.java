@@ -22,6 +22,8 @@ record HealthItem(String what, List<String> call) {
     /** Not a function of {@code health.sh}: the controller connects to this SSH port itself. */
     static final String FROM_CONTROLLER = "controller";
 
+    static final String THROUGH_NETWORK = "test_network";
+
     private static final int MAX_CONNECTIONS = 8;
     private static final int MAX_GUESTS = 3;
     private static final Pattern SOCKET = Pattern.compile("\\[?(?:::ffff:)?([^\\]%]+)]?(?:%[^:]+)?:(\\d{1,5})");
@@ -43,6 +45,11 @@ record HealthItem(String what, List<String> call) {
     static List<HealthItem> all(String node, Peers peers, String discovered, boolean bothDirections) {
         List<HealthItem> items = new ArrayList<>();
         peers.address().ifPresent(own -> cluster(items, peers, own, bothDirections));
+        lines(discovered, "network")
+                .flatMap(words -> Cidr.enclosing(String.join(" ", words)).stream())
+                .distinct()
+                .limit(2)
+                .forEach(network -> items.addAll(throughNetwork(network.text(), peers)));
         items.add(of("writing to /etc/pve on " + node, "test_writable"));
         if (lines(discovered, "ceph").findAny().isPresent()) {
             items.add(of("a new Ceph connection from " + node, "test_ceph"));
@@ -102,6 +109,22 @@ record HealthItem(String what, List<String> call) {
                 items.add(proxy(peer.name(), peer.address(), self));
             }
         }
+    }
+
+    /** Tests the next member in the ring, in each direction. More logins at once would exceed sshd's MaxStartups. */
+    private static List<HealthItem> throughNetwork(String network, Peers peers) {
+        if (peers.others().isEmpty() || peers.address().isEmpty()) {
+            return List.of();
+        }
+        Peers.Peer next = peers.others().getFirst();
+        return List.of(of(
+                "root login between %s and %s through %s".formatted(peers.name(), next.name(), network),
+                THROUGH_NETWORK,
+                network,
+                next.name(),
+                next.address(),
+                peers.name(),
+                peers.address().get()));
     }
 
     /** {@code pvecm qdevice setup} logs in to every member, including the one that it runs on. */

@@ -49,6 +49,10 @@ final class PlanQueries {
         for (Change change : steps.changes()) {
             if (change instanceof Change.Precondition query && query.keeping().isPresent()) {
                 RootSession.ScriptResult result = execute(query, session);
+                if (query.kind() == Change.Precondition.Kind.DESCRIBES
+                        && query.keeping().get().apply(result.output().lines().toList()) instanceof Remedy.Steps text) {
+                    return steps.replacing(query, text);
+                }
                 return result.ok()
                         ? query.keeping().get().apply(result.output().lines().toList())
                         : Remedy.refused(
@@ -115,7 +119,7 @@ final class PlanQueries {
         return Optional.of(
                 switch (query.kind()) {
                     case SUCCEEDS -> new RefusalReason(query.why() + error, List.of(query.instead()));
-                    case ENDS_ACCESS ->
+                    case ENDS_ACCESS, DESCRIBES ->
                         new RefusalReason(query.why() + ": the users could not be determined" + error, List.of());
                     case UNUSED ->
                         new RefusalReason(

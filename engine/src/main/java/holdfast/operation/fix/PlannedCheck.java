@@ -2,6 +2,7 @@ package holdfast.operation.fix;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.result.Finding;
+import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Change;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.List;
  * @param settle how long the fix may need to take effect
  * @param changes the steps of its remedy
  * @param ends each access that the fix ends, with its users
+ * @param members the data of the cluster's members from which the fix was planned
  */
 public record PlannedCheck(
         Check<?> check,
@@ -26,4 +28,5 @@ public record PlannedCheck(
         boolean evaluatedFirst,
         Duration settle,
         List<Change> changes,
-        List<String> ends) {}
+        List<String> ends,
+        List<Source> members) {}

@@ -15,6 +15,7 @@ import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.operation.fix.RemoteFiles.RemoteFile;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.FixRisk;
@@ -24,6 +25,7 @@ import holdfast.remote.remedy.WithdrawnContent;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -272,7 +274,8 @@ public final class Planner {
                 steps.evaluatedBeforeReload(),
                 steps.settle(),
                 steps.changes(),
-                proposal.ends());
+                proposal.ends(),
+                proposal.seen().source().map(Source::members).orElse(List.of()));
     }
 
     private static void add(Map<String, List<Change>> ofPath, String path, Change change) throws PlanException {
@@ -300,7 +303,7 @@ public final class Planner {
         try {
             for (Change change : changes) {
                 if (change instanceof Change.WriteFile write) {
-                    text = Optional.of(templates.render(write.template(), write.model()));
+                    text = Optional.of(render(write));
                 } else if (change instanceof Change.EditFile edit && !edit.live()) {
                     text = Optional.of(edit.edit().apply(text));
                 }
@@ -330,6 +333,22 @@ public final class Planner {
         } catch (EditException e) {
             throw new PlanException("%s cannot be edited: %s".formatted(path, e.why()), "inspect %s".formatted(path));
         }
+    }
+
+    private String render(Change.WriteFile write) throws PlanException {
+        String text = templates.render(write.template(), write.model());
+        Optional<Path> custom = templates.replacement(write.template());
+        List<String> missing = custom.isPresent() && write.model() instanceof Change.Admitting model
+                ? model.notAdmittedBy(text)
+                : List.of();
+        if (!missing.isEmpty()) {
+            throw new PlanException(
+                    "your template %s does not admit these logins of the policy: %s"
+                            .formatted(custom.orElseThrow(), String.join("; ", missing)),
+                    "copy the 'Match User' blocks of the built-in template to the same place in yours: holdfast templates "
+                            + write.template());
+        }
+        return text;
     }
 
     private static RemoteFile found(Map<String, RemoteFile> looks, String path) throws PlanException {

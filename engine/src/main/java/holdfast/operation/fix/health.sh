@@ -1,5 +1,6 @@
 # The tests of the health check that runs before and after a guarded change. Each opens new connections and ends with
-# status 0 (works), 124 (timed out) or another one (fails, with the reason as its last line). Given: peer-ssh.sh, nat.sh.
+# status 0 (works), 124 (timed out) or another one (fails, with the reason as its last line). Given: peer-ssh.sh,
+# network-ssh.sh, nat.sh.
 
 # ------------------------------------------------------------------ discovery
 
@@ -15,6 +16,8 @@ discover() {
         port = $3; sub(/.*:/, "", port); sub(/:[0-9]*$/, "", $4)
         if (index(ports, " " port " ") && !seen[$3, $4]++ && ++n <= 2000) print "@client", $3, $4 }'
     if command -v ceph >/dev/null && grep -qs '^[[:space:]]*mon[ _]host' /etc/pve/ceph.conf; then echo '@ceph'; fi
+    # test_writable reports a hung /etc/pve.
+    timeout -k 2 10 perl -0777 -n -e "${datacenter_text:?}" -e 'print "\@network $_\n" for datacenter_networks($_)' /etc/pve/datacenter.cfg 2>/dev/null
     translates "$(nat_rules)" || return 0
     echo '@nat'
     [ -n "$(default_route via)" ] || return 0
@@ -46,6 +49,13 @@ test_ssh_both_directions() { # NAME ADDRESS OWN-NAME OWN-ADDRESS
     peer_ssh "$1" "$2" "$peer_ssh_text
 HOLDFAST_TIME_FACTOR=${HOLDFAST_TIME_FACTOR:-1}
 peer_ssh $3 $4 true"
+}
+
+test_network() { # NETWORK NAME ADDRESS OWN-NAME OWN-ADDRESS
+    network_ssh "$2" "$3" "$1" || return
+    peer_ssh "$2" "$3" "$peer_ssh_text
+HOLDFAST_TIME_FACTOR=${HOLDFAST_TIME_FACTOR:-1}
+network_ssh $4 $5 $1"
 }
 
 # An ordinary API ticket, valid for two hours. It is sent only to members, and only to one that presents its own certificate.

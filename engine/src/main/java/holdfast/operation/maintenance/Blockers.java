@@ -2,6 +2,7 @@ package holdfast.operation.maintenance;
 
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.HighAvailability;
+import holdfast.model.proxmox.MemberLogins;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ record Blockers(
                         suspended(guests.moves(), suspended),
                         haDisarmed(),
                         haErrors(),
-                        failing(Gate.MEMBER_LOGIN),
+                        memberLogins(),
                         request.mayReboot() ? failing(Gate.BOOTS) : List.<String>of(),
                         simulation.refusals())
                 .flatMap(List::stream)
@@ -122,6 +123,25 @@ record Blockers(
                         "HA resource %s is in state error, so HA will not move it; disable it first: ha-manager set %s --state disabled"
                                 .formatted(service.id(), Shell.word(service.id())))
                 .toList();
+    }
+
+    private List<String> memberLogins() {
+        return findings.stream()
+                .filter(finding -> finding.check().equals(Gate.MEMBER_LOGIN))
+                .filter(finding ->
+                        finding.faults().isEmpty() || finding.faults().stream().anyMatch(this::needsLogin))
+                .map(OpenFinding::describe)
+                .toList();
+    }
+
+    /** A login through a migration network is needed only to move a guest, or to return it. HA may choose any member. */
+    private boolean needsLogin(String fault) {
+        List<String> words = List.of(fault.split("[= ]"));
+        return !words.getFirst().equals(MemberLogins.NETWORK_FAULT)
+                || (words.contains(node.member())
+                        && guests.moves().stream()
+                                .filter(move -> move.action() != GuestMove.Action.SHUTDOWN)
+                                .anyMatch(move -> move.managed() || words.contains(move.detail())));
     }
 
     private List<String> failing(String check) {

@@ -44,6 +44,10 @@ public interface Connection extends AutoCloseable {
         return false;
     }
 
+    default boolean usesJumpHost() {
+        return false;
+    }
+
     /** What the server offered in the key exchange; empty for this machine. */
     default Optional<OfferedAlgorithms> offered() {
         return Optional.empty();

@@ -21,10 +21,11 @@ public record LoginUsed(
         Optional<String> key,
         Optional<OfferedAlgorithms> offered,
         List<String> refusedKeys,
-        boolean isTunneled) {
+        boolean isTunneled,
+        boolean usesJumpHost) {
 
     public LoginUsed(String user, boolean byKey, Optional<String> key, Optional<OfferedAlgorithms> offered) {
-        this(user, byKey, key, offered, List.of(), false);
+        this(user, byKey, key, offered, List.of(), false, false);
     }
 
     public LoginUsed(String user, boolean byKey) {

@@ -288,6 +288,24 @@ public sealed interface Probe<T> {
         }
     }
 
+    /**
+     * A probe's values on the members of the node's cluster, as far as this run has read them. A node is first evaluated
+     * without any, and again with them unless it has passed.
+     */
+    record Members<T>(Probe<T> probe) implements Probe<List<T>> {
+        @Override
+        public Reading<List<T>> read(Source source) {
+            return Reading.known(source.members().stream()
+                    .flatMap(member -> probe.read(member).stream())
+                    .toList());
+        }
+
+        @Override
+        public Stream<ProbeCommand> commands() {
+            return probe.commands();
+        }
+    }
+
     /** What earlier scans recorded about the node's cluster. */
     record Remembered() implements Probe<ApiUsageHistory> {
         @Override

@@ -4,6 +4,7 @@ import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -26,6 +27,11 @@ public interface Source {
     /** The results of {@link Probe.Logins}, by user. */
     default Map<String, LoginTest.Result> loginResults() {
         return Map.of();
+    }
+
+    /** Returns the data of the cluster's members that this run has read, with this node; see {@link Probe.Members}. */
+    default List<Source> members() {
+        return List.of();
     }
 
     /** Returns what earlier scans recorded about the node's cluster; empty if no history was read. */

@@ -44,7 +44,9 @@ public sealed interface Change {
             /** The command prints one user per line. The fix is refused if there is one, or if the command fails. */
             UNUSED,
             /** The command prints one user per line. The plan and its summary name them, and the fix proceeds. */
-            ENDS_ACCESS
+            ENDS_ACCESS,
+            /** The output adds text to the plan, and changes none of its steps. */
+            DESCRIBES
         }
 
         public Precondition(Kind kind, String command, String why, String instead) {
@@ -63,6 +65,15 @@ public sealed interface Change {
         /** For a side effect that a fix can avoid: plans it again for the lines that the command prints. */
         public static Precondition keeps(String listUsers, String why, Function<List<String>, Remedy> keeping) {
             return new Precondition(Kind.UNUSED, listUsers, why, "try again", Optional.of(keeping));
+        }
+
+        /**
+         * For the purpose of a fix: describes it from the lines that the command prints, even if the command fails.
+         *
+         * @param describing returns steps that have only notes and the accesses that end, which are added to the fix
+         */
+        public static Precondition describes(String command, Function<List<String>, Remedy> describing) {
+            return new Precondition(Kind.DESCRIBES, command, "", "", Optional.of(describing));
         }
 
         /** For the purpose of a fix: names the users that lose an access, such as "SSH password logins". */
@@ -109,6 +120,12 @@ public sealed interface Change {
      * @param model the values that the template may use
      */
     record WriteFile(String path, String template, Record model) implements Change {}
+
+    /** The model of a {@link WriteFile} with logins that a custom template must not leave out. */
+    interface Admitting {
+        /** Describes the logins that this content does not admit. */
+        List<String> notAdmittedBy(String text);
+    }
 
     /**
      * Edits a file that administrators also edit.

@@ -143,6 +143,20 @@ public sealed interface Remedy {
             return part(Stream.concat(changes.stream(), Stream.of(precondition)).toList(), needs);
         }
 
+        /** Replaces a query with the changes and notes that it has produced. */
+        public Steps replacing(Change.Precondition query, Steps result) {
+            return new Steps(
+                    Stream.concat(changes.stream().filter(change -> !change.equals(query)), result.changes.stream())
+                            .toList(),
+                    risk,
+                    needs,
+                    evaluatedBeforeReload,
+                    settle,
+                    Stream.concat(notes.stream(), result.notes.stream()).toList(),
+                    manual,
+                    member);
+        }
+
         /** Marks the remedy as able to cut off access. */
         public Steps guarded() {
             return new Steps(changes, FixRisk.GUARDED, needs, evaluatedBeforeReload, settle, notes, manual, member);

@@ -43,6 +43,7 @@ final class ProbeSubjects {
             Map.entry("proxmox.reverse-proxies", "the certificates of reverse proxies"),
             Map.entry("proxmox.services", "the state of Proxmox VE's services"),
             Map.entry("sshd", "the SSH server's configuration"),
+            Map.entry("sshd.refused-keys", "the SSH server's log"),
             Map.entry("storage", "disks and storages"),
             Map.entry("time", "the state of time synchronization"),
             Map.entry("token", "the use of API tokens"),

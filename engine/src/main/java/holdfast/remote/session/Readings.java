@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -24,9 +25,20 @@ public final class Readings implements Source {
     private final Reading<ClockOffset> clock;
     private final Instant now;
     private final LoginUsed login;
+    private final List<Source> members;
     private final Map<Probe<?>, Reading<?>> parsed = Collections.synchronizedMap(new IdentityHashMap<>());
 
     public Readings(Map<String, Reading<Output>> outputs, Reading<ClockOffset> clock, Instant now, LoginUsed login) {
+        this(outputs, clock, now, login, List.of());
+    }
+
+    private Readings(
+            Map<String, Reading<Output>> outputs,
+            Reading<ClockOffset> clock,
+            Instant now,
+            LoginUsed login,
+            List<Source> members) {
+        this.members = members;
         this.outputs = Map.copyOf(outputs);
         this.clock = clock;
         this.now = now;
@@ -40,7 +52,17 @@ public final class Readings implements Source {
         }
         Map<String, Reading<Output>> all = new HashMap<>(outputs);
         all.putAll(others);
-        return new Readings(all, clock, now, login);
+        return new Readings(all, clock, now, login, members);
+    }
+
+    /** Returns a copy that has the data of the cluster's members. */
+    public Readings among(List<Source> cluster) {
+        return new Readings(outputs, clock, now, login, cluster);
+    }
+
+    @Override
+    public List<Source> members() {
+        return members;
     }
 
     /** The outputs by probe name. */

@@ -238,7 +238,8 @@ public final class RootSession implements AutoCloseable {
                 connection.key(),
                 connection.offered(),
                 connection.refusedKeys(),
-                connection.isTunneled());
+                connection.isTunneled(),
+                connection.usesJumpHost());
     }
 
     /** See {@link Connection#publicKey}. */

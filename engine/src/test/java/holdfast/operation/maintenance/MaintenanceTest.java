@@ -308,6 +308,18 @@ class MaintenanceTest extends SimulatedRuns {
     }
 
     @Test
+    void blockedMigrationNetworkRefusesOnlyANodeThatMustMigrate() throws InterruptedException {
+        List<String> faults =
+                List.of("network-login-failed=a1 a2 10.9.0.0/24", "network-login-failed=a3 a1 10.9.0.0/24");
+        fleet.nodes
+                .values()
+                .forEach(node -> node.findings.add(new OpenFinding(Gate.MEMBER_LOGIN, true, true, "dropped", faults)));
+        assertThat(plan(EVERYTHING)).allMatch(node -> node.refusals().isEmpty());
+        fleet.addGuest("vm:101", "a1", false);
+        assertThat(plan(EVERYTHING).getFirst().refusals()).containsExactly("cluster.member-login fails: dropped");
+    }
+
+    @Test
     void nodeThatMayNotBootIsRefused() throws InterruptedException {
         fleet.nodes.get("a3").findings.add(new OpenFinding("host.boots", true, true, "no initrd", List.of()));
         assertThat(plan(plain()).get(2).refusals()).containsExactly("host.boots fails: no initrd");

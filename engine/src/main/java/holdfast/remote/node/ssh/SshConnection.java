@@ -171,6 +171,11 @@ final class SshConnection implements Connection {
     }
 
     @Override
+    public boolean usesJumpHost() {
+        return !context.host.jumps().isEmpty();
+    }
+
+    @Override
     public boolean isTunneled() {
         return context.proxyErrors != null;
     }
