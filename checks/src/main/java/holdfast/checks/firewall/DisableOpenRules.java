@@ -81,7 +81,7 @@ final class DisableOpenRules {
                 openPorts.stream().map(openPort -> openPort.port()).toList())) {
             boolean tcp = openPorts.stream()
                     .anyMatch(openPort -> openPort.port() == port && openPort.transport() == Transport.TCP);
-            if (!tcp || !before.managed(port)) {
+            if (!tcp || !(before.managed(port) || environment.sshPorts().contains(port))) {
                 throw new Refusal(
                         "the IP set 'management' does not cover port %d, and holdfast cannot determine which clients need that port"
                                 .formatted(port),
@@ -132,6 +132,16 @@ final class DisableOpenRules {
         if (subnet.isPresent()) {
             refuseUnapprovedController(environment, policy, subnet.get().subnet());
             callers = callers.withoutSubnet();
+        }
+        ServicesInUse remaining = new ServicesInUse(callers, callers.reach(facts.configured()));
+        List<String> kept = new ArrayList<>(remaining.loginRules());
+        if (openPorts.stream().anyMatch(open -> !before.managed(open.port()))) {
+            kept.addAll(remaining.sshPortRules());
+        }
+        callers = callers.withRules(List.of(), kept);
+        if (!kept.isEmpty()) {
+            changes.add(new Change.EditFile(
+                    EnableFirewall.hostFile(membership), new FirewallEdit.AddRules(Kind.HOST, kept), true));
         }
         List<Entry> additions = callers.additions(callers.reach(facts.configured()));
         if (!additions.isEmpty()) {
@@ -329,7 +339,8 @@ final class DisableOpenRules {
                                     .formatted(rule.where()),
                             advice(rule));
                 }
-                if (!reach.opensOnlyManagedPorts(rule)) {
+                if (!reach.opensOnlyManagedPorts(rule)
+                        && !rule.parameter("dport").equals(Optional.of(Integer.toString(port)))) {
                     throw new Refusal(
                             "%s opens more ports than the IP set 'management' does, and holdfast cannot determine which clients need them"
                                     .formatted(rule.where()),

@@ -168,6 +168,7 @@ final class EnableFirewall {
         List<String> rules = new ArrayList<>(present.missingRules());
         List<String> hostRules =
                 new ArrayList<>(services.map(ServiceRules::lines).orElse(List.of()));
+        hostRules.addAll(present.loginRules());
         List<String> ping = filters ? List.of() : present.pingRules();
         // The first rules of host.fw come before a rule that blocks everything.
         boolean pingFirst = present.reach().catchAlls().findAny().isPresent() && !ping.isEmpty();
@@ -202,7 +203,8 @@ final class EnableFirewall {
             return steps;
         }
         return clients.isPresent()
-                ? new TrafficComparison(steps, planned, inUse.reach(), startsGuests()).planned(clusterText, hostText)
+                ? new TrafficComparison(steps, planned, inUse.reach(), startsGuests(), facts.members())
+                        .planned(clusterText, hostText)
                 : steps.given(Change.Precondition.keeps(
                         KnownClient.QUERY,
                         "the firewall would block the services of " + nodeName(membership),

@@ -15,6 +15,7 @@ import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ClusterFiles;
+import holdfast.model.proxmox.MemberAddresses;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.ServiceState;
 import holdfast.remote.probe.Perl;
@@ -69,6 +70,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
      * @param environment needed only for the fix, so the check can fail without it
      * @param traffic likewise
      * @param membership likewise
+     * @param members likewise
      */
     record Facts(
             Optional<String> clusterText,
@@ -82,7 +84,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             Instant now,
             Reading<NetworkEnvironment> environment,
             Reading<Traffic> traffic,
-            Reading<Membership> membership) {
+            Reading<Membership> membership,
+            MemberAddresses members) {
 
         Optional<FirewallFile> cluster() {
             return clusterText.map(text -> FirewallFile.parse(FirewallLines.Kind.CLUSTER, text));
@@ -92,7 +95,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             return hostText.map(text -> FirewallFile.parse(FirewallLines.Kind.HOST, text));
         }
 
-        Facts with(Reading<Membership> read) {
+        Facts with(Reading<Membership> read, MemberAddresses addresses) {
             return new Facts(
                     clusterText,
                     hostText,
@@ -105,7 +108,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     now,
                     environment,
                     traffic,
-                    read);
+                    read,
+                    addresses);
         }
 
         /**
@@ -176,12 +180,20 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     }
 
     /** Also reads the membership, because the fix must not lock out any member. */
-    private static final Probe<Facts> PROBE =
-            Probe.both(STATE, Probe.attempt(Membership.PROBE), (facts, membership) -> facts.with(membership));
+    private static final Probe<Facts> PROBE = Probe.both(
+            STATE,
+            Probe.attempt(Membership.PROBE),
+            (facts, membership) -> facts.with(membership, MemberAddresses.NONE));
+
+    /** A check that reads the members is evaluated twice if it fails. */
+    private static final Probe<Facts> AMONG_MEMBERS = Probe.both(
+            PROBE,
+            MemberAddresses.PROBE,
+            (facts, members) -> facts.with(facts.membership(), new MemberAddresses(members)));
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return facts(policy);
+        return policy.firewall().enabled() ? AMONG_MEMBERS : STATE;
     }
 
     static Probe<Facts> facts(Policy policy) {
@@ -210,7 +222,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                         .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"))),
                 NetworkEnvironment.parse(sections, rules, read.services()),
                 Traffic.parse(rules.sections()),
-                Reading.unknown("not queried"));
+                Reading.unknown("not queried"),
+                MemberAddresses.NONE);
     }
 
     private static Optional<String> file(Sections sections, String name) {

@@ -48,6 +48,8 @@ final class ExposedPorts {
     private final PacketFilter filter;
     private final PacketFilter outsideLargeSets;
     private final List<Cidr> approved;
+    private final List<Integer> sshPorts;
+    private final List<Cidr> loginSources;
     private final boolean hasAdminNetworks;
     private final Set<AddressSet> admitted = new HashSet<>();
     private boolean internalDns;
@@ -55,7 +57,9 @@ final class ExposedPorts {
     private final List<OpenPort> uncertain = new ArrayList<>();
     private final SortedSet<String> evidence = new TreeSet<>();
 
-    ExposedPorts(MemberAccess members, List<Cidr> approved, Policy policy) {
+    ExposedPorts(MemberAccess members, List<Cidr> approved, Policy policy, List<Integer> sshPorts) {
+        this.sshPorts = sshPorts;
+        this.loginSources = policy.sshd().exceptions().sources();
         this.filter = members.filter();
         this.outsideLargeSets = filter.outsideLargeSets();
         this.approved = approved;
@@ -107,7 +111,8 @@ final class ExposedPorts {
     private void examine(
             Service service, boolean ipv6, Function<PacketFilter, SortedMap<Integer, Reachability>> query) {
         SortedMap<Integer, Reachability> accessByPort = query.apply(filter);
-        AddressSet named = AddressSet.of(ipv6, approved);
+        boolean isSsh = service.transport() == Transport.TCP && sshPorts.contains(service.port());
+        AddressSet named = AddressSet.of(ipv6, approved).or(AddressSet.of(ipv6, isSsh ? loginSources : List.of()));
         AddressSet trusted = service.port() == DNS ? named.or(internalNetworks(ipv6)) : named;
         for (Reachability access : accessByPort.values()) {
             admitted.add(access.in());

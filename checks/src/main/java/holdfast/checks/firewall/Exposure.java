@@ -80,7 +80,11 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                         .then(expected -> facts.firewall()
                                 .membership()
                                 .then(membership -> MemberAccess.of(filter, membership))
-                                .map(members -> new ExposedPorts(members, expected, policy)))) {
+                                .map(members -> new ExposedPorts(
+                                        members,
+                                        expected,
+                                        policy,
+                                        facts.firewall().environment().orThrow().sshPorts())))) {
                     case Reading.Unknown<ExposedPorts>(var why) ->
                         unknown("the approved networks could not be determined: %s", why);
                     case Reading.Known<ExposedPorts>(var ports) -> evaluate(facts, filter, ports, policy);
@@ -173,6 +177,11 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                                 : (hasAdminNetworks ? ", and from" : ", but reachable from") + " the node's own subnet "
                                         + Plural.list(subnets, 5),
                         ports.servesInternalDns() ? "; DNS is also open to the node's internal networks" : "")
+                .and(
+                        policy.sshd().exceptions().sources().isEmpty()
+                                ? ""
+                                : "; the policy also approves SSH from "
+                                        + Cidr.list(policy.sshd().exceptions().sources()))
                 .evidence(
                         "no listening port is accepted from "
                                 + (hasAdminNetworks ? "an unapproved address" : "a public address"),

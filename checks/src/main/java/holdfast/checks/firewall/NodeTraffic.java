@@ -12,6 +12,7 @@ import holdfast.model.netfilter.Observation.Flow;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.PacketKind;
 import holdfast.model.netfilter.Transport;
+import holdfast.model.proxmox.MemberAddresses;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -79,6 +80,32 @@ record NodeTraffic(
                         findings.ends("outgoing traffic of %s that %s blocks".formatted(access.node(), rule.where())));
         List.of(false, true).forEach(ipv6 -> paths.untrackedReplies(ipv6).forEach(this::refuseUntracked));
         new WebAccess(access, filter, findings).verify(tcp);
+    }
+
+    /** Names the networks that members share, but that no file of the cluster names, so that nothing keeps them open. */
+    void otherNetworks(MemberAddresses members) {
+        List<Cidr> own = filter.links().stream()
+                .flatMap(link -> Stream.of(false, true).flatMap(ipv6 -> filter.addresses(link, ipv6).stream()))
+                .map(Cidr::of)
+                .toList();
+        for (Cidr network : Cidr.widest(filter.links().stream()
+                .flatMap(link -> filter.networks(link).stream())
+                .toList())) {
+            // Each member can have the same address on a bridge for NAT.
+            List<Cidr> all = members.within(List.of(network));
+            AddressSet others = AddressSet.of(
+                    network.isIpv6(),
+                    all.stream().filter(address -> !own.contains(address)).toList());
+            if (!others.isEmpty()
+                    && paths.toNode(PacketKind.TCP, network.isIpv6(), 8006).stream()
+                            .anyMatch(loss -> !loss.lost().and(others).isEmpty())) {
+                findings.ends(
+                        "SSH, the API and migration between the members through %s, which is in neither corosync.conf nor datacenter.cfg"
+                                .formatted(network));
+                findings.note("to keep the members' connections through %s, add to firewall.admin_networks: %s"
+                        .formatted(network, Cidr.list(all)));
+            }
+        }
     }
 
     /** Names the observed traffic that ends. */

@@ -123,11 +123,22 @@ record RequiredAccess(
         }
         environment
                 .client()
+                // A source of the policy's logins gets a rule for SSH alone, if administrators have other networks.
+                .filter(client -> policy.firewall().adminNetworks().isEmpty()
+                        || client.isWithin(policy.firewall().adminNetworks())
+                        || !client.isWithin(loginSources()))
                 .ifPresent(client -> callers.add(new RequiredClient(
                         client,
                         "holdfast controller",
                         union(adminPorts, environment.clientPort().stream().toList()))));
         return callers;
+    }
+
+    /** Returns the remote sources of the SSH logins that the policy lists. */
+    List<Cidr> loginSources() {
+        return Cidr.widest(policy.sshd().exceptions().sources()).stream()
+                .filter(source -> !source.isLoopback())
+                .toList();
     }
 
     /** Returns the networks that may use sshd on any of its ports, omitting those that another one covers. */
@@ -155,9 +166,7 @@ record RequiredAccess(
         Set<Cidr> all = new LinkedHashSet<>();
         callers().forEach(caller -> all.add(caller.network()));
         others.forEach(all::add);
-        return all.stream()
-                .filter(network -> all.stream().noneMatch(other -> other.covers(network) && !other.equals(network)))
-                .toList();
+        return Cidr.widest(all);
     }
 
     private static List<Integer> union(List<Integer> some, List<Integer> more) {

@@ -26,12 +26,33 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach) {
                 rules.add("IN Ceph(ACCEPT) -source %s # holdfast: Ceph network".formatted(network.shortest()));
             }
         }
+        rules.addAll(sshPortRules());
+        return rules;
+    }
+
+    /** The rules for sshd's ports other than 22, which the IP set 'management' does not open. */
+    List<String> sshPortRules() throws Refusal {
+        List<String> rules = new ArrayList<>();
         for (int port : callers.environment().sshPorts()) {
             if (!reach.managed(port)) {
                 for (Cidr network : callers.sshClients()) {
                     if (needsRule(network, List.of(port), "sshd")) {
                         rules.add(RequiredAccess.rule(network, port) + " # holdfast: SSH port");
                     }
+                }
+            }
+        }
+        return rules;
+    }
+
+    /** The rules for the SSH logins that the policy lists, as lines of host.fw, because members can have different policies. */
+    List<String> loginRules() throws Refusal {
+        List<String> rules = new ArrayList<>();
+        for (Cidr source : callers.loginSources()) {
+            for (int port : callers.environment().sshPorts()) {
+                if (!source.isWithin(callers.policy().firewall().adminNetworks())
+                        && needsRule(source, List.of(port), "sshd")) {
+                    rules.add(RequiredAccess.rule(source, port) + " # holdfast: SSH login in the policy");
                 }
             }
         }

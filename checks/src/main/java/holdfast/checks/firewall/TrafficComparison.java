@@ -3,6 +3,7 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Clean;
 import holdfast.model.netfilter.FirewallPreview;
 import holdfast.model.netfilter.IncomingPaths;
+import holdfast.model.proxmox.MemberAddresses;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
@@ -19,7 +20,8 @@ import java.util.function.Function;
  * @param access the clients and the files after the fix
  * @param startsGuests whether the guests' own firewalls start to filter
  */
-record TrafficComparison(Remedy.Steps steps, RequiredAccess access, ReachModel reach, boolean startsGuests)
+record TrafficComparison(
+        Remedy.Steps steps, RequiredAccess access, ReachModel reach, boolean startsGuests, MemberAddresses members)
         implements Function<List<String>, Remedy> {
 
     private static final String MANUALLY =
@@ -59,6 +61,7 @@ record TrafficComparison(Remedy.Steps steps, RequiredAccess access, ReachModel r
         TrafficFindings findings = new TrafficFindings();
         NodeTraffic node = new NodeTraffic(access, reach, preview.filter(), paths, findings);
         node.compare(sections.required("protocols"));
+        node.otherNetworks(members);
         for (RequiredPath path : RequiredPath.all(preview.filter())) {
             path.verify(paths, access.node(), findings);
         }

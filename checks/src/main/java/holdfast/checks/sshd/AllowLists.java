@@ -26,6 +26,22 @@ final class AllowLists {
                 && (settings.get("allowgroups") == null || group(settings.get("allowgroups"), groups));
     }
 
+    /** Returns the keywords that each keep a user from logging in. */
+    static List<String> blocking(Sshd.Caller caller, List<String> groups) {
+        return Stream.of("denyusers", "allowusers", "denygroups", "allowgroups")
+                .filter(caller.settings()::containsKey)
+                .filter(keyword -> !allows(
+                        Map.of(
+                                keyword,
+                                caller.setting(keyword),
+                                "usedns",
+                                caller.settings().getOrDefault("usedns", "no")),
+                        caller.user(),
+                        caller.address(),
+                        groups))
+                .toList();
+    }
+
     private static boolean user(@Nullable String patterns, String user, String address, boolean names) {
         return words(patterns, user + address).anyMatch(pattern -> {
             int at = pattern.lastIndexOf('@');

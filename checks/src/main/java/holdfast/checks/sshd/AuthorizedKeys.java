@@ -15,6 +15,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
+import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
 import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.checks.sshd.LoginKeys.State;
@@ -469,11 +470,36 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         }
         Remedy.Steps steps =
                 Remedy.steps(changes.toArray(Change[]::new)).guarded().needing(Remedy.Need.BREAK_GLASS);
-        return failingKeys.stream()
-                        .anyMatch(failing ->
-                                failing.file().isShared() && !isUrgent(failing.key(), sshd, membership, policy))
-                ? steps.needing(Remedy.Need.EVERY_MEMBER)
-                : steps;
+        boolean needsAll = failingKeys.stream()
+                .anyMatch(failing -> failing.file().isShared() && !isUrgent(failing.key(), sshd, membership, policy));
+        List<List<String>> personal = failingKeys.stream()
+                .filter(failing -> !isOfNode(failing.key(), membership))
+                .map(failing -> List.of(failing.user(), failing.key().fingerprint()))
+                .toList();
+        return RecentLogins.named(
+                needsAll ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps, sshd, new Removed(personal));
+    }
+
+    /** The user and the fingerprint of each removed key. */
+    private record Removed(List<List<String>> keys) implements RecentLogins.Ending {
+        @Override
+        public List<RecentLogins.Login> among(List<RecentLogins.Login> logins) {
+            return logins.stream()
+                    .filter(login -> keys.contains(List.of(login.user(), login.key())))
+                    .toList();
+        }
+
+        /** Only for root: a person's key is removed because the policy has replaced it, and it may be stolen. */
+        @Override
+        public Optional<String> entry(RecentLogins.Login login) {
+            return Optional.of("sshd.authorized_keys: " + YamlWriter.line(List.of(login.key())))
+                    .filter(entry -> login.user().equals("root"));
+        }
+
+        @Override
+        public String hint() {
+            return "";
+        }
     }
 
     /** In a team, the removal of a person's key does not wait for a member that is down, because it may be stolen. */

@@ -1,14 +1,18 @@
 package holdfast.checks.sshd;
 
 import holdfast.audit.check.FaultId;
+import holdfast.base.text.Cidr;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The relevant lines of sshd's files, in reading order. They explain a result, but do not determine it.
@@ -35,6 +39,34 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
 
     boolean hasMatch() {
         return !matches.isEmpty();
+    }
+
+    /** Returns, for each criterion that tests the source, whether this address meets it. */
+    List<Boolean> addressMatches(String address) {
+        List<Boolean> results = new ArrayList<>();
+        for (Line block : matches) {
+            Globs.requireShort(block.value().length(), address);
+            List<String> words =
+                    Globs.words(block.value().toLowerCase(Locale.ROOT)).toList();
+            for (int i = 1; i < words.size(); i++) {
+                if (words.get(i - 1).equals("address") || words.get(i - 1).equals("host")) {
+                    results.add(
+                            Globs.list(words.get(i), address, words.get(i - 1).equals("address")));
+                }
+            }
+        }
+        return results;
+    }
+
+    /** Whether one file on its own gives a setting one of these values, for a user from all of a network. */
+    static boolean sets(String text, String user, Cidr network, String keyword, String... values) {
+        ConfigLines file = parse(text.lines().map("-\t1\t"::concat).collect(Collectors.joining("\n")));
+        return network.boundaries().stream()
+                .filter(network::covers)
+                .map(address -> new Sshd.Caller(user, address.text(), "", Sshd.Kind.LISTED, Map.of(), List.of()))
+                .allMatch(caller -> file.winner(line -> line.keyword().equals(keyword), caller)
+                        .filter(line -> Stream.of(values).anyMatch(value -> same(line.value(), value)))
+                        .isPresent());
     }
 
     /**

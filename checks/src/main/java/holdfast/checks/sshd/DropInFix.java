@@ -8,6 +8,8 @@ import holdfast.remote.remedy.SshdService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Makes a holdfast drop-in take effect. It sorts before all others, because sshd uses the first value that it reads,
@@ -59,6 +61,15 @@ final class DropInFix {
         return Optional.empty();
     }
 
+    /** As above, also for blocked connections. The drop-in admits them in a Match block, which precedes any global line. */
+    static Optional<Remedy> refusal(Sshd facts, String path, List<Cause> tooOpen, List<Cause> blocked) {
+        Stream<Cause> inBlocks = blocked.stream()
+                .filter(cause -> cause.winner(facts.written())
+                        .filter(line -> !line.match().isEmpty())
+                        .isPresent());
+        return refusal(facts, path, Stream.concat(tooOpen.stream(), inBlocks).toList());
+    }
+
     /** A connection for which a check fails, and the responsible keyword. */
     record Cause(String keyword, Sshd.Caller caller) {
         Optional<ConfigLines.Line> winner(ConfigLines written) {
@@ -76,6 +87,26 @@ final class DropInFix {
                 .filter(line -> !line.match().isEmpty()
                         && !isEarlier(line, path)
                         && !line.file().equals(path))
+                .findFirst();
+    }
+
+    /**
+     * Returns a line in a Match block of a later file that would make a connection fail without the present drop-in.
+     * It causes no failure while the drop-in overrides it, but the next drop-in must do so too.
+     */
+    static Optional<ConfigLines.Line> overriddenMatch(
+            Sshd facts, String path, String keyword, Predicate<Sshd.Caller> fails) {
+        return facts.callers().stream()
+                .flatMap(caller -> facts
+                        .written()
+                        .winner(
+                                line -> SshdKeyword.of(line.keyword()).equals(keyword)
+                                        && !line.match().isEmpty()
+                                        && !isEarlier(line, path)
+                                        && !line.file().equals(path)
+                                        && fails.test(caller.with(keyword, line.value())),
+                                caller)
+                        .stream())
                 .findFirst();
     }
 

@@ -211,6 +211,14 @@ record LoginKeys(
                 .filter(key -> usable(OWN).noneMatch(own -> own.fingerprint().equals(key.fingerprint())));
     }
 
+    /** Whether a key in the log can still log in, and does not belong to a node. */
+    boolean mayBePersonal(String user, String fingerprint) {
+        return !fingerprint.startsWith("SHA256:")
+                || !commands(user).isEmpty()
+                || Stream.concat(personal(user), usable(AUTHORITIES))
+                        .anyMatch(key -> key.fingerprint().equals(fingerprint));
+    }
+
     List<String> commands(String user) {
         return commands.getOrDefault(user, List.of());
     }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -78,13 +79,61 @@ record Sshd(
                 .toList();
     }
 
-    /** Whether a connection comes from a cluster member, or from a network that members use. */
-    boolean fromCluster(Caller caller) {
-        return caller.kind() == Kind.PEER
-                || caller.kind() == Kind.SELF
-                || Cidr.address(caller.address())
-                        .map(address -> peerNetworks.stream().anyMatch(network -> network.contains(address)))
-                        .orElse(false);
+    boolean hasPeers() {
+        return callers.stream().anyMatch(caller -> caller.kind() == Kind.PEER);
+    }
+
+    /**
+     * Returns a user's connections from any address, one for each local address that matters. They have the settings
+     * that sshd reported for an address which no Match block distinguishes from this one.
+     * Empty if sshd was not queried for such an address, or for that user.
+     */
+    private List<Caller> from(String user, Cidr address, Kind kind) {
+        String asked = written.hasMatch()
+                        || callers.stream().anyMatch(caller -> caller.user().equals(user))
+                ? user
+                : "nobody";
+        List<Caller> own = callers.stream()
+                .filter(caller ->
+                        caller.user().equals(asked) && !caller.address().contains("@"))
+                .toList();
+        List<Boolean> matches = written.addressMatches(address.text());
+        Optional<String> alike = Stream.concat(
+                        own.stream().filter(caller -> caller.isFrom(List.of(address))),
+                        own.reversed().stream()
+                                .filter(caller -> matches.equals(written.addressMatches(caller.address()))))
+                .findFirst()
+                .map(Caller::address);
+        return own.stream()
+                .filter(caller -> alike.equals(Optional.of(caller.address())))
+                .map(caller ->
+                        new Caller(user, address.text(), caller.to(), kind, caller.settings(), caller.rootGroups()))
+                .toList();
+    }
+
+    /** Returns false only if sshd is known to refuse a login. */
+    boolean mayAdmit(String user, Cidr address, Predicate<Caller> admits) {
+        List<Caller> known = from(user, address, Kind.OUTSIDE);
+        return known.isEmpty() || known.stream().anyMatch(admits);
+    }
+
+    /**
+     * Returns the connections from both ends of each network, and from the addresses next to it.
+     *
+     * @throws IllegalArgumentException if the settings for one of them are unknown
+     */
+    Stream<Caller> around(String user, List<Cidr> networks, Kind kind) {
+        List<Caller> all = new ArrayList<>();
+        for (Cidr address : networks.stream()
+                .flatMap(network -> network.boundaries().stream())
+                .distinct()
+                .toList()) {
+            if (!all.addAll(from(user, address, address.isWithin(networks) ? kind : Kind.NEIGHBOR))) {
+                throw new IllegalArgumentException(
+                        "sshd's settings for %s from %s were not queried".formatted(user, address.text()));
+            }
+        }
+        return all.stream();
     }
 
     /** Why an address is queried. */
@@ -94,7 +143,10 @@ record Sshd(
         CLIENT("the holdfast controller"),
         ADMIN("an admin network"),
         MATCH("listed in a Match block"),
-        OUTSIDE("any other address");
+        OUTSIDE("any other address"),
+        NETWORK("in a migration or replication network"),
+        LISTED("listed in the policy"),
+        NEIGHBOR("next to an approved address");
 
         final String description;
 
@@ -127,6 +179,23 @@ record Sshd(
             return value;
         }
 
+        /** Returns the same connection with another value for a setting. */
+        Caller with(String keyword, String value) {
+            Map<String, String> changed = new LinkedHashMap<>(settings);
+            changed.put(keyword, value.toLowerCase(Locale.ROOT));
+            return new Caller(user, address, to, kind, changed, rootGroups);
+        }
+
+        /** Empty for a host name. */
+        Optional<Cidr> source() {
+            return Cidr.parse(address);
+        }
+
+        boolean isFrom(List<Cidr> networks) {
+            return !networks.isEmpty()
+                    && source().filter(own -> own.isWithin(networks)).isPresent();
+        }
+
         /** Whether a password alone is enough to log in, including through PAM's keyboard-interactive method. */
         boolean allowsPassword() {
             boolean plain = setting("passwordauthentication").equals("yes");
@@ -150,15 +219,19 @@ record Sshd(
                     : "kbdinteractiveauthentication";
         }
 
+        boolean acceptsKeys() {
+            return setting("pubkeyauthentication").equals("yes")
+                    || Stream.of("hostbasedauthentication", "gssapiauthentication")
+                            .anyMatch(method ->
+                                    settings.getOrDefault(method, "no").equals("yes"));
+        }
+
         /** Returns root's effective access, given PermitRootLogin, the password methods and the allow lists. */
         RootLogin rootLogin() {
             if (!isRootAllowed()) {
                 return RootLogin.NO;
             }
-            boolean keys = setting("pubkeyauthentication").equals("yes")
-                    || Stream.of("hostbasedauthentication", "gssapiauthentication")
-                            .anyMatch(method ->
-                                    settings.getOrDefault(method, "no").equals("yes"));
+            boolean keys = acceptsKeys();
             return switch (setting("permitrootlogin")) {
                 case "no" -> RootLogin.NO;
                 case "yes" -> allowsPassword() ? RootLogin.YES : keys ? RootLogin.PROHIBIT_PASSWORD : RootLogin.NO;
@@ -194,7 +267,9 @@ record Sshd(
     static List<String> callerArguments(Policy policy) {
         return List.of(
                 policy.firewall().adminNetworks().stream().map(Cidr::sample).collect(Collectors.joining(" ")),
-                String.join(" ", policy.loginUsers()),
+                Stream.concat(policy.loginUsers().stream(), policy.sshd().exceptions().passwordUsers().stream())
+                        .distinct()
+                        .collect(Collectors.joining(" ")),
                 String.join(" ", OUTSIDE));
     }
 
@@ -407,6 +482,40 @@ record Sshd(
         return socketActivated ? "systemctl try-restart ssh" : "systemctl reload ssh";
     }
 
+    /** Warns about each source in the policy that more than one client connects from. */
+    List<String> sharedSources(List<Cidr> sources) {
+        List<String> warnings = new ArrayList<>();
+        for (Cidr source : sources) {
+            if (source.isLoopback()
+                    || Stream.of("127.0.0.1", "::1")
+                            .map(text -> Cidr.parse(text).orElseThrow())
+                            .anyMatch(source::covers)) {
+                warnings.add(
+                        "the source %s is loopback, so it admits every local user, and every client of a tunnel that ends on the node"
+                                .formatted(source.text()));
+            } else if ((login.usesJumpHost() || login.isTunneled())
+                    && client().filter(client -> client.isFrom(List.of(source))).isPresent()) {
+                warnings.add(
+                        "the source %s includes holdfast's jump host or proxy, so it admits every user of that host"
+                                .formatted(source.text()));
+            }
+        }
+        return warnings;
+    }
+
+    /** Appends the warnings of {@link #sharedSources}. */
+    Verdict.Pass warning(Verdict.Pass pass, List<Cidr> sources) {
+        return pass.and(
+                sharedSources(sources).stream().map("; warning: "::concat).collect(Collectors.joining()));
+    }
+
+    /** Returns those of the sources that the connections come from. */
+    static List<Cidr> sourcesOf(List<Caller> callers, List<Cidr> sources) {
+        return sources.stream()
+                .filter(source -> callers.stream().anyMatch(caller -> caller.isFrom(List.of(source))))
+                .toList();
+    }
+
     /** Returns this run's connection as sshd sees it; empty if the run does not use SSH. */
     Optional<Caller> client() {
         return callers.stream().filter(caller -> caller.kind() == Kind.CLIENT).findFirst();
@@ -423,6 +532,7 @@ record Sshd(
                                 Stream.of(keywords)
                                         .map(keyword -> keyword + " " + caller.setting(keyword))
                                         .collect(Collectors.joining(", "))))
+                .distinct()
                 .toList();
     }
 

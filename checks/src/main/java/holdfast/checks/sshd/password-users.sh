@@ -1,5 +1,5 @@
-# Prints the accounts that depend on SSH password logins. Given: $keyed (the accounts that have a key), $root (set if root
-# can log in with a password). No hash is printed.
+# Prints the accounts that depend on SSH password logins. Given: $keyed (the accounts that have a key, or keep their
+# password login), $root (set if root can log in with a password). No hash is printed.
 # shellcheck disable=SC2154
 # The built-in SFTP server also serves accounts without a shell.
 sftp=$(grep -Ehrs '^[^#]*internal-sftp' /etc/ssh/sshd_config /etc/ssh/sshd_config.d | head -n 1)
@@ -9,5 +9,3 @@ awk -F: -v keyed=" $keyed " -v root="$root" -v sftp="${sftp:+1}" -v today="$(($(
     sftp || $7 !~ /\/(nologin|false|sync)$/ { print $1 " (has a password and no key)" }
 ' /etc/shadow /etc/passwd || exit
 if grep -Eqs '^passwd:.*[[:space:]](sss|ldap|winbind|nis)' /etc/nsswitch.conf; then echo 'the users of the directory service that have no key'; fi
-timeout 15 journalctl -q -o cat -t sshd -t sshd-session --since -7d -r -n 100000 2>/dev/null |
-    awk '$1 == "Accepted" && $2 ~ /^(password|keyboard-interactive)/ { print $4 " from " $6 " (recently used a password)" }' | sort -u

@@ -38,6 +38,8 @@ final class PlannedNode {
     String clusterFw = "";
     String members = "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n";
     String storage = "";
+    String datacenter = "";
+    List<FakeSource> read = List.of();
     String api = "*";
     String sockets = "";
     String proxies = absent("proxies");
@@ -117,6 +119,7 @@ final class PlannedNode {
         return bench(
                         check,
                         new FakeSource()
+                                .among(read.toArray(FakeSource[]::new))
                                 .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
                                 .outputs("cluster.members", members)
                                 .outputs("proxmox.services", section("uptime", "1000.00") + section("units", units))
@@ -127,7 +130,7 @@ final class PlannedNode {
                                                 + section("now", "1795400000")
                                                 + section("connection", "%s 50122 %s 22".formatted(controller, address))
                                                 + section("self", address + " STREAM pve1")
-                                                + section("networks", "")
+                                                + section("networks", datacenter)
                                                 + section("storage", storage)
                                                 + section("names", "")
                                                 + section("back-end", "", 1)

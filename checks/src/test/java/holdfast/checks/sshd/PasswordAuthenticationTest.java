@@ -222,10 +222,7 @@ final class PasswordAuthenticationTest {
                         "root:x:0:0:::/bin/sh\nanna:x:1:1:::/bin/sh\nbob:x:2:2:::/bin/sh\nweb:x:3:3:::/usr/sbin/nologin\nlocked:x:4:4:::/bin/sh\ngone:x:5:5:::/bin/sh\n")
                 .file(
                         "/etc/shadow",
-                        "root:$y$a:1::::::\nanna:$y$b:1::::::\nbob:$y$c:1::::::\nweb:$y$d:1::::::\nlocked:!$y$e:1::::::\ngone:$y$f:1:::::1:\n")
-                .program(
-                        "journalctl",
-                        "echo 'Accepted password for anna from 192.0.2.5 port 4 ssh2'; echo 'Accepted publickey for ops from 192.0.2.6 port 4 ssh2'");
+                        "root:$y$a:1::::::\nanna:$y$b:1::::::\nbob:$y$c:1::::::\nweb:$y$d:1::::::\nlocked:!$y$e:1::::::\ngone:$y$f:1:::::1:\n");
         on(node().setting("passwordauthentication", "yes")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .end(MAIN)
@@ -237,7 +234,6 @@ final class PasswordAuthenticationTest {
                                 SshdNode.key("ED25519", 256, "SHA256:anna", "", "anna")))
                 .fixedBy(steps -> assertThat(Queries.run(
                                 Queries.query(steps, "SSH password logins").command(), root))
-                        .containsExactly(
-                                "bob (has a password and no key)", "anna from 192.0.2.5 (recently used a password)"));
+                        .containsExactly("bob (has a password and no key)"));
     }
 }

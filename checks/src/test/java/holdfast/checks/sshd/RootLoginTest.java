@@ -261,7 +261,7 @@ final class RootLoginTest {
     void allowUsersWithoutRootBlocksPeers() {
         on(node().clustered().setting("permitrootlogin", "without-password").setting("allowusers", "ops backup"))
                 .under("sshd: { root_login: prohibit-password }")
-                .fails("AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks root");
+                .fails("AllowUsers blocks root");
     }
 
     @Test
@@ -284,7 +284,7 @@ final class RootLoginTest {
     void disabledPubkeyAuthenticationBlocksPeers() {
         on(node().clustered().setting("permitrootlogin", "without-password").setting("pubkeyauthentication", "no"))
                 .under("sshd: { root_login: prohibit-password }")
-                .fails("PubkeyAuthentication is disabled");
+                .fails("PubkeyAuthentication blocks root");
     }
 
     // ------------------------------------------------------------------ unknown
@@ -497,7 +497,7 @@ final class RootLoginTest {
     @Test
     void fixDoesNotOverrideAllowUsersForPeers() {
         on(node().clustered().setting("root", SshdNode.PEER, "allowusers", "ops"))
-                .refusesToFix("AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks root");
+                .refusesToFix("AllowUsers blocks root");
     }
 
     @Test

@@ -297,6 +297,7 @@ final class SshdNode {
         text.append(section("finished", ""));
         return new FakeSource()
                 .outputs("sshd.effective", text.toString())
+                .outputs("sshd.refused-keys", section("logins", "") + section("finished", ""))
                 .outputs("fact.sshd", text.toString())
                 .outputs(
                         "accounts",

@@ -206,7 +206,8 @@ public final class PolicyOptions {
                 "warning: only your key is added to the account. These keys lose access when root login is disabled:");
         others.forEach(key ->
                 out.println("  " + Clean.line(key.fingerprint() + " " + Clean.line(key.comment(), 60), 200)));
-        out.println("To keep them, add their owners to host.admins in policy.yml before you run fix.");
+        out.println(
+                "To keep them, edit policy.yml before you run fix: add a person to host.admins, and the address of a tool to sshd.root_login_from.");
     }
 
     private static void show(Survey found, List<String> networks, PrintStream out) {

@@ -43,6 +43,23 @@ final class HealthCheckTest extends OwnState {
     }
 
     @Test
+    void changeThatBreaksTheMigrationNetworkIsRolledBack() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            cluster.node(1)
+                    .file(
+                            "/etc/pve/datacenter.cfg",
+                            "migration: secure,network=192.0.2.0/24\nreplication: secure,network=10.9.0.0/24\n")
+                    .file("/state/ssh-10.9.0.12.while", ROOT_LOGIN);
+
+            Invocation failed = fix(cluster, "--checks", "sshd.root-login");
+
+            assertThat(failed.code()).as(failed.out()).isEqualTo(4);
+            assertThat(failed.out()).contains("10.9.0.0/24", "root@10.9.0.12");
+            assertThat(cluster.node(1).has(ROOT_LOGIN)).isFalse();
+        }
+    }
+
+    @Test
     void changeThatBreaksApiProxyingIsRolledBack() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/proxy.while", ROOT_LOGIN);

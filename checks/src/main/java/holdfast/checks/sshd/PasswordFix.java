@@ -1,0 +1,177 @@
+package holdfast.checks.sshd;
+
+import static holdfast.checks.sshd.PasswordAuthentication.DROP_IN;
+
+import holdfast.base.text.MatchCriteria;
+import holdfast.base.text.Shell;
+import holdfast.base.text.UserName;
+import holdfast.checks.sshd.RecentLogins.Login;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The fix of {@link PasswordAuthentication}. */
+record PasswordFix(PasswordSources sources, Policy policy) implements RecentLogins.Ending {
+
+    private static final String PASSWORD_USERS = ScriptFile.beside(PasswordFix.class, "password-users.sh");
+    private static final String PLAIN = "passwordauthentication";
+    private static final String INTERACTIVE = "kbdinteractiveauthentication";
+
+    Remedy remedy(List<Sshd.Caller> open, List<Sshd.Caller> blocked) {
+        Sshd facts = sources.sshd();
+        List<DropInFix.Cause> causes = open.stream()
+                .map(caller -> new DropInFix.Cause(caller.passwordSetting(), caller))
+                .toList();
+        Optional<Remedy> refusal = Restriction.refusal(
+                        facts,
+                        blocked.stream()
+                                .flatMap(caller -> sources.restrictions(caller).stream())
+                                .toList(),
+                        sources.sources())
+                .or(this::allowedForAll)
+                .or(() -> DropInFix.refusal(
+                        facts,
+                        DROP_IN,
+                        causes,
+                        blocked.stream()
+                                .map(caller -> new DropInFix.Cause(PLAIN, caller))
+                                .toList()))
+                .or(() -> secondFactor(facts));
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        Remedy.Steps steps = steps(
+                DropInFix.laterMatch(facts, DROP_IN, causes)
+                        .or(() -> overridden(PLAIN))
+                        .or(() -> overridden(INTERACTIVE)),
+                blocked);
+        if (facts.login().byKey()
+                || facts.client()
+                        .filter(client -> client.isFrom(
+                                sources.exceptions().passwordFrom(facts.login().user())))
+                        .isPresent()) {
+            return ends(steps, open);
+        }
+        // The run continues with the operator's account, which logs in with a key.
+        return facts.login().user().equals("root")
+                        && policy.host().accountOf(facts.login()).isPresent()
+                ? ends(steps.needing(Remedy.Need.ADMIN_LOGIN), open)
+                : Remedy.refused(
+                                "holdfast logged in with a password, so this fix would lock it out",
+                                "add this machine's SSH key to the authorized_keys of %s, then run again without -k"
+                                        .formatted(facts.login().user()))
+                        .then(steps);
+    }
+
+    private Optional<Remedy> allowedForAll() {
+        return policy.sshd().passwordAuthentication()
+                ? Optional.of(Remedy.refused(
+                        "the fix admits only the listed logins, but the policy also allows all others",
+                        "set sshd.password_authentication to false, or remove sshd.password_logins"))
+                : Optional.empty();
+    }
+
+    private Optional<ConfigLines.Line> overridden(String keyword) {
+        return DropInFix.overriddenMatch(
+                sources.sshd(),
+                DROP_IN,
+                keyword,
+                caller -> caller.setting(keyword).equals("yes") && sources.isTooOpen(caller));
+    }
+
+    private Remedy.Steps steps(Optional<ConfigLines.Line> laterMatch, List<Sshd.Caller> blocked) {
+        List<MatchCriteria> logins = sources.exceptions().passwordUsers().stream()
+                .map(user -> new MatchCriteria(
+                        new UserName(user), sources.exceptions().passwordFrom(user)))
+                .toList();
+        Remedy.Steps steps = DropInFix.steps(
+                sources.sshd(),
+                new Change.WriteFile(
+                        DROP_IN,
+                        "sshd/password-authentication.conf",
+                        new PasswordAuthentication.DropIn(laterMatch.isPresent(), logins)),
+                List.of(PLAIN, INTERACTIVE, "challengeresponseauthentication"));
+        List<Change> changes = new ArrayList<>(steps.changes());
+        sources.entriesOf(blocked).forEach(entry -> changes.add(new Change.Gain("SSH password login for " + entry)));
+        steps = steps.part(changes, steps.needs());
+        for (String warning : sources.sshd().sharedSources(sources.sources())) {
+            steps = steps.noting("%s", warning);
+        }
+        return laterMatch.isEmpty()
+                ? steps
+                : steps.noting(
+                        "the block 'Match %s' in %s will no longer allow passwords",
+                        laterMatch.get().match(), laterMatch.get().place());
+    }
+
+    /** Names who depends on a password. */
+    private Remedy.Steps ends(Remedy.Steps steps, List<Sshd.Caller> open) {
+        if (open.isEmpty()) {
+            return steps;
+        }
+        LoginKeys keys = sources.sshd().keys();
+        String unaffected = Stream.concat(
+                        keys.files().keySet().stream()
+                                .filter(user -> keys.personal(user).findAny().isPresent()),
+                        sources.exceptions().passwordUsers().stream())
+                .sorted()
+                .collect(Collectors.joining(" "));
+        boolean root = open.stream().anyMatch(caller -> caller.user().equals("root"));
+        boolean onlyEntries = open.stream()
+                .allMatch(caller -> new DropInFix.Cause(PLAIN, caller)
+                        .winner(sources.sshd().written())
+                        .filter(line ->
+                                line.file().equals(DROP_IN) && line.match().startsWith("User "))
+                        .isPresent());
+        Remedy.Steps named = onlyEntries
+                ? steps.given(Change.Precondition.ends(
+                        "SSH password logins that the policy no longer lists",
+                        open.stream()
+                                .map(caller -> caller.user() + " from " + caller.address())
+                                .distinct()
+                                .toList()))
+                : steps.given(Change.Precondition.ends(
+                                "SSH password logins",
+                                "keyed=%s root=%s\n%s"
+                                        .formatted(Shell.quote(unaffected), root ? "1" : "", PASSWORD_USERS)))
+                        .noting(
+                                "users who log in with a password will need an SSH key; 'pvecm add --use_ssh' and 'pvecm qdevice setup' also prompt once for a password");
+        return RecentLogins.named(named, sources.sshd(), this);
+    }
+
+    @Override
+    public List<Login> among(List<Login> logins) {
+        return logins.stream()
+                .filter(login ->
+                        login.byPassword() && !sources.exceptions().allowsPassword(login.user(), login.source()))
+                .filter(login ->
+                        sources.sshd().mayAdmit(login.user(), login.source(), PasswordSources::acceptsPassword))
+                .toList();
+    }
+
+    /** Refuses if users need a password or code in addition to a key, because they would be locked out. */
+    private static Optional<Remedy> secondFactor(Sshd facts) {
+        return facts.callers().stream()
+                .filter(caller -> !caller.settings()
+                        .getOrDefault("authenticationmethods", "any")
+                        .equals("any"))
+                .filter(caller -> Stream.of(caller.settings()
+                                .getOrDefault("authenticationmethods", "any")
+                                .split("\\s+"))
+                        .allMatch(list -> list.contains("password") || list.contains("keyboard-interactive")))
+                .findFirst()
+                .map(
+                        caller -> Remedy.refused(
+                                "AuthenticationMethods %s requires a password or code from %s, so disabling those methods would block the login"
+                                        .formatted(
+                                                caller.settings().get("authenticationmethods"),
+                                                caller.user().equals("nobody") ? "users" : caller.user()),
+                                "manually set PasswordAuthentication no, and KbdInteractiveAuthentication no for users who need no second factor"));
+    }
+}

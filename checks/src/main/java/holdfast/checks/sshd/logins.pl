@@ -1,0 +1,34 @@
+# Summarizes sshd's recent logins. Arguments: "accepted" or "refused", the number of days, and the seconds that reading may
+# take. Given: sections.pl. Only the names of accounts that have logged in leave the node.
+my ($kind, $days, $seconds) = @ARGV;
+my @journal = (qw(journalctl -q --no-pager -o short-unix --since), "-${days}d");
+my $most = $kind eq "accepted" ? 400_000 : 20_000;
+local $time_limit = $seconds;
+# Any user can log a line as sshd, so only those of root count. The newest come first, in case time runs out.
+my ($log, $status) = output(@journal, "-r", "-n", $most, qw(_UID=0 -t sshd -t sshd-session));
+my ($lines, $oldest, %newest) = (0, time);
+while ($log =~ /^(\d+)\.\d+ \S+ sshd\S*: (.*)\n/mg) {
+    ($lines, $oldest, my $message) = ($lines + 1, $1, $2);
+    my $login = login_in($message);
+    $newest{$login} //= $oldest if defined $login && keys %newest < 1000;
+}
+sub login_in {
+    my ($message) = @_;
+    # sshd logs this only after it has verified a key that is authorized for root.
+    return ($message =~ /^ROOT LOGIN REFUSED FROM ([0-9a-f.:]+)/)[0] if $kind eq "refused";
+    my ($method, $user, $address) = $message =~ /^Accepted (\S+) for (\S+) from ([0-9a-f.:]+)/ or return;
+    # The last fingerprint of a certificate is that of its authority.
+    my $key = $method =~ /^(?:password|keyboard-interactive)/ ? "password" : ($message =~ /.* (SHA256:\S+)/)[0];
+    return join "\t", $user, $address, $key // "-";
+}
+# The time of the journal's first entry in the period.
+sub first_entry {
+    open(my $in, "-|", @journal) or return;
+    my $line = <$in> // "";
+    close($in);
+    return $line =~ /^(\d+)\./;
+}
+my $failed = $status && !$lines ? $status : 0;
+section("logins", join("", map { $kind eq "accepted" ? "$_\t$newest{$_}\n" : "$_\n" } sort keys %newest), $failed);
+section("since", (sort { $a <=> $b } $oldest, $status || $lines >= $most ? () : first_entry())[0]) if $kind eq "accepted";
+section("finished");
