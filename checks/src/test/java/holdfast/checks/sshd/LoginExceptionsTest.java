@@ -134,8 +134,8 @@ final class LoginExceptionsTest {
     /** Returns PermitRootLogin and PasswordAuthentication as sshd applies them. */
     private String settings(String user, String address) {
         String command =
-                "sshd -T -C user=%s,host=h,addr=%s | awk '/^(permitrootlogin|passwordauthentication) / { print $2 }'";
-        return String.join(" ", Queries.run(command.formatted(user, address), root))
+                "sshd -T -C user=%s,host=h,addr=%s | awk '/^(permitrootlogin|passwordauthentication) / { print $2 }'".formatted(user, address);
+        return String.join(" ", Queries.run(command, root))
                 .replaceAll("\\w+-password", "key");
     }
 
@@ -168,8 +168,14 @@ final class LoginExceptionsTest {
     void gapBetweenListedNetworksFails() {
         node.file(
                 OWN,
-                "PermitRootLogin no\nPasswordAuthentication no\nKbdInteractiveAuthentication no\n"
-                        + "Match User root,backup Address 10.5.0.0/24\nPermitRootLogin prohibit-password\nPasswordAuthentication yes\n");
+                """
+                PermitRootLogin no
+                PasswordAuthentication no
+                KbdInteractiveAuthentication no
+                Match User root,backup Address 10.5.0.0/24
+                PermitRootLogin prohibit-password
+                PasswordAuthentication yes
+                """);
         policy(
                 "root_login_from: [10.5.0.0/25, 10.5.0.192/26], password_logins: [{user: backup, from: [10.5.0.0/25, 10.5.0.192/26]}]");
 

@@ -61,7 +61,7 @@ final class KeptLoginsTest extends OwnState {
                     "--policy",
                     policy.toString(),
                     "--templates",
-                    templates.getParent().toString());
+                    directory.resolve("templates").toString());
 
             assertThat(refused.code()).as(refused.out() + refused.err()).isOne();
             assertThat(refused.out()).contains("root-login.conf.ftl", "203.0.113.40");
