@@ -154,14 +154,8 @@ final class DisableOpenRules {
         if (!inHost.isEmpty()) {
             changes.add(new Change.EditFile(EnableFirewall.hostFile(membership), hostEdit, true));
         }
-        changes.add(EnableFirewall.COMPILES);
-        if (!facts.usesNftables()) {
-            changes.add(EnableFirewall.RELOAD_NOW);
-        }
-        EnableFirewall.rescue(facts, changes);
-        Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new))
-                .guarded()
-                .settlingWithin(EnableFirewall.SETTLE)
+        Remedy.Steps steps = new Activation(facts, callers)
+                .reloaded(changes)
                 .noting(
                         "ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management'%s",
                         subnet.isPresent()
@@ -184,7 +178,6 @@ final class DisableOpenRules {
                 subnet.isPresent() ? subnet.get().described(steps) : steps,
                 Stream.concat(inHost.stream(), inCluster.stream()).distinct().toList());
         steps = callers.environment().notingTunnel(steps);
-        steps = additions.isEmpty() && inCluster.isEmpty() ? steps : steps.needing(Remedy.Need.EVERY_MEMBER);
         return steps.given(Change.Precondition.keeps(
                 Observation.QUERY,
                 "the fix may block observed clients of " + callers.node(),

@@ -21,14 +21,12 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,23 +37,6 @@ final class EnableFirewall {
 
     static final String CLUSTER_FILE = "/etc/pve/firewall/cluster.fw";
 
-    /** The daemon reads its files every ten seconds, and may be slow while the node is busy. */
-    static final Duration SETTLE = Duration.ofSeconds(30);
-
-    /** Reports only the lines about the two files, because much of the other output is noise. */
-    static final Change.Validate COMPILES =
-            new Change.Validate("""
-            if complaints=$(pve-firewall compile 2>&1 >/dev/null); then
-                printf '%s\\n' "$complaints" | awk '
-                    /(cluster|host)\\.fw \\(line [0-9]+\\)/ { wrong = named = 1; print; next }
-                    named && /^  / { print; next }
-                    { named = 0 }
-                    END { exit wrong }'
-            else
-                printf '%s\\n' "$complaints"
-                false
-            fi""", "the firewall configuration files").manual("pve-firewall compile");
-
     private static final String ENABLE = "pvesh set /cluster/firewall/options --enable";
 
     /**
@@ -65,19 +46,6 @@ final class EnableFirewall {
     private static final String TRIAL =
             "enable the firewall for a one-minute trial: %s 2\nif a new login works, enable it permanently: %s 1"
                     .formatted(ENABLE, ENABLE);
-
-    /**
-     * The daemon re-executes itself and loads the files within two seconds instead of ten, while its rules stay active.
-     * A rollback can then start that much sooner. The other members load the files at their usual interval.
-     */
-    static final Change.Reload RELOAD_NOW =
-            new Change.Reload("systemctl try-reload-or-restart pve-firewall", "reload pve-firewall");
-
-    /**
-     * A daemon that hangs on {@code /etc/pve} is killed and leaves its rules loaded, so they are unhooked explicitly.
-     */
-    private static final String UNHOOK =
-            "; for t in iptables ip6tables; do for c in INPUT OUTPUT FORWARD; do while $t -D $c -j PVEFW-$c 2>/dev/null; do :; done; done; done";
 
     private static final String CONNTRACK_ZONE = "iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1";
 
@@ -143,7 +111,7 @@ final class EnableFirewall {
 
     private Remedy.Steps steps() throws Refusal {
         boolean on = facts.isClusterEnabled();
-        boolean hostOff = isHostDisabled();
+        boolean hostOff = facts.isHostDisabled();
         InputPolicy wanted = policy.firewall().inputPolicy();
         boolean tooWeak = Enabled.weaker(facts.configured(), wanted);
         InputPolicy targetPolicy = tooWeak ? wanted : facts.configured();
@@ -154,7 +122,7 @@ final class EnableFirewall {
                 && !hostOff
                 && facts.configured() != InputPolicy.ACCEPT
                 && (nftables || traffic.settings().isEmpty())
-                && loaded();
+                && new Activation(facts, callers).loaded();
         Optional<LocalSubnet> subnet =
                 LocalSubnet.unapproved(facts, callers).filter(open -> !filters && open.canBeRestricted());
         List<Change> alias = subnet.isEmpty()
@@ -191,7 +159,7 @@ final class EnableFirewall {
         FirewallPreview.Edited clusterText = edited(Kind.CLUSTER, changes);
         FirewallPreview.Edited hostText = edited(Kind.HOST, changes);
         Remedy.Steps steps = notes(
-                activated(changes, traffic),
+                new Activation(facts, callers).activated(changes, traffic),
                 Stream.of(hostRules, rules, ping)
                         .flatMap(List::stream)
                         .distinct()
@@ -211,40 +179,6 @@ final class EnableFirewall {
                         new ForClients(facts, policy)));
     }
 
-    /** Completes the edits with the steps that validate, load and reverse them. */
-    private Remedy.Steps activated(List<Change> edits, Traffic traffic) throws Refusal {
-        List<Change> changes = new ArrayList<>(edits);
-        List<Change> starts = new ArrayList<>();
-        services(starts);
-        // Restoring the files would not unload these rules again, so the step that loads them must do that.
-        boolean unloaded = starts.isEmpty() && facts.isClusterEnabled() && !isHostDisabled() && !loaded();
-        if (!changes.isEmpty()) {
-            changes.add(COMPILES);
-            if (!nftables && !unloaded) {
-                changes.add(RELOAD_NOW);
-            }
-        }
-        rescue(facts, changes);
-        changes.addAll(unloaded ? List.of(reload()) : starts);
-        if (changes.isEmpty()) {
-            throw new Refusal(
-                    "the configuration meets the policy and the services are running, but the rules loaded in the kernel do not match",
-                    "find out why the rules are not loaded: journalctl -u pve-firewall -n 50");
-        }
-        boolean hooked = facts.ipv4().matches(ProxmoxChains::hooked);
-        if (!nftables && !hooked && !traffic.settings().isEmpty()) {
-            // Added first so that it is undone last, after the daemon has stopped.
-            changes.addFirst(KernelSettings.restored(
-                    traffic, nodeName(membership), callers.ownAddress().filter(own -> membership.clustered())));
-        }
-        Remedy.Steps steps =
-                Remedy.steps(changes.toArray(Change[]::new)).guarded().settlingWithin(SETTLE);
-        boolean clusterWide = changes.stream()
-                .anyMatch(change ->
-                        change instanceof Change.EditFile edit && edit.path().equals(CLUSTER_FILE));
-        return clusterWide ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps;
-    }
-
     private Traffic traffic() throws Refusal {
         if (facts.traffic() instanceof Reading.Unknown<Traffic>(var why)) {
             throw new Refusal(
@@ -252,10 +186,6 @@ final class EnableFirewall {
                     "check that this works on the node: ss -tn state established");
         }
         return value(facts.traffic());
-    }
-
-    private boolean isHostDisabled() {
-        return host.number("enable").orElse(1L) == 0;
     }
 
     /** Returns the edits of the firewall's files. Enabling it comes last. */
@@ -290,7 +220,7 @@ final class EnableFirewall {
             changes.add(new Change.EditFile(
                     CLUSTER_FILE, new SetOption(Kind.CLUSTER, "policy_in", targetPolicy.name()), live));
         }
-        if (isHostDisabled()) {
+        if (facts.isHostDisabled()) {
             changes.add(new Change.EditFile(hostFile(membership), new SetOption(Kind.HOST, "enable", "1"), true));
         }
         if (!on) {
@@ -353,21 +283,6 @@ final class EnableFirewall {
         }
     }
 
-    /** If the rules break quorum, the files in /etc/pve cannot be restored. The rules must then be unloaded instead. */
-    static void rescue(Enabled.Facts facts, List<Change> changes) {
-        String active = Stream.of(
-                        facts.pveFirewall().equals("active") ? "pve-firewall.service" : "",
-                        facts.proxmoxFirewall().equals("active") ? "proxmox-firewall.service" : "")
-                .filter(unit -> !unit.isEmpty())
-                .collect(Collectors.joining(" "));
-        if (!changes.isEmpty() && !active.isEmpty()) {
-            changes.add(new Change.Rescue(
-                    "timeout 30 systemctl stop " + active + UNHOOK,
-                    "systemctl start " + active,
-                    "unload this node's firewall rules if /etc/pve is not writable"));
-        }
-    }
-
     private boolean ignoredOption(String key) {
         return cluster.ignored().stream()
                 .anyMatch(line -> line.toLowerCase(Locale.ROOT).matches("line \\d+: " + key + "\\b.*"));
@@ -377,7 +292,7 @@ final class EnableFirewall {
         return "/etc/pve/nodes/%s/host.fw".formatted(nodeName(membership));
     }
 
-    private static String nodeName(Membership membership) throws Refusal {
+    static String nodeName(Membership membership) throws Refusal {
         if (!membership.nodeName().matches("[A-Za-z0-9]([A-Za-z0-9-]{0,61})")) {
             throw new Refusal(
                     "'%s' is not a valid Proxmox VE node name, so its host.fw cannot be located"
@@ -443,63 +358,6 @@ final class EnableFirewall {
             }
         }
         return new FirewallPreview.Edited(before, text);
-    }
-
-    private void services(List<Change> changes) throws Refusal {
-        start(changes, "pve-firewall", facts.pveFirewall());
-        if (nftables) {
-            start(changes, "proxmox-firewall", facts.proxmoxFirewall());
-        }
-    }
-
-    private void start(List<Change> changes, String unit, String active) throws Refusal {
-        if (active.equals("active")) {
-            return;
-        }
-        String file = environment.unitFiles().getOrDefault(unit, "");
-        if (file.isEmpty()) {
-            throw new Refusal("the service %s does not exist on this node".formatted(unit), "apt install " + unit);
-        }
-        boolean masked = file.startsWith("masked");
-        String runtime = file.endsWith("-runtime") ? " --runtime" : "";
-        String undo = masked
-                ? "systemctl disable --now %1$s; systemctl mask%2$s %1$s".formatted(unit, runtime)
-                : file.startsWith("enabled") ? "systemctl stop " + unit : "systemctl disable --now " + unit;
-        changes.add(new Change.Run(
-                (masked ? "systemctl unmask%s %s && ".formatted(runtime, unit) : "") + "systemctl enable --now " + unit,
-                "start %s and enable it at boot".formatted(unit),
-                undo,
-                List.of(),
-                Duration.ofSeconds(60)));
-    }
-
-    private boolean loaded() {
-        if (nftables) {
-            return facts.nftables().matches(ProxmoxChains::hooked);
-        }
-        return Stream.concat(Stream.of(facts.ipv4()), facts.ipv6().stream())
-                .allMatch(reading -> reading.matches(kernel -> kernel.hooked() && kernel.hostChain()));
-    }
-
-    /** For a service that runs but has not loaded its rules. Stopping the service unloads them again. */
-    private Change reload() {
-        return nftables
-                ? new Change.Run(
-                                "nft list chain inet proxmox-firewall input >/dev/null 2>&1 || systemctl restart proxmox-firewall",
-                                "restart proxmox-firewall to load its rules",
-                                "systemctl stop proxmox-firewall",
-                                List.of(),
-                                Duration.ofSeconds(60))
-                        .manual("systemctl restart proxmox-firewall")
-                : new Change.Run(
-                                """
-                        loaded() { "$1" -t filter | grep -qx -e '-A PVEFW-INPUT -j PVEFW-HOST-IN'; }
-                        { loaded iptables-save && loaded ip6tables-save; } || systemctl reload-or-restart pve-firewall""",
-                                "reload pve-firewall to load its rules",
-                                "systemctl stop pve-firewall",
-                                List.of(),
-                                Duration.ofSeconds(60))
-                        .manual("systemctl reload-or-restart pve-firewall");
     }
 
     private Remedy.Steps withSubnet(Remedy.Steps steps) {

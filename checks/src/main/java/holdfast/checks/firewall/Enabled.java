@@ -138,6 +138,10 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             return enable() == 1;
         }
 
+        boolean isHostDisabled() {
+            return host().flatMap(file -> file.number("enable")).orElse(1L) == 0;
+        }
+
         /** Whether changes to cluster.fw take effect immediately, even if only during a trial. */
         boolean clusterLive() {
             return enable() == 1 || (enable() > 1 && enable() + TRIAL_SECONDS >= now.getEpochSecond());
@@ -322,7 +326,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     .actual(facts.cluster().isEmpty() ? "no cluster.fw" : "disabled")
                     .evidence(evidence));
         }
-        if (facts.host().flatMap(file -> file.number("enable")).orElse(1L) == 0) {
+        if (facts.isHostDisabled()) {
             return Optional.of(fail("the firewall is disabled on this node: host.fw sets enable: 0")
                     .comparedOn("node-disabled")
                     .expected("enable: 1, or no such line in host.fw")

@@ -134,9 +134,9 @@ final class LoginExceptionsTest {
     /** Returns PermitRootLogin and PasswordAuthentication as sshd applies them. */
     private String settings(String user, String address) {
         String command =
-                "sshd -T -C user=%s,host=h,addr=%s | awk '/^(permitrootlogin|passwordauthentication) / { print $2 }'".formatted(user, address);
-        return String.join(" ", Queries.run(command, root))
-                .replaceAll("\\w+-password", "key");
+                "sshd -T -C user=%s,host=h,addr=%s | awk '/^(permitrootlogin|passwordauthentication) / { print $2 }'"
+                        .formatted(user, address);
+        return String.join(" ", Queries.run(command, root)).replaceAll("\\w+-password", "key");
     }
 
     @Test
@@ -166,9 +166,7 @@ final class LoginExceptionsTest {
 
     @Test
     void gapBetweenListedNetworksFails() {
-        node.file(
-                OWN,
-                """
+        node.file(OWN, """
                 PermitRootLogin no
                 PasswordAuthentication no
                 KbdInteractiveAuthentication no

@@ -19,11 +19,11 @@ final class LoginExceptionsTest {
             10.0.0.1                 | ''          | veeam has no source
             """)
     void sourcesMustBeSomeButNotAllAddresses(String root, String password, String expected) {
-        String text = "sshd: { root_login_from: [%s], password_logins: [{ user: veeam, from: [%s] }] }".formatted(root, password);
+        String text = "sshd: { root_login_from: [%s], password_logins: [{ user: veeam, from: [%s] }] }"
+                .formatted(root, password);
         Problems problems = new Problems();
 
-        Policies.of(
-                Yaml.read("policy", text, problems).orElseThrow(), problems);
+        Policies.of(Yaml.read("policy", text, problems).orElseThrow(), problems);
 
         assertThat(problems.list().toString()).contains(expected);
     }

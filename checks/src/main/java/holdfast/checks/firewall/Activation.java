@@ -1,0 +1,158 @@
+package holdfast.checks.firewall;
+
+import holdfast.model.netfilter.ProxmoxChains;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The steps that make edits of the firewall's files take effect. */
+record Activation(Enabled.Facts facts, RequiredAccess callers) {
+
+    /** The daemon reads its files every ten seconds, and may be slow while the node is busy. */
+    private static final Duration SETTLE = Duration.ofSeconds(30);
+
+    /** Reports only the lines about the two files, because much of the other output is noise. */
+    private static final Change.Validate COMPILES =
+            new Change.Validate("""
+            if complaints=$(pve-firewall compile 2>&1 >/dev/null); then
+                printf '%s\\n' "$complaints" | awk '
+                    /(cluster|host)\\.fw \\(line [0-9]+\\)/ { wrong = named = 1; print; next }
+                    named && /^  / { print; next }
+                    { named = 0 }
+                    END { exit wrong }'
+            else
+                printf '%s\\n' "$complaints"
+                false
+            fi""", "the firewall configuration files").manual("pve-firewall compile");
+
+    /**
+     * The daemon re-executes itself and loads the files within two seconds instead of ten, while its rules stay active.
+     * A rollback can then start that much sooner. The other members load the files at their usual interval.
+     */
+    private static final Change.Reload RELOAD_NOW =
+            new Change.Reload("systemctl try-reload-or-restart pve-firewall", "reload pve-firewall");
+
+    /**
+     * A daemon that hangs on {@code /etc/pve} is killed and leaves its rules loaded, so they are unhooked explicitly.
+     */
+    private static final String UNHOOK =
+            "; for t in iptables ip6tables; do for c in INPUT OUTPUT FORWARD; do while $t -D $c -j PVEFW-$c 2>/dev/null; do :; done; done; done";
+
+    /** As {@link #activated}, for a firewall that filters already. */
+    Remedy.Steps reloaded(List<Change> edits) throws Refusal {
+        return activated(edits, new Traffic(List.of(), false, false, List.of(), new TreeMap<>()));
+    }
+
+    /** Completes the edits with the steps that validate, load and reverse them. */
+    Remedy.Steps activated(List<Change> edits, Traffic traffic) throws Refusal {
+        List<Change> changes = new ArrayList<>(edits);
+        List<Change> starts = new ArrayList<>();
+        services(starts);
+        // Restoring the files would not unload these rules again, so the step that loads them must do that.
+        boolean unloaded = starts.isEmpty() && facts.isClusterEnabled() && !facts.isHostDisabled() && !loaded();
+        if (!changes.isEmpty()) {
+            changes.add(COMPILES);
+            if (!facts.usesNftables() && !unloaded) {
+                changes.add(RELOAD_NOW);
+            }
+        }
+        rescue(changes);
+        changes.addAll(unloaded ? List.of(reload()) : starts);
+        if (changes.isEmpty()) {
+            throw new Refusal(
+                    "the configuration meets the policy and the services are running, but the rules loaded in the kernel do not match",
+                    "find out why the rules are not loaded: journalctl -u pve-firewall -n 50");
+        }
+        boolean hooked = facts.ipv4().matches(ProxmoxChains::hooked);
+        if (!facts.usesNftables() && !hooked && !traffic.settings().isEmpty()) {
+            // Added first so that it is undone last, after the daemon has stopped.
+            changes.addFirst(KernelSettings.restored(
+                    traffic,
+                    EnableFirewall.nodeName(callers.membership()),
+                    callers.ownAddress().filter(own -> callers.membership().clustered())));
+        }
+        Remedy.Steps steps =
+                Remedy.steps(changes.toArray(Change[]::new)).guarded().settlingWithin(SETTLE);
+        boolean clusterWide = changes.stream()
+                .anyMatch(change ->
+                        change instanceof Change.EditFile edit && edit.path().equals(EnableFirewall.CLUSTER_FILE));
+        return clusterWide ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps;
+    }
+
+    /** If the rules break quorum, the files in /etc/pve cannot be restored. The rules must then be unloaded instead. */
+    private void rescue(List<Change> changes) {
+        String active = Stream.of(
+                        facts.pveFirewall().equals("active") ? "pve-firewall.service" : "",
+                        facts.proxmoxFirewall().equals("active") ? "proxmox-firewall.service" : "")
+                .filter(unit -> !unit.isEmpty())
+                .collect(Collectors.joining(" "));
+        if (!changes.isEmpty() && !active.isEmpty()) {
+            changes.add(new Change.Rescue(
+                    "timeout 30 systemctl stop " + active + UNHOOK,
+                    "systemctl start " + active,
+                    "unload this node's firewall rules if /etc/pve is not writable"));
+        }
+    }
+
+    private void services(List<Change> changes) throws Refusal {
+        start(changes, "pve-firewall", facts.pveFirewall());
+        if (facts.usesNftables()) {
+            start(changes, "proxmox-firewall", facts.proxmoxFirewall());
+        }
+    }
+
+    private void start(List<Change> changes, String unit, String active) throws Refusal {
+        if (active.equals("active")) {
+            return;
+        }
+        String file = callers.environment().unitFiles().getOrDefault(unit, "");
+        if (file.isEmpty()) {
+            throw new Refusal("the service %s does not exist on this node".formatted(unit), "apt install " + unit);
+        }
+        boolean masked = file.startsWith("masked");
+        String runtime = file.endsWith("-runtime") ? " --runtime" : "";
+        String undo = masked
+                ? "systemctl disable --now %1$s; systemctl mask%2$s %1$s".formatted(unit, runtime)
+                : file.startsWith("enabled") ? "systemctl stop " + unit : "systemctl disable --now " + unit;
+        changes.add(new Change.Run(
+                (masked ? "systemctl unmask%s %s && ".formatted(runtime, unit) : "") + "systemctl enable --now " + unit,
+                "start %s and enable it at boot".formatted(unit),
+                undo,
+                List.of(),
+                Duration.ofSeconds(60)));
+    }
+
+    boolean loaded() {
+        if (facts.usesNftables()) {
+            return facts.nftables().matches(ProxmoxChains::hooked);
+        }
+        return Stream.concat(Stream.of(facts.ipv4()), facts.ipv6().stream())
+                .allMatch(reading -> reading.matches(kernel -> kernel.hooked() && kernel.hostChain()));
+    }
+
+    /** For a service that runs but has not loaded its rules. Stopping the service unloads them again. */
+    private Change reload() {
+        return facts.usesNftables()
+                ? new Change.Run(
+                                "nft list chain inet proxmox-firewall input >/dev/null 2>&1 || systemctl restart proxmox-firewall",
+                                "restart proxmox-firewall to load its rules",
+                                "systemctl stop proxmox-firewall",
+                                List.of(),
+                                Duration.ofSeconds(60))
+                        .manual("systemctl restart proxmox-firewall")
+                : new Change.Run(
+                                """
+                        loaded() { "$1" -t filter | grep -qx -e '-A PVEFW-INPUT -j PVEFW-HOST-IN'; }
+                        { loaded iptables-save && loaded ip6tables-save; } || systemctl reload-or-restart pve-firewall""",
+                                "reload pve-firewall to load its rules",
+                                "systemctl stop pve-firewall",
+                                List.of(),
+                                Duration.ofSeconds(60))
+                        .manual("systemctl reload-or-restart pve-firewall");
+    }
+}
