@@ -2,31 +2,58 @@ package holdfast.checks.firewall;
 
 import static holdfast.remote.remedy.Remedy.refused;
 
+import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.firewall.FirewallEdit.AddManagement;
 import holdfast.checks.firewall.FirewallEdit.AddRules;
 import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallEdit.SetOption;
+import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.ReachModel.Decision;
+import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.FirewallPreview;
+import holdfast.model.netfilter.IncomingPaths;
+import holdfast.model.netfilter.ListeningSocket;
+import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.Nat;
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.PacketKind;
 import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -57,6 +84,7 @@ final class EnableFirewall {
     private final FirewallFile host;
     private final boolean nftables;
     private final RequiredAccess callers;
+    private final Obstacles obstacles;
 
     /** The output of {@link KnownClient#QUERY}. Empty in a scan, because only a plan runs it. */
     private final Optional<List<String>> clients;
@@ -76,6 +104,7 @@ final class EnableFirewall {
         this.host = facts.host().orElse(FirewallFile.empty(Kind.HOST));
         this.nftables = facts.usesNftables();
         this.callers = new RequiredAccess(policy, environment, membership, cluster, host, nftables);
+        this.obstacles = new Obstacles(callers);
     }
 
     static Remedy remedy(Enabled.Facts facts, Policy policy) {
@@ -103,9 +132,27 @@ final class EnableFirewall {
 
     private Remedy remedy() {
         try {
-            return steps();
+            Remedy.Steps steps = steps();
+            boolean isQueried = steps.changes().stream()
+                    .anyMatch(change -> change instanceof Change.Precondition query && query.keeping().isPresent());
+            if (obstacles.isEmpty() || clients.isPresent()) {
+                // The last query refuses, with its own reasons too.
+                return steps;
+            }
+            Remedy.Refused known = obstacles.refusal();
+            return !isQueried
+                    ? known
+                    : new Remedy.Refused(
+                            known.reasons(),
+                            Stream.concat(
+                                            Stream.of("a plan lists any further reasons: holdfast fix --checks firewall.enabled --check"),
+                                            known.instead().stream())
+                                    .toList(),
+                            Optional.empty(),
+                            Optional.of(steps));
         } catch (Refusal refusal) {
-            return refusal.refused();
+            obstacles.add(Harm.LOCKOUT, refusal);
+            return obstacles.refusal();
         }
     }
 
@@ -115,7 +162,7 @@ final class EnableFirewall {
         InputPolicy wanted = policy.firewall().inputPolicy();
         boolean tooWeak = Enabled.weaker(facts.configured(), wanted);
         InputPolicy targetPolicy = tooWeak ? wanted : facts.configured();
-        refuseBypass();
+        new ForeignRules(callers, obstacles).refuse(facts);
         Traffic traffic = traffic();
         // Where the firewall filters already, a closed port stays closed.
         boolean filters = on
@@ -128,39 +175,43 @@ final class EnableFirewall {
         List<Change> alias = subnet.isEmpty()
                 ? List.of()
                 : List.of(new Change.EditFile(CLUSTER_FILE, subnet.get().restriction(), facts.clusterLive()));
-        RequiredAccess required = subnet.isPresent() ? callers.withoutSubnet() : callers;
-        Optional<ServiceRules> services = filters
-                ? Optional.empty()
-                : Optional.of(ServiceRules.of(required, required.reach(targetPolicy), clients));
-        ServicesInUse present = new ServicesInUse(required, required.reach(targetPolicy));
+        RequiredAccess restricted = subnet.isPresent() ? callers.withoutSubnet() : callers;
+        List<String> first = new ArrayList<>(PolicyRules.missing(restricted, restricted.reach(targetPolicy), obstacles));
+        RequiredAccess required = restricted.withFirstRules(first);
+        ServicesInUse present = new ServicesInUse(required, required.reach(targetPolicy), obstacles);
+        Optional<ServiceRules> services = filters ? Optional.empty() : Optional.of(ServiceRules.of(present, clients));
         List<String> rules = new ArrayList<>(present.missingRules());
         List<String> hostRules =
                 new ArrayList<>(services.map(ServiceRules::lines).orElse(List.of()));
-        hostRules.addAll(present.loginRules());
         List<String> ping = filters ? List.of() : present.pingRules();
         // The first rules of host.fw come before a rule that blocks everything.
-        boolean pingFirst = present.reach().catchAlls().findAny().isPresent() && !ping.isEmpty();
-        if (!pingFirst) {
+        if (present.reach().catchAlls().findAny().isPresent()) {
+            first.addAll(ping);
+        } else {
             // The other members' rules do not change if they filter already.
             (on && !tooWeak ? hostRules : rules).addAll(ping);
         }
         RequiredAccess planned = required.withRules(rules, hostRules);
-        ServicesInUse inUse = new ServicesInUse(planned, planned.reach(targetPolicy));
-        List<Entry> additions = planned.additions(inUse.reach());
+        ServicesInUse inUse = new ServicesInUse(planned, planned.reach(targetPolicy), obstacles);
+        List<Entry> additions = planned.additions(inUse.reach(), obstacles);
         inUse.refuseInterruptions(
                 traffic, services.map(ServiceRules::undecidedPorts).orElse(Set.of()));
         refuseOutputPolicy();
 
+        if (filters && !obstacles.isEmpty()) {
+            return Remedy.steps();
+        }
+
         List<Change> changes = edits(additions, alias, rules, hostRules, targetPolicy);
-        if (pingFirst) {
+        if (!first.isEmpty()) {
             changes.addFirst(new Change.EditFile(
-                    hostFile(membership), new AddRules(Kind.HOST, ping, true), facts.clusterLive()));
+                    hostFile(membership), new AddRules(Kind.HOST, first, true), facts.clusterLive()));
         }
         FirewallPreview.Edited clusterText = edited(Kind.CLUSTER, changes);
         FirewallPreview.Edited hostText = edited(Kind.HOST, changes);
         Remedy.Steps steps = notes(
                 new Activation(facts, callers).activated(changes, traffic),
-                Stream.of(hostRules, rules, ping)
+                Stream.of(first, hostRules, rules)
                         .flatMap(List::stream)
                         .distinct()
                         .toList(),
@@ -171,7 +222,7 @@ final class EnableFirewall {
             return steps;
         }
         return clients.isPresent()
-                ? new TrafficComparison(steps, planned, inUse.reach(), startsGuests(), facts.members())
+                ? new TrafficComparison(steps, planned, present.reach(), startsGuests(), facts.members(), obstacles)
                         .planned(clusterText, hostText)
                 : steps.given(Change.Precondition.keeps(
                         KnownClient.QUERY,
@@ -273,13 +324,11 @@ final class EnableFirewall {
     }
 
     /** The servers that a node connects to cannot be listed. */
-    private void refuseOutputPolicy() throws Refusal {
+    private void refuseOutputPolicy() {
         String out = cluster.options().getOrDefault("policy_out", "ACCEPT");
         if (!facts.isClusterEnabled() && !out.equalsIgnoreCase("ACCEPT")) {
-            throw new Refusal(
-                    "cluster.fw sets policy_out: %s, so the nodes would lose every DNS, NTP, update and storage server that no rule allows"
-                            .formatted(out.toUpperCase(Locale.ROOT)),
-                    "set policy_out: ACCEPT in cluster.fw for now, and restrict it once the firewall is enabled");
+            obstacles.add(Harm.CLUSTER, "cluster.fw sets policy_out: %s, so the nodes would lose every DNS, NTP, update and storage server that no rule allows"
+                            .formatted(out.toUpperCase(Locale.ROOT))).advising("set policy_out: ACCEPT in cluster.fw for now, and restrict it once the firewall is enabled");
         }
     }
 
@@ -300,44 +349,6 @@ final class EnableFirewall {
                     "pvesh set /nodes/localhost/firewall/options --enable 1");
         }
         return membership.nodeName();
-    }
-
-    /** Refuses if a third-party rule in INPUT accepts all traffic before it reaches the Proxmox VE chains. */
-    private void refuseBypass() throws Refusal {
-        if (nftables) {
-            if (facts.nftables() instanceof Reading.Known<ProxmoxChains>(var table)) {
-                refuseOpen(table.open());
-            }
-            return;
-        }
-        List<Reading<ProxmoxChains>> families =
-                Stream.concat(Stream.of(facts.ipv4()), facts.ipv6().stream()).toList();
-        for (Reading<ProxmoxChains> reading : families) {
-            switch (reading) {
-                case Reading.Unknown<ProxmoxChains>(var why) ->
-                    throw new Refusal(
-                            "the kernel's firewall rules could not be read: " + why, "show the error: iptables-save");
-                case Reading.Known<ProxmoxChains>(var kernel) -> {
-                    if (!kernel.bypass().isEmpty()) {
-                        throw new Refusal(
-                                "a third-party rule accepts traffic from any address before the Proxmox VE rules apply: "
-                                        + kernel.bypass().getFirst(),
-                                "find the program that adds the rule, and remove the rule there: iptables-legacy -S INPUT");
-                    }
-                    refuseOpen(kernel.open());
-                }
-            }
-        }
-    }
-
-    private static void refuseOpen(List<String> rules) throws Refusal {
-        if (!rules.isEmpty()) {
-            throw new Refusal(
-                    "a rule accepts traffic from any address, and holdfast cannot determine which clients need it: "
-                            + rules.getFirst(),
-                    "find the rule: grep -rn 'IN ACCEPT' /etc/pve/firewall/cluster.fw /etc/pve/local/host.fw",
-                    "add a -source or -dport to the rule, or remove it, under Firewall for the datacenter or the node");
-        }
     }
 
     /**
@@ -377,7 +388,7 @@ final class EnableFirewall {
 
     private Remedy.Steps notes(Remedy.Steps steps, List<String> rules, List<Entry> additions) {
         Remedy.Steps noted = steps.noting(
-                "existing connections survive only if the kernel tracks them; to keep a service, first add a rule such as 'IN ACCEPT -source NETWORK -p tcp -dport PORT'");
+                "existing connections survive only if the kernel tracks them; to keep a service, first list it in firewall.private_services in the policy");
         String out = cluster.options().getOrDefault("policy_out", "ACCEPT");
         if (!out.equalsIgnoreCase("ACCEPT")) {
             noted = noted.noting(
@@ -392,24 +403,14 @@ final class EnableFirewall {
                             : "only the node's local network and the added addresses have");
         }
         noted = environment.notingTunnel(noted);
-        Optional<Entry> client = additions.stream()
-                .filter(entry ->
-                        environment.client().filter(entry.network()::equals).isPresent())
-                .filter(entry -> entry.why().equals("holdfast controller"))
-                .findFirst();
-        if (client.isPresent()) {
+        if (additions.stream().anyMatch(entry -> environment.client().equals(Optional.of(entry.network())))
+                && policy.firewall().adminNetworks().isEmpty()) {
             noted = noted.noting(
                     "this machine's address %s is not in an admin network, and stays in the IP set 'management' until you remove it",
-                    client.get().network().shortest());
+                    environment.client().orElseThrow().shortest());
         }
-        if (!rules.isEmpty()) {
-            noted = noted.noting(
-                    "new rules: %s",
-                    Plural.list(
-                            rules.stream()
-                                    .map(rule -> rule.replaceFirst(" #.*", ""))
-                                    .toList(),
-                            12));
+        for (String rule : rules) {
+            noted = noted.noting("new rule: %s", rule.replaceFirst(" #.*", ""));
         }
         if (rules.stream()
                 .anyMatch(rule -> RequiredPath.LEASES.values().stream().anyMatch(rule::startsWith))) {

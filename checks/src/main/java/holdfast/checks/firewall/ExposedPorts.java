@@ -48,8 +48,7 @@ final class ExposedPorts {
     private final PacketFilter filter;
     private final PacketFilter outsideLargeSets;
     private final List<Cidr> approved;
-    private final List<Integer> sshPorts;
-    private final List<Cidr> loginSources;
+    private final List<Opening> openings;
     private final boolean hasAdminNetworks;
     private final Set<AddressSet> admitted = new HashSet<>();
     private boolean internalDns;
@@ -58,8 +57,7 @@ final class ExposedPorts {
     private final SortedSet<String> evidence = new TreeSet<>();
 
     ExposedPorts(MemberAccess members, List<Cidr> approved, Policy policy, List<Integer> sshPorts) {
-        this.sshPorts = sshPorts;
-        this.loginSources = policy.sshd().exceptions().sources();
+        this.openings = Opening.of(policy, sshPorts);
         this.filter = members.filter();
         this.outsideLargeSets = filter.outsideLargeSets();
         this.approved = approved;
@@ -67,7 +65,7 @@ final class ExposedPorts {
         List<Integer> publicPorts = policy.firewall().publicPorts();
         for (ListeningSocket socket : filter.allSockets()) {
             if (!publicPorts.contains(socket.port())
-                    && (socket.transport() == Transport.TCP || UNPROTECTED.contains(socket.port()))) {
+                    && examines(socket.transport().word(), socket.port())) {
                 Service service = new Service(
                         socket.transport(), socket.port(), Clean.line(socket.program(), 20), true, socket.isLocal());
                 for (boolean ipv6 : List.of(false, true)) {
@@ -83,6 +81,18 @@ final class ExposedPorts {
                         rules -> new MemberAccess(rules, members.members()).forwarded(member));
             }
         }
+    }
+
+    static boolean examines(String protocol, int port) {
+        return protocol.equals("tcp") || (protocol.equals("udp") && UNPROTECTED.contains(port));
+    }
+
+    /** The kernel drops a packet from outside that has one of the node's own addresses as its source. */
+    static AddressSet withoutOwn(AddressSet sources, PacketFilter filter) {
+        return sources.minus(AddressSet.of(sources.isIpv6(), filter.links().stream()
+                .flatMap(link -> filter.addresses(link, sources.isIpv6()).stream())
+                .map(Cidr::of)
+                .toList()));
     }
 
     /** Returns the open ports, in an order that does not depend on the order of the sockets. */
@@ -111,8 +121,10 @@ final class ExposedPorts {
     private void examine(
             Service service, boolean ipv6, Function<PacketFilter, SortedMap<Integer, Reachability>> query) {
         SortedMap<Integer, Reachability> accessByPort = query.apply(filter);
-        boolean isSsh = service.transport() == Transport.TCP && sshPorts.contains(service.port());
-        AddressSet named = AddressSet.of(ipv6, approved).or(AddressSet.of(ipv6, isSsh ? loginSources : List.of()));
+        AddressSet named = AddressSet.of(ipv6, approved).or(AddressSet.of(ipv6, openings.stream()
+                .filter(opening -> opening.isFor(service.transport().word(), service.port()))
+                .map(Opening::source)
+                .toList()));
         AddressSet trusted = service.port() == DNS ? named.or(internalNetworks(ipv6)) : named;
         for (Reachability access : accessByPort.values()) {
             admitted.add(access.in());
@@ -208,7 +220,7 @@ final class ExposedPorts {
      * @param more a share of the internet that is added to these addresses
      */
     private boolean counts(AddressSet untrusted, double more) {
-        return hasAdminNetworks ? !untrusted.isEmpty() : share(untrusted) + more > largeShare(untrusted.isIpv6());
+        return hasAdminNetworks ? !untrusted.isEmpty() && !withoutOwn(untrusted, filter).isEmpty() : share(untrusted) + more > largeShare(untrusted.isIpv6());
     }
 
     static boolean isLargeShare(AddressSet sources) {

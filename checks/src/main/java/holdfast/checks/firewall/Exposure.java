@@ -125,11 +125,24 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
     private static Verdict evaluate(Facts facts, PacketFilter filter, ExposedPorts ports, Policy policy) {
         boolean hasAdminNetworks = !policy.firewall().adminNetworks().isEmpty();
         List<OpenPort> open = ports.open();
+        RequiredAccess access = RequiredAccess.of(facts.firewall(), policy).orThrow();
+        List<String> outdated = PolicyRules.outdated(access).stream()
+                .flatMap(rule -> Opening.writtenAs(rule).stream())
+                .map(Opening::toString)
+                .toList();
+        if (open.isEmpty() && !outdated.isEmpty()) {
+            return fail("host.fw still allows %s, which the policy no longer approves", Plural.list(outdated, 5))
+                    .comparedOn("no-longer-approved", outdated)
+                    .severity(Severity.MEDIUM)
+                    .expected("no rule for an entry that was removed from the policy")
+                    .actual(Plural.list(outdated, 5))
+                    .remedy(DisableOpenRules.remedy(facts.firewall(), access, filter, open));
+        }
         if (!open.isEmpty()) {
             boolean isListIgnored = filter.ignoresProxyAccessList()
                     && open.stream()
                             .anyMatch(port -> port.port() == policy.pveproxy().port());
-            Remedy remedy = DisableOpenRules.remedy(facts.firewall(), policy, open);
+            Remedy remedy = DisableOpenRules.remedy(facts.firewall(), access, filter, open);
             return failure(open, facts.firewall(), isListIgnored ? LIST_IGNORED : "")
                     .expected(
                             hasAdminNetworks
@@ -177,11 +190,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                                 : (hasAdminNetworks ? ", and from" : ", but reachable from") + " the node's own subnet "
                                         + Plural.list(subnets, 5),
                         ports.servesInternalDns() ? "; DNS is also open to the node's internal networks" : "")
-                .and(
-                        policy.sshd().exceptions().sources().isEmpty()
-                                ? ""
-                                : "; the policy also approves SSH from "
-                                        + Cidr.list(policy.sshd().exceptions().sources()))
+                .and(access.openings().isEmpty() ? "" : "; the policy also approves " + Plural.list(access.openings().stream().map(Opening::toString).toList(), 10))
                 .evidence(
                         "no listening port is accepted from "
                                 + (hasAdminNetworks ? "an unapproved address" : "a public address"),
@@ -199,12 +208,16 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                 firewall.configured());
         return reach.origin(port)
                 .map(FirewallFile.Rule::where)
+                .or(() -> OpenRules.entries(reach.cluster(), List.of(port)).stream()
+                        .filter(entry -> port.rule().filter(ReachModel.MANAGEMENT_SET.asPredicate()).isPresent())
+                        .map(OpenRules::where)
+                        .findFirst())
                 .or(() -> LocalSubnet.of(firewall).stream()
                         .filter(subnet -> port.untrusted()
                                         .first()
                                         .filter(subnet::contains)
                                         .isPresent()
-                                && port.rule().orElse("").contains("management"))
+                                && port.rule().filter(ReachModel.MANAGEMENT_SET.asPredicate()).isPresent())
                         .map(subnet -> "Proxmox VE's default for the node's own subnet " + subnet.shortest())
                         .findFirst())
                 .or(port::rule);

@@ -313,8 +313,9 @@ sealed interface FirewallEdit extends Edit {
             List<Line> section = lines.all().stream()
                     .filter(line -> line.section() == Section.RULES)
                     .toList();
+            // The same rule further down has no effect if another one blocks its traffic.
             List<String> missing = rules.stream()
-                    .filter(rule -> section.stream().map(Line::text).noneMatch(rule::equals))
+                    .filter(rule -> section.stream().map(Line::text).takeWhile(text -> !first || !text.matches("(?i)GROUP .*|IN \\S*(DROP|REJECT).*")).noneMatch(rule::equals))
                     .toList();
             if (missing.isEmpty()) {
                 return text(lines.all());
@@ -333,7 +334,7 @@ sealed interface FirewallEdit extends Edit {
         }
     }
 
-    /** Disables rules as the Proxmox VE web interface does, by prefixing them with {@code |}. */
+    /** Disables rules as the Proxmox VE web interface does, by prefixing them with {@code |}. Those of the policy are deleted. */
     record DisableRules(Kind kind, List<String> rules) implements FirewallEdit {
 
         public DisableRules {
@@ -349,7 +350,7 @@ sealed interface FirewallEdit extends Edit {
         public String edited(FirewallLines lines) {
             return lines.all().stream()
                     .map(line -> line.body() && line.section() == Section.RULES && rules.contains(line.text())
-                            ? line.raw().replace(line.text(), "|" + line.text())
+                            ? line.text().endsWith(Opening.MARK) ? "" : line.raw().replace(line.text(), "|" + line.text())
                             : line.raw())
                     .collect(Collectors.joining());
         }

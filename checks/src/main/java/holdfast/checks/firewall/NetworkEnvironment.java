@@ -67,13 +67,20 @@ record NetworkEnvironment(
                     : new Listener(protocol, port, Clean.line(program, 20)).toString();
         }
 
+        /** Whether every node has it. */
+        boolean isStandard() {
+            return port == 111
+                    || program.matches("sshd.*|pveproxy.*|spiceproxy.*|corosync|rpcbind|dhclient")
+                    || (protocol.equals("tcp") && port == 22);
+        }
+
         boolean isWellKnown() {
             return (protocol.equals("tcp") ? TCP : UDP).containsKey(port);
         }
 
         @Override
         public String toString() {
-            return "%s %d%s".formatted(protocol, port, program.isEmpty() ? "" : " (" + program + ")");
+            return "%s%s".formatted(port == 0 ? "IP protocol " + protocol : protocol + " " + port, program.isEmpty() ? "" : " (" + program + ")");
         }
     }
 

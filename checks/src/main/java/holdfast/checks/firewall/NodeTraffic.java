@@ -1,8 +1,16 @@
 package holdfast.checks.firewall;
 
+import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.base.yaml.YamlWriter;
+import holdfast.checks.firewall.FirewallFile.Rule;
+import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Connection;
 import holdfast.model.netfilter.IncomingPaths;
@@ -11,22 +19,40 @@ import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.Observation.Flow;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.PacketKind;
+import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.netfilter.Transport;
+import holdfast.model.policy.InputPolicy;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.MemberAddresses;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Compares every path to the node itself: its sockets, ICMP and other IP protocols. */
@@ -36,14 +62,16 @@ record NodeTraffic(
     private static final Pattern PROTOCOL = Pattern.compile("([46]) (\\d{1,3}) (\\d{1,5}) (\\S+) (.+)");
 
     /**
-     * Adds the results to the findings.
+     * Adds the results to the findings, and returns the line of the losses that every node has.
      *
-     * @param protocols that section of {@code paths.pl}
+     * @param sections the output of {@code paths.pl}
      */
-    void compare(String protocols) throws Refusal {
-        List<Cidr> members = members();
-        LossText text = new LossText();
-        ping(text);
+    String compare(Sections sections, Tunnels tunnels) throws Refusal {
+        List<Cidr> members = access.memberList();
+        LossText text = new LossText(members);
+        LossText standard = new LossText(members);
+        ping(standard);
+        Set<String> usual = new HashSet<>();
         Map<String, List<Loss>> services = new LinkedHashMap<>();
         SortedMap<Integer, List<Loss>> tcp = new TreeMap<>();
         filter.allSockets().stream()
@@ -51,9 +79,11 @@ record NodeTraffic(
                         socket.transport() == Transport.TCP || !RequiredPath.LEASES.containsKey(socket.port()))
                 .sorted(Comparator.comparing(ListeningSocket::transport).thenComparingInt(ListeningSocket::port))
                 .forEach(socket -> paths.toSocket(socket).forEach((port, losses) -> {
-                    String service =
-                            new Listener(socket.transport().word(), socket.port(), socket.program()).describeByProgram()
-                                    + (port == socket.port() ? "" : " through port " + port);
+                    Listener listener = new Listener(socket.transport().word(), socket.port(), socket.program());
+                    String service = name(listener, sections) + (port == socket.port() ? "" : " through port " + port);
+                    if (listener.isStandard() && port == socket.port()) {
+                        usual.add(service);
+                    }
                     losses.forEach(loss -> services.computeIfAbsent(service, key -> new ArrayList<>())
                             .add(isCorosync(socket) ? keeping(loss, members) : loss));
                     if (socket.transport() == Transport.TCP) {
@@ -61,11 +91,15 @@ record NodeTraffic(
                                 .addAll(losses);
                     }
                 }));
-        protocols.lines().forEach(line -> protocol(line, members, services));
-        services.forEach(text::add);
-        text.add("ICMP timestamps", paths.toNode(PacketKind.TIMESTAMP_REQUEST, false, 0));
-        text.add(
-                "MLD queries",
+        List<Protocol> protocols = sections.required("protocols").lines().map(Protocol::parse).toList();
+        protocols.forEach(one -> findings.obstacles().withdraw(one.name(), one.port()));
+        protocols.stream()
+                .filter(one -> !one.peer().equals("any") || protocols.stream().noneMatch(one::isDetailedBy))
+                .forEach(one -> protocol(one, members, services, tunnels));
+        services.forEach((service, losses) -> (usual.contains(service) ? standard : text).add(service, losses));
+        standard.add("ICMP timestamps", paths.toNode(PacketKind.TIMESTAMP_REQUEST, false, 0));
+        standard.add(
+                "IPv6 multicast listener queries",
                 filter.links().stream()
                         .filter(link -> filter.addresses(link, true).stream()
                                 .anyMatch(own -> !Cidr.of(own).isLinkLocal()))
@@ -78,8 +112,35 @@ record NodeTraffic(
         reach.blocking("out")
                 .forEach(rule ->
                         findings.ends("outgoing traffic of %s that %s blocks".formatted(access.node(), rule.where())));
-        List.of(false, true).forEach(ipv6 -> paths.untrackedReplies(ipv6).forEach(this::refuseUntracked));
+        List.of(false, true).forEach(ipv6 -> paths.untrackedReplies(ipv6).keySet().forEach(this::refuseUntracked));
         new WebAccess(access, filter, findings).verify(tcp);
+        tunnels.verify(sections, this::sources);
+        return standard.inOneLine(access.node())
+                + (reach.policy() == InputPolicy.ACCEPT ? "" : "; every other port without a rule closes too, even if nothing listens there now");
+    }
+
+    private List<Tunnels.Sources> sources(Listener socket) {
+        PacketKind packets = switch (socket.protocol()) {
+            case "tcp" -> PacketKind.TCP;
+            case "udp" -> PacketKind.UDP;
+            default -> PacketKind.of(Integer.parseInt(socket.protocol()));
+        };
+        return Stream.of(false, true)
+                .flatMap(ipv6 -> paths.toNode(packets, ipv6, socket.port()).stream()
+                        .map(loss -> new Tunnels.Sources(loss.kept(), loss.lost()))
+                        // A rule can name the one address of the node that the peers use.
+                        .reduce((one, other) -> new Tunnels.Sources(
+                                one.kept().or(other.kept()), one.lost().or(other.lost()).minus(one.kept()).minus(other.kept())))
+                        .stream())
+                .toList();
+    }
+
+    private static String name(Listener listener, Sections sections) {
+        return sections.text("units").orElse("").lines()
+                .filter(line -> listener.program().equals("systemd") && line.startsWith(listener.port() + " "))
+                .findFirst()
+                .map(line -> new Listener(listener.protocol(), listener.port(), line.split(" ", 2)[1]).toString())
+                .orElseGet(listener::describeByProgram);
     }
 
     /** Names the networks that members share, but that no file of the cluster names, so that nothing keeps them open. */
@@ -110,7 +171,7 @@ record NodeTraffic(
 
     /** Names the observed traffic that ends. */
     void observed(ObservedTraffic observed) throws Refusal {
-        List<Cidr> members = members();
+        List<Cidr> members = access.memberList();
         Map<List<Object>, Loss> results = new HashMap<>();
         Function<Flow, Loss> result = flow -> results.computeIfAbsent(List.of(flow.kind(), flow.connection()), key -> {
             Loss loss = paths.compare(
@@ -131,12 +192,6 @@ record NodeTraffic(
         observed.name(flow -> result.apply(flow).mayEnd().contains(flow.source()), inFamily, false);
     }
 
-    private List<Cidr> members() throws Refusal {
-        return access.membership().clustered()
-                ? List.copyOf(access.memberAddresses().keySet())
-                : List.of();
-    }
-
     /** Both ends of a corosync link send constantly, so each accepts the other's packets as replies. */
     private static boolean isCorosync(ListeningSocket socket) {
         return socket.program().equals("corosync");
@@ -147,21 +202,11 @@ record NodeTraffic(
     }
 
     /** The node's connections to storage and to members would end too. */
-    private void refuseUntracked(String rule, AddressSet hosts) {
-        findings.refuse(
-                "the firewall would block the replies to connections of %s, because '%s' exempts them from connection tracking"
-                        .formatted(access.node(), Clean.line(rule, 200)),
-                Stream.concat(
-                                Stream.of(
-                                        "remove that rule on %s, also where it is configured".formatted(access.node())),
-                                hosts.isMajority()
-                                        ? Stream.empty()
-                                        : hosts.networks(5).stream()
-                                                .map(network -> "or, if that host may reach every port, "
-                                                        + RequiredAccess.hostAdvice(
-                                                                access.node(),
-                                                                "IN ACCEPT -source " + network.shortest())))
-                        .toList());
+    private void refuseUntracked(String rule) {
+        findings.obstacles()
+                .add(Harm.CLUSTER, "the firewall would block the replies to connections of %s, because '%s' exempts them from connection tracking"
+                        .formatted(access.node(), Clean.line(rule, 200)))
+                .advising("remove that NOTRACK rule on %s, also where it is configured".formatted(access.node()));
     }
 
     private void ping(LossText text) {
@@ -173,48 +218,81 @@ record NodeTraffic(
                 .filter(loss -> !Cidr.of(loss.to()).isPrivate() && !loss.lost().isEmpty())
                 .findFirst()
                 .ifPresent(loss -> findings.note(
-                        "the address of %s is public. Providers monitor servers by ping, and may restart one that does not reply. To reply to any address, %s"
+                        "the address of %s is public. Providers monitor servers by ping, and may restart one that does not reply. To reply to any address, add this rule: IN Ping(ACCEPT)"
                                 .formatted(
-                                        access.node(), RequiredAccess.hostAdvice(access.node(), "IN Ping(ACCEPT)"))));
+                                        access.node())));
     }
 
-    /** Guests or storage may use a tunnel, and the members any protocol. No connection shows whether they do. */
-    private void protocol(String line, List<Cidr> members, Map<String, List<Loss>> services) {
-        Matcher row = PROTOCOL.matcher(line);
-        if (!row.matches()) {
-            throw new IllegalArgumentException("unrecognized input: " + line);
+    /**
+     * A tunnel, or a socket that is neither TCP nor UDP.
+     *
+     * @param peer an address, an interface or {@code any}
+     */
+    private record Protocol(boolean ipv6, int number, int port, String peer, String user) {
+        static Protocol parse(String line) {
+            Matcher row = PROTOCOL.matcher(line);
+            if (!row.matches()) {
+                throw new IllegalArgumentException("unrecognized input: " + line);
+            }
+            return new Protocol(row.group(1).equals("6"), Integer.parseInt(row.group(2)), Integer.parseInt(row.group(3)), row.group(4), row.group(5));
         }
-        boolean ipv6 = row.group(1).equals("6");
-        int number = Integer.parseInt(row.group(2));
-        int port = Integer.parseInt(row.group(3));
-        boolean tunnel = row.group(5).startsWith("tunnel");
-        boolean udp = number == PacketKind.UDP.protocol();
-        String match = udp ? "udp -dport " + port : Integer.toString(number);
-        String service = udp
-                ? "udp %d (%s)".formatted(port, row.group(5))
-                : "IP protocol %d%s (%s)".formatted(number, port == 0 ? "" : " port " + port, row.group(5));
-        List<Loss> losses = paths.toNode(PacketKind.of(number), ipv6, port);
+
+        String name() {
+            return PrivateService.canonical(Integer.toString(number));
+        }
+
+        /** A daemon can receive on a socket that is bound to an interface, and send on another. */
+        boolean isDetailedBy(Protocol other) {
+            return !other.peer.equals("any") && equals(new Protocol(other.ipv6, other.number, other.port, peer, other.user));
+        }
+
+        String service() {
+            String label = PrivateService.name(name());
+            return name().equals("udp")
+                    ? "udp %d (%s)".formatted(port, user)
+                    : "IP protocol %d%s (%s%s)".formatted(number, port == 0 ? "" : " port " + port, label.equals(name()) ? "" : label.toUpperCase(Locale.ROOT) + ", ", user);
+        }
+    }
+
+    /** No connection shows whether a tunnel or a routing protocol is in use, and losing VRRP makes two hosts claim one address. */
+    private void protocol(Protocol one, List<Cidr> members, Map<String, List<Loss>> services, Tunnels tunnels) {
+        boolean tunnel = one.user().startsWith("tunnel ");
+        List<Loss> losses = paths.toNode(PacketKind.of(one.number()), one.ipv6(), one.port());
         // A tunnel over UDP is already named with its socket.
-        if (!udp) {
-            services.computeIfAbsent(service, key -> new ArrayList<>()).addAll(losses);
+        if (!one.name().equals("udp")) {
+            services.computeIfAbsent(one.service(), key -> new ArrayList<>()).addAll(losses);
         }
         // Without a known peer, a rule for any source shows that the operator has decided on the protocol.
-        Optional<Cidr> peer = Cidr.parse(row.group(4));
-        AddressSet sources = peer.map(one -> AddressSet.of(ipv6, List.of(one))).orElse(AddressSet.all(ipv6));
+        Optional<Cidr> peer = Cidr.parse(one.peer());
+        AddressSet sources = peer.map(known -> AddressSet.of(one.ipv6(), List.of(known))).orElse(AddressSet.all(one.ipv6()));
         List<Loss> relevant = losses.stream().map(loss -> loss.from(sources)).toList();
-        AddressSet users = tunnel ? sources : AddressSet.of(ipv6, members);
-        if (relevant.stream().allMatch(loss -> loss.kept().isEmpty() && !loss.isDeliberate())
-                && relevant.stream().anyMatch(loss -> !loss.lost().and(users).isEmpty())) {
-            String from = peer.isPresent() || !tunnel
-                    ? users.networks(64).stream().map(Cidr::shortest).collect(Collectors.joining(","))
-                    : "NETWORK";
-            findings.refuse(
-                    "the firewall would block %s on %s, which guests, storage or members may need"
-                            .formatted(service, access.node()),
-                    List.of(
-                            RequiredAccess.hostAdvice(
-                                    access.node(), "IN ACCEPT -source %s -p %s".formatted(from, match)),
-                            "or, if no other host needs it: IN DROP -p " + match));
+        boolean forMembers = !tunnel && one.port() != 0;
+        AddressSet users = forMembers ? AddressSet.of(one.ipv6(), members) : sources;
+        Optional<String> administrator = tunnel ? tunnels.user(one.user().substring("tunnel ".length())) : Optional.empty();
+        if (relevant.stream().anyMatch(loss -> !loss.kept().isEmpty() || (loss.isDeliberate() && administrator.isEmpty()))
+                || relevant.stream().allMatch(loss -> loss.lost().and(users).isEmpty())) {
+            return;
         }
+        Obstacles.Reason reason = findings.obstacles()
+                .add(
+                        administrator.isPresent() ? Harm.LOCKOUT : Harm.CLUSTER,
+                        "the firewall would block %s on %s, %s"
+                                .formatted(one.service(), access.node(), administrator.map("and "::concat).orElse("which guests, storage or other hosts may need")))
+                .about(one.name(), one.port());
+        int port = PrivateService.hasPorts(one.name()) ? one.port() : 0;
+        if (administrator.isEmpty()) {
+            reason.orDropping("IN DROP -p " + one.name() + (port == 0 ? "" : " -dport " + port));
+        }
+        if (one.user().endsWith(", WireGuard")) {
+            reason.publishing(one.name(), port);
+            return;
+        }
+        List<Cidr> near = filter.links().stream()
+                .filter(link -> one.peer().equals("any") || one.peer().equals(link))
+                .flatMap(link -> filter.networks(link).stream())
+                .filter(network -> network.isIpv6() == one.ipv6() && !network.isLoopback())
+                .filter(network -> !tunnel || network.isPrivate())
+                .toList();
+        reason.approving(one.name(), port, peer.isPresent() || forMembers ? users.networks(64) : near);
     }
 }

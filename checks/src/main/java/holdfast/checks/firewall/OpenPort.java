@@ -34,17 +34,6 @@ record OpenPort(
                         through.map(other -> " through port " + other).orElse(""));
     }
 
-    /**
-     * Returns the networks that identify the responsible rule: a rule for one company cannot be what admits half of the
-     * internet.
-     */
-    List<Cidr> largest() {
-        int widest = isPublic ? (untrusted.isIpv6() ? 15 : 7) : 128;
-        return untrusted.networks(256).stream()
-                .filter(network -> network.prefix() <= widest)
-                .toList();
-    }
-
     String sources() {
         if (isPublic) {
             return "any address";

@@ -3,10 +3,13 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Cidr;
 import holdfast.checks.firewall.FirewallFile.Entry;
 import holdfast.checks.firewall.FirewallFile.Rule;
+import holdfast.model.netfilter.AddressSet;
 import holdfast.model.policy.InputPolicy;
+import holdfast.model.policy.PrivateService;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -42,8 +45,21 @@ record ReachModel(
          *
          * @param by the location and text of that line
          * @param definite whether it definitely blocks the entire source network
+         * @param rule empty for an entry of an IP set
          */
-        record Blocked(String by, boolean definite) implements Decision {}
+        record Blocked(String by, boolean definite, Optional<Rule> rule) implements Decision {
+            Blocked(String by, boolean definite) {
+                this(by, definite, Optional.empty());
+            }
+
+            boolean namesSource() {
+                return rule.map(one -> one.parameter("source").isPresent()).orElse(true);
+            }
+
+            boolean namesPort() {
+                return rule.filter(one -> one.macro().or(() -> one.parameter("dport")).isPresent()).isPresent();
+            }
+        }
 
         /** No rule matches, and the input policy blocks the connection. */
         record NoMatch() implements Decision {}
@@ -59,6 +75,8 @@ record ReachModel(
             return compareTo(other) < 0 ? this : other;
         }
     }
+
+    static final Pattern MANAGEMENT_SET = Pattern.compile("(?:--match-set |@)\\S*management");
 
     private static final String BLACKLIST = "blacklist";
 
@@ -103,7 +121,20 @@ record ReachModel(
                 .sorted(Comparator.comparing(Cidr::text));
     }
 
-    /** As {@link #tcp}, for {@code tcp}, {@code udp} or {@code ping}. */
+    /** Returns the first decision that does not allow a part of the opening. It can change only next to a rule's port. */
+    Decision decide(Opening opening) {
+        return IntStream.concat(
+                        IntStream.of(opening.first(), opening.last()),
+                        activeRules().flatMapToInt(ReachModel::ends).flatMap(end -> IntStream.of(end, end + 1)))
+                .filter(port -> opening.isFor(opening.protocol(), port))
+                .distinct()
+                .mapToObj(port -> decide(opening.protocol(), opening.source(), port))
+                .filter(decision -> !(decision instanceof Decision.Allowed))
+                .findFirst()
+                .orElse(new Decision.Allowed());
+    }
+
+    /** As {@link #tcp}, for {@code ping} or any protocol of an {@link Opening}. */
     Decision decide(String protocol, Cidr source, int port) {
         boolean managed = protocol.equals("tcp") && managed(port);
         for (Entry entry : cluster.sets().getOrDefault(BLACKLIST, List.of())) {
@@ -157,15 +188,12 @@ record ReachModel(
                         && (rule.macro().isPresent() || rule.parameter("dport").isPresent()));
     }
 
-    /** Whether a rule accepts an IP protocol by its name, its number or the macro of that name. */
-    boolean opensProtocol(String name, int number) {
+    /** Whether a rule of any action names this IP protocol. */
+    boolean namesProtocol(String protocol) {
         return anyRule(rule -> rule.type().equals("in")
-                && rule.action().equals("ACCEPT")
                 && !rule.broken()
-                && rule.macro()
-                        .or(() -> rule.parameter("proto"))
-                        .filter(named -> named.equalsIgnoreCase(name) || named.equals(Integer.toString(number)))
-                        .isPresent());
+                && rule.macro().or(() -> rule.parameter("proto")).isPresent()
+                && other(rule, protocol, 0) != Fit.NOT);
     }
 
     private boolean anyRule(Predicate<Rule> wanted) {
@@ -173,7 +201,7 @@ record ReachModel(
     }
 
     /** The rules in their order, with the rules of each security group in its place. */
-    private Stream<Rule> activeRules() {
+    Stream<Rule> activeRules() {
         return Stream.concat(host.rules().stream(), cluster.rules().stream())
                 .flatMap(rule -> rule.type().equals("group")
                         ? cluster.groups().getOrDefault(rule.action(), List.of()).stream()
@@ -209,7 +237,7 @@ record ReachModel(
                 .filter(rule -> rule.parameter("iface")
                         .map(link -> loaded.contains(" " + link + " "))
                         .orElse(!loaded.contains(" -i ")))
-                .filter(rule -> loaded.contains("management")
+                .filter(rule -> MANAGEMENT_SET.matcher(loaded).find()
                         == rule.parameter("source").orElse("").contains("management"))
                 .filter(rule -> accepts(rule, open.transport().word(), open.port()))
                 .filter(rule -> open.untrusted()
@@ -219,7 +247,7 @@ record ReachModel(
                 .findFirst();
     }
 
-    private static boolean accepts(Rule rule, String protocol, int port) {
+    static boolean accepts(Rule rule, String protocol, int port) {
         return rule.type().equals("in")
                 && rule.action().equals("ACCEPT")
                 && !rule.broken()
@@ -230,8 +258,17 @@ record ReachModel(
         return switch (protocol) {
             case "tcp" -> traffic(rule, port);
             case "udp" -> udp(rule, port);
-            default -> ping(rule);
+            case "ping" -> ping(rule);
+            default -> other(rule, protocol, port);
         };
+    }
+
+    /** The macros GRE and OSPF have the names of their protocols. */
+    private static Fit other(Rule rule, String protocol, int port) {
+        String named = rule.macro().or(() -> rule.parameter("proto")).orElse(protocol).toLowerCase(Locale.ROOT);
+        return PrivateService.canonical(named.replaceFirst("^ipsec(nat)?$", "esp").replace("ipsecah", "ah")).equals(protocol)
+                ? rule.parameter("dport").map(ports -> ports(ports, port)).orElse(Fit.FULLY)
+                : Fit.NOT;
     }
 
     private static Fit ping(Rule rule) {
@@ -274,7 +311,7 @@ record ReachModel(
         return switch (rule.action()) {
             case "ACCEPT" -> fit == Fit.FULLY ? Optional.of(new Decision.Allowed()) : Optional.empty();
             case "DROP", "REJECT" ->
-                fit == Fit.NOT ? Optional.empty() : Optional.of(new Decision.Blocked(rule.where(), fit == Fit.FULLY));
+                fit == Fit.NOT ? Optional.empty() : Optional.of(new Decision.Blocked(rule.where(), fit == Fit.FULLY, Optional.of(rule)));
             // Proxmox VE skips a rule with an unknown action.
             default -> Optional.empty();
         };
@@ -347,9 +384,24 @@ record ReachModel(
         return traffic(rule, port) != Fit.NOT;
     }
 
-    /** Whether a rule's source covers all of these senders, on any interface. */
-    boolean coversSource(Rule rule, Cidr senders) {
-        return rule.parameter("source").map(from -> from(from, senders)).orElse(Fit.FULLY) == Fit.FULLY;
+    /** Returns the addresses of one family that a rule's source names; empty if they cannot be resolved. */
+    Optional<AddressSet> sources(Rule rule, boolean ipv6) {
+        if (rule.parameter("source").isEmpty()) {
+            return Optional.of(AddressSet.all(ipv6));
+        }
+        String reference = rule.parameter("source").get();
+        if (reference.startsWith("+")) {
+            return cluster.setName(reference).map(name -> cluster.sets().getOrDefault(name, List.of()))
+                    .map(entries -> addresses(entries, false, ipv6).minus(addresses(entries, true, ipv6)));
+        }
+        List<Cidr> networks = cluster.alias(reference).map(List::of).orElseGet(() -> Stream.of(reference.split(","))
+                .flatMap(item -> networks(item).orElse(List.of()).stream())
+                .toList());
+        return networks.isEmpty() ? Optional.empty() : Optional.of(AddressSet.of(ipv6, networks));
+    }
+
+    private static AddressSet addresses(List<Entry> entries, boolean excluded, boolean ipv6) {
+        return AddressSet.of(ipv6, entries.stream().filter(entry -> entry.excluded() == excluded).flatMap(entry -> entry.network().stream()).toList());
     }
 
     /** Whether a rule opens only TCP ports that the set 'management' also opens. */
@@ -359,16 +411,19 @@ record ReachModel(
             return false;
         }
         // The result can change only at the boundaries of the rule's port ranges and of the set's.
+        return ends(rule)
+                .flatMap(end -> IntStream.of(end - 1, end, end + 1))
+                .filter(port -> 0 < port && port <= 65_535)
+                .noneMatch(port -> !managed(port) && matchesPort(rule, port));
+    }
+
+    private static IntStream ends(Rule rule) {
         IntStream ends = NUMBER.matcher(rule.parameter("dport").orElse(""))
                 .results()
                 .mapToInt(end -> Integer.parseInt(end.group()));
         IntStream spans = rule.macro().flatMap(Macros::tcp).orElse(List.of()).stream()
                 .flatMapToInt(ports -> IntStream.of(ports.first(), ports.last()));
-        return IntStream.concat(
-                        IntStream.concat(ends, spans), MANAGED_ENDS.stream().mapToInt(end -> end))
-                .flatMap(end -> IntStream.of(end - 1, end, end + 1))
-                .filter(port -> 0 < port && port <= 65_535)
-                .noneMatch(port -> !managed(port) && matchesPort(rule, port));
+        return IntStream.concat(IntStream.concat(ends, spans), MANAGED_ENDS.stream().mapToInt(end -> end));
     }
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,5}");
@@ -392,7 +447,7 @@ record ReachModel(
                 parameters.containsKey("dport") ? ports(parameters.getOrDefault("dport", ""), port) : Fit.FULLY;
             case "udp", "icmp", "icmpv6", "ipv6-icmp", "igmp", "gre", "esp", "ah", "ospf", "sctp", "udplite", "dccp" ->
                 Fit.NOT;
-            default -> Fit.MAYBE;
+            default -> protocol.matches("[1-9]\\d*|vrrp") ? Fit.NOT : Fit.MAYBE;
         };
     }
 

@@ -1,19 +1,50 @@
 package holdfast.checks.firewall;
 
+import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.firewall.FirewallEdit.Entry;
+import holdfast.checks.firewall.FirewallFile.Rule;
+import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.ReachModel.Decision;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.IncomingPaths;
+import holdfast.model.netfilter.ListeningSocket;
+import holdfast.model.netfilter.Loss;
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.PacketKind;
+import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.Membership;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +72,17 @@ record RequiredAccess(
     /** A network that must keep access, and the ports that it needs. */
     private record RequiredClient(Cidr network, String label, List<Integer> ports) {}
 
+    /** Returns the clients and the files as they are now. */
+    static Reading<RequiredAccess> of(Enabled.Facts facts, Policy policy) {
+        return facts.environment().then(environment -> facts.membership().map(membership -> new RequiredAccess(
+                policy,
+                environment,
+                membership,
+                facts.cluster().orElse(FirewallFile.empty(Kind.CLUSTER)),
+                facts.host().orElse(FirewallFile.empty(Kind.HOST)),
+                facts.usesNftables())));
+    }
+
     /** The node's name, for messages. */
     String node() {
         return Clean.line(membership.nodeName(), 64);
@@ -49,7 +91,12 @@ record RequiredAccess(
     /** The same after these rules are appended. The lines keep their present numbers, which messages refer to. */
     RequiredAccess withRules(List<String> inCluster, List<String> inHost) {
         return new RequiredAccess(
-                policy, environment, membership, cluster.withRules(inCluster), host.withRules(inHost), nftables);
+                policy, environment, membership, cluster.withRules(inCluster, false), host.withRules(inHost, false), nftables);
+    }
+
+    /** The same after these rules are inserted at the top of host.fw. */
+    RequiredAccess withFirstRules(List<String> rules) {
+        return new RequiredAccess(policy, environment, membership, cluster, host.withRules(rules, true), nftables);
     }
 
     /** The same after the alias local_network is set to the node's own address. */
@@ -67,6 +114,10 @@ record RequiredAccess(
     ReachModel reach(InputPolicy then) {
         // proxmox-firewall before 1.2.0 omits the local network if the IP set 'management' is defined.
         return new ReachModel(cluster, host, nftables ? Optional.empty() : localNetwork(), nftables, then);
+    }
+
+    private Optional<Cidr> approvedSubnet() {
+        return localNetwork().filter(subnet -> LocalSubnet.isApproved(subnet, policy));
     }
 
     private Optional<Cidr> localNetwork() {
@@ -119,14 +170,14 @@ record RequiredAccess(
                     .forEach((address, name) -> callers.add(new RequiredClient(address, "member " + name, nodes)));
         }
         if (nftables) {
-            localNetwork().ifPresent(network -> callers.add(new RequiredClient(network, "local network", adminPorts)));
+            approvedSubnet().ifPresent(network -> callers.add(new RequiredClient(network, "local network", adminPorts)));
         }
         environment
                 .client()
-                // A source of the policy's logins gets a rule for SSH alone, if administrators have other networks.
+                // A source that the policy approves for SSH gets a rule for that alone, if administrators have other networks.
                 .filter(client -> policy.firewall().adminNetworks().isEmpty()
                         || client.isWithin(policy.firewall().adminNetworks())
-                        || !client.isWithin(loginSources()))
+                        || openings().stream().noneMatch(opening -> opening.covers(new Opening("tcp", environment.clientPort().orElse(SSH), client))))
                 .ifPresent(client -> callers.add(new RequiredClient(
                         client,
                         "holdfast controller",
@@ -134,16 +185,57 @@ record RequiredAccess(
         return callers;
     }
 
-    /** Returns the remote sources of the SSH logins that the policy lists. */
-    List<Cidr> loginSources() {
-        return Cidr.widest(policy.sshd().exceptions().sources()).stream()
-                .filter(source -> !source.isLoopback())
+    /** Returns what the policy approves, apart from SSH for the admin networks, which have their own rules. */
+    List<Opening> openings() {
+        return Opening.of(policy, environment.sshPorts()).stream()
+                .filter(opening -> !(isSsh(opening) && opening.source().isWithin(policy.firewall().adminNetworks())))
                 .toList();
+    }
+
+    boolean isSsh(Opening opening) {
+        return opening.protocol().equals("tcp") && opening.first() == opening.last() && environment.sshPorts().contains(opening.first());
+    }
+
+    /** Returns the admin networks and the source of the present login. */
+    List<Cidr> administrators() {
+        return Cidr.widest(Stream.concat(policy.firewall().adminNetworks().stream(), environment.client().stream()).toList());
+    }
+
+    /** Returns the addresses of all members; empty on a standalone node. */
+    List<Cidr> memberList() throws Refusal {
+        return membership.clustered() ? List.copyOf(memberAddresses().keySet()) : List.of();
+    }
+
+    /** Returns the clients that a manual step must allow before it removes a rule. */
+    List<Cidr> essentialClients() throws Refusal {
+        return Cidr.widest(Stream.of(administrators(), memberList(), environment.clusterNetworks(), environment.storageNetworks())
+                .flatMap(List::stream)
+                .toList());
+    }
+
+    /** Whether firewall.exposure accepts this source for any port. */
+    boolean isApproved(Cidr source) throws Refusal {
+        return policy.firewall().adminNetworks().isEmpty()
+                || Stream.of(
+                                policy.firewall().adminNetworks(),
+                                memberList(),
+                                environment.clusterNetworks(),
+                                environment.storageNetworks(),
+                                environment.ownAddresses(),
+                                approvedSubnet().stream().toList())
+                        .anyMatch(source::isWithin);
+    }
+
+    /** Returns the private networks in the routing table, as a proposal for clients that are unknown. */
+    List<Cidr> neighbors() {
+        return Cidr.widest(environment.routes().stream()
+                .filter(route -> route.isPrivate() && !route.isLinkLocal() && !route.isLoopback())
+                .toList());
     }
 
     /** Returns the networks that may use sshd on any of its ports, omitting those that another one covers. */
     List<Cidr> sshClients() throws Refusal {
-        return widest(localNetwork().stream());
+        return widest(approvedSubnet().stream());
     }
 
     /** Returns the networks that keep ping. All members must plan the same rules, so a subnet counts only if they share it. */
@@ -214,34 +306,29 @@ record RequiredAccess(
     }
 
     /** Returns the networks to add to the IP set 'management'. Refuses if adding a network would not give it access. */
-    List<Entry> additions(ReachModel reach) throws Refusal {
+    List<Entry> additions(ReachModel reach, Obstacles obstacles) throws Refusal {
         Map<Cidr, String> missing = new LinkedHashMap<>();
         for (RequiredClient caller : callers()) {
+            Map<ReachModel.Decision.Blocked, List<Integer>> blocked = new LinkedHashMap<>();
             for (int port : caller.ports()) {
                 switch (reach.tcp(caller.network(), port)) {
                     case ReachModel.Decision.Allowed() -> {}
-                    case ReachModel.Decision.Blocked(var by, var surely) ->
-                        throw new Refusal(
-                                "%s %s %s (%s) from port %d once the firewall is enabled, and holdfast does not reorder rules"
-                                        .formatted(
-                                                Clean.line(by),
-                                                surely ? "blocks" : "may block",
-                                                caller.network().shortest(),
-                                                Clean.line(caller.label(), 80),
-                                                port),
-                                "narrow or move that line, or insert this rule above it: "
-                                        + rule(caller.network(), port));
-                    case ReachModel.Decision.NoMatch() -> {
-                        if (!reach.managed(port)) {
-                            throw new Refusal(
-                                    "%s (%s) would lose access to SSH port %d: no rule allows it, and the IP set 'management' allows SSH only on port 22"
-                                            .formatted(
-                                                    caller.network().shortest(), Clean.line(caller.label(), 80), port),
-                                    "add to [RULES] in cluster.fw: " + rule(caller.network(), port));
-                        }
-                        missing.putIfAbsent(caller.network(), caller.label());
-                    }
+                    case ReachModel.Decision.Blocked block ->
+                        blocked.computeIfAbsent(block, first -> new ArrayList<>()).add(port);
+                    // The other ports of sshd have their own rules.
+                    case ReachModel.Decision.NoMatch() -> missing.putIfAbsent(caller.network(), caller.label());
                 }
+            }
+            blocked.forEach((block, ports) -> {
+                String list = ports.stream().map(Object::toString).collect(Collectors.joining(",")).replace("60000,", "60000:");
+                obstacles.blocked(
+                        Harm.LOCKOUT,
+                        block,
+                        "%s (%s) from port %s once the firewall is enabled".formatted(caller.network().shortest(), Clean.line(caller.label(), 80), list),
+                        "IN ACCEPT -source %s -p tcp -dport %s".formatted(caller.network().shortest(), list));
+            });
+            if ((!blocked.isEmpty() || missing.containsKey(caller.network())) && !isApproved(caller.network())) {
+                unapprovedController(obstacles);
             }
         }
         List<Entry> entries = new ArrayList<>();
@@ -261,9 +348,11 @@ record RequiredAccess(
         return entries;
     }
 
-    /** The first rules of host.fw come before all others. */
-    static String hostAdvice(String node, String rule) {
-        return "add this at the top of [RULES] in /etc/pve/nodes/%s/host.fw: %s".formatted(node, rule);
+    /** A rule for an address that the policy does not approve would fail the next scan. */
+    void unapprovedController(Obstacles obstacles) {
+        String address = environment.client().map(Cidr::shortest).orElse("");
+        obstacles.add(Harm.LOCKOUT, "this machine connects from %s, which is not in firewall.admin_networks".formatted(address))
+                .advising("add %s to firewall.admin_networks, or run holdfast from an admin network".formatted(address));
     }
 
     static String rule(Cidr source, int port) {

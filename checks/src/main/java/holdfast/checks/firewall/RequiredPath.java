@@ -1,6 +1,16 @@
 package holdfast.checks.firewall;
 
+import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.base.yaml.YamlWriter;
+import holdfast.checks.firewall.FirewallFile.Rule;
+import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Connection;
 import holdfast.model.netfilter.IncomingPaths;
@@ -9,14 +19,35 @@ import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.PacketKind;
 import holdfast.model.netfilter.PacketKind.Delivery;
+import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.netfilter.Transport;
+import holdfast.model.policy.InputPolicy;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -159,26 +190,27 @@ record RequiredPath(
 
     void verify(IncomingPaths paths, String node, TrafficFindings findings) {
         Loss loss = paths.compare(packets, connection, AddressSet.of(sources));
+        findings.obstacles().withdraw("udp", connection.port());
         if (!loss.kept().isEmpty() || loss.lost().isEmpty()) {
             return;
         }
         String link = connection.arrival();
         if (!forGuests) {
-            findings.refuse("the firewall would block %s on %s".formatted(service, node), List.of(advice(node)));
+            resolve(findings.obstacles().add(Harm.LOCKOUT, "the firewall would block %s on %s".formatted(service, node)), node);
         } else if (loss.isDeliberate()) {
             findings.ends("%s of %s for the hosts on %s".formatted(service, node, link));
         } else {
-            findings.refuse(
-                    "guests on %s of %s would lose %s".formatted(link, node, service),
-                    List.of(
-                            advice(node),
-                            "or, if no host on %s needs %s: %s"
-                                    .formatted(link, service, rule.replace("ACCEPT", "DROP"))));
+            resolve(findings.obstacles().add(Harm.GUESTS, "guests on %s of %s would lose %s".formatted(link, node, service)).orDropping(rule), node);
         }
     }
 
-    String advice(String node) {
-        return RequiredAccess.hostAdvice(node, rule);
+    /** A rule without a source is a step of its own, so that it is not pasted unread. */
+    void resolve(Obstacles.Reason reason, String node) {
+        if (rule.contains(" -source ")) {
+            reason.allowing(rule);
+        } else {
+            reason.advising("allow %s, whose packets have no fixed source: %s".formatted(service, Obstacles.command(node, rule)));
+        }
     }
 
     private static Connection to(String address, int port, String link) {

@@ -1,15 +1,50 @@
 package holdfast.checks.firewall;
 
+import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.base.yaml.YamlWriter;
+import holdfast.checks.firewall.FirewallFile.Rule;
+import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.ReachModel.Decision;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.IncomingPaths;
+import holdfast.model.netfilter.ListeningSocket;
+import holdfast.model.netfilter.Loss;
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.PacketKind;
+import holdfast.model.netfilter.ProxmoxChains;
+import holdfast.model.policy.InputPolicy;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Change.Precondition;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -31,16 +66,9 @@ final class ServiceRules {
     private static final Map<Integer, String> ESSENTIAL_UDP =
             Map.of(DNS, "DNS", 67, "DHCP", 500, "IPsec", 1194, "OpenVPN", 4789, "VXLAN", 51820, "WireGuard");
 
-    /** A rule to add. */
-    private record Grant(String protocol, int port, Cidr source, String why) {
-        boolean covers(Grant other) {
-            return protocol.equals(other.protocol) && port == other.port && source.covers(other.source);
-        }
-
-        String rule() {
-            return "IN ACCEPT -source %s -p %s -dport %d".formatted(source.shortest(), protocol, port);
-        }
-    }
+    /** The ports that the advice gives to the RPC services. */
+    private static final List<Map.Entry<String, Integer>> FIXED_PORTS =
+            List.of(Map.entry("lockd", 32_766), Map.entry("mountd", 20_048), Map.entry("statd", 32_765));
 
     private final RequiredAccess callers;
     private final ReachModel reach;
@@ -48,12 +76,18 @@ final class ServiceRules {
     private final List<KnownClient> known;
     private final boolean queried;
     private final String node;
-    private final List<Grant> grants = new ArrayList<>();
+    private final ServicesInUse inUse;
+    private final Obstacles obstacles;
 
-    private ServiceRules(RequiredAccess callers, ReachModel reach, List<KnownClient> known, boolean queried) {
+    /** The rules to add, with their comments. */
+    private final Map<Opening, String> grants = new LinkedHashMap<>();
+
+    private ServiceRules(ServicesInUse inUse, List<KnownClient> known, boolean queried) {
         this.queried = queried;
-        this.callers = callers;
-        this.reach = reach;
+        this.inUse = inUse;
+        this.obstacles = inUse.obstacles();
+        this.callers = inUse.callers();
+        this.reach = inUse.reach();
         this.listeners = callers.environment().listeners();
         this.known = known.stream()
                 .filter(client -> servesNfs() || !client.origin().equals(EXPORTS))
@@ -64,16 +98,16 @@ final class ServiceRules {
     }
 
     /**
-     * Plans the rules. Refuses if a service has clients that no rule can be derived for.
+     * Plans the rules. Adds an obstacle if a service has clients that no rule can be derived for.
      *
      * @param clients the output of {@link KnownClient#QUERY}; empty before it has run
      */
-    static ServiceRules of(RequiredAccess callers, ReachModel reach, Optional<List<String>> clients) throws Refusal {
+    static ServiceRules of(ServicesInUse inUse, Optional<List<String>> clients) throws Refusal {
         List<KnownClient> known = new ArrayList<>();
         for (String line : clients.orElse(List.of())) {
             known.add(KnownClient.parse(line));
         }
-        ServiceRules rules = new ServiceRules(callers, reach, known, clients.isPresent());
+        ServiceRules rules = new ServiceRules(inUse, known, clients.isPresent());
         rules.allowConfiguredClients();
         rules.allowMembers();
         rules.refuseRpcClients();
@@ -100,7 +134,7 @@ final class ServiceRules {
                 .distinct()
                 .sorted()
                 .map(rule -> rule + " # holdfast: the node's lease");
-        return Stream.concat(leases, grants.stream().map(grant -> grant.rule() + " # holdfast: " + grant.why()))
+        return Stream.concat(leases, grants.entrySet().stream().map(grant -> grant.getKey().rule() + " # holdfast: " + grant.getValue()))
                 .toList();
     }
 
@@ -108,13 +142,13 @@ final class ServiceRules {
         for (KnownClient client : known.stream().filter(KnownClient::allowed).toList()) {
             if (client.network().isEmpty()) {
                 if (needsDecision(client) && !reach.names(client.protocol(), client.port())) {
-                    throw unknownClients(client);
+                    refuseUnknownClients(client);
                 }
                 continue;
             }
             for (Listener listener : listeners) {
                 if (isFor(client, listener)) {
-                    allow(listener, client.network().get(), "allowed by " + client.origin());
+                    allowConfigured(listener, client.network().get(), client.origin());
                 }
             }
         }
@@ -129,22 +163,67 @@ final class ServiceRules {
                         || (client.port() == NFS && client.protocol().equals("tcp")));
     }
 
-    private Refusal unknownClients(KnownClient client) {
+    private void refuseUnknownClients(KnownClient client) {
+        String protocol = client.protocol();
+        int port = client.port();
         if (client.origin().equals("ACME")) {
-            return new Refusal(
-                    "the ACME service connects to TCP port 80 of %s to renew its certificate, and the firewall would block it"
-                            .formatted(node),
-                    "allow it under [RULES] in the node's host.fw, or use a DNS plugin: IN HTTP(ACCEPT)");
+            obstacles.add(Harm.SERVICE, "the ACME service connects to TCP port %d of %s to renew a certificate, and the firewall would block it".formatted(port, node))
+                    .publishing(protocol, port)
+                    .orDropping("IN DROP -p tcp -dport " + port);
+            return;
         }
-        String port = "-p %s -dport %d".formatted(client.protocol(), client.port());
-        return new Refusal(
+        unknownPeers(
+                protocol,
+                port,
+                client.origin().equals("WireGuard"),
                 client.client().equals("any")
-                        ? "the firewall would block the clients of %s on %s, which may have any address"
-                                .formatted(client.origin(), node)
+                        ? "the firewall would block the clients of %s on %s, which may have any address".formatted(client.origin(), node)
                         : "the firewall would block '%s', which is allowed by %s on %s and is not a specific network"
-                                .formatted(client.client(), client.origin(), node),
-                "allow the clients under [RULES] in the node's host.fw: IN ACCEPT -source NETWORK " + port,
-                "or close the port there, if no other host needs it: IN DROP " + port);
+                                .formatted(client.client(), client.origin(), node));
+    }
+
+    /** A VPN authenticates its peers, and they can be anywhere. */
+    private Obstacles.Reason unknownPeers(String protocol, int port, boolean isVpn, String why) {
+        Obstacles.Reason reason = obstacles.add(ServicesInUse.isEssential(protocol, port) ? Harm.CLUSTER : Harm.SERVICE, why)
+                .about(protocol, port)
+                .orDropping("IN DROP -p %s -dport %d".formatted(protocol, port));
+        return isVpn ? reason.publishing(protocol, port) : reason.approving(protocol, port, callers.neighbors());
+    }
+
+    /** A file on the node cannot approve a source. The next scan would fail on a rule that the policy lacks. */
+    private void allowConfigured(Listener listener, Cidr source, String origin) throws Refusal {
+        Opening opening = new Opening(listener.protocol(), listener.port(), source);
+        boolean isStorage = origin.equals(EXPORTS);
+        Decision decision = reach.decide(opening);
+        if (inUse.isUnwanted(opening, isStorage) || decision instanceof Decision.Allowed) {
+            return;
+        }
+        if (!needsApproval(opening)) {
+            allow(listener, source, "allowed by " + origin);
+            return;
+        }
+        grants.put(opening, origin);
+        Obstacles.Reason reason = obstacles.add(
+                        isStorage ? Harm.CLUSTER : Harm.SERVICE,
+                        "%s is allowed by %s on %s, but not by the policy".formatted(source.shortest(), origin, node))
+                .approving(listener.protocol(), listener.port(), List.of(source));
+        if (decision instanceof Decision.Blocked block && block.namesSource()) {
+            reason.advising("narrow or remove " + block.by());
+        } else if (!isStorage) {
+            reason.orDropping(opening.rule());
+        }
+    }
+
+    private boolean needsApproval(Opening opening) throws Refusal {
+        return ExposedPorts.examines(opening.protocol(), opening.first())
+                && !callers.isApproved(opening.source())
+                && !callers.policy().firewall().publicPorts().contains(opening.first())
+                && callers.environment().guestServices().stream()
+                        .noneMatch(path -> path.connection().port() == opening.first() && path.sources().covers(opening.source()));
+    }
+
+    private boolean isGranted(Opening opening) {
+        return grants.keySet().stream().anyMatch(grant -> grant.covers(opening));
     }
 
     private void allowMembers() throws Refusal {
@@ -166,49 +245,61 @@ final class ServiceRules {
         }
     }
 
-    private void allow(Listener listener, Cidr source, String why) throws Refusal {
-        Grant grant = new Grant(listener.protocol(), listener.port(), source, why);
-        switch (reach.decide(listener.protocol(), source, listener.port())) {
-            case ReachModel.Decision.Allowed() -> {}
-            case ReachModel.Decision.NoMatch() -> {
-                if (grants.stream().noneMatch(other -> other.covers(grant))) {
-                    grants.add(grant);
-                }
-            }
-            case ReachModel.Decision.Blocked(var by, var surely) ->
-                throw new Refusal(
-                        "%s %s %s (%s) from %s on %s, and holdfast does not reorder rules"
-                                .formatted(
-                                        Clean.line(by),
-                                        surely ? "blocks" : "may block",
-                                        source.shortest(),
-                                        why,
-                                        listener.describe(),
-                                        node),
-                        "narrow or move that line, or insert this rule above it: " + grant.rule());
+    private void allow(Listener listener, Cidr source, String why) {
+        Opening opening = new Opening(listener.protocol(), listener.port(), source);
+        Decision decision = reach.decide(opening);
+        if (decision instanceof Decision.Allowed || isGranted(opening)) {
+            return;
+        }
+        grants.put(opening, why);
+        if (decision instanceof Decision.Blocked block) {
+            obstacles.blocked(
+                    Harm.CLUSTER, block, "%s (%s) from %s on %s".formatted(source.shortest(), why, listener.describe(), node), opening.rule());
         }
     }
 
     /** A port that the configuration does not set changes whenever its service starts, so it gets no rule. */
-    private void refuseRpcClients() throws Refusal {
-        List<String> blocked = known.stream()
+    private void refuseRpcClients() {
+        List<KnownClient> blocked = known.stream()
                 .filter(KnownClient::needsRpc)
                 .filter(client -> listeners.stream()
                         .filter(listener -> client.origin().equals("showmount")
-                                ? listener.port() == PORTMAPPER
-                                        || listener.program().equals("rpc.mountd")
+                                ? listener.port() == PORTMAPPER || listener.program().equals("rpc.mountd")
                                 : isRpc(listener))
                         .anyMatch(listener -> !keeps(client, listener)))
-                .map(client -> client.client().replace("storage:", "storage "))
                 .toList();
-        if (!blocked.isEmpty()) {
-            throw new Refusal(
-                    Precondition.naming(
-                            "the firewall would block mountd, statd or lockd on %s, which these NFS clients need"
-                                    .formatted(node),
-                            blocked),
-                    "set a fixed 'port' under [mountd], [statd] and [lockd] in /etc/nfs.conf, name the clients' networks in /etc/exports, and restart nfs-server and rpc-statd",
-                    "or use NFS version 4 ('options vers=4.2' for a storage), and remove former clients from /var/lib/nfs/rmtab");
+        if (blocked.isEmpty()) {
+            return;
+        }
+        Obstacles.Reason reason = obstacles.add(
+                Harm.CLUSTER,
+                Precondition.naming(
+                        "the firewall would block mountd, statd or lockd on %s, which these NFS clients need".formatted(node),
+                        blocked.stream().map(client -> client.client().replace("storage:", "storage ")).toList()));
+        List<Cidr> named = Cidr.widest(known.stream()
+                .filter(client -> client.origin().equals(EXPORTS) || blocked.contains(client))
+                .flatMap(client -> client.network().stream())
+                .toList());
+        List<Integer> ports = new ArrayList<>(List.of(PORTMAPPER));
+        StringBuilder settings = new StringBuilder();
+        for (Map.Entry<String, Integer> service : FIXED_PORTS) {
+            boolean isKernel = service.getKey().equals("lockd");
+            List<Integer> fixed = listeners.stream()
+                    .filter(listener -> listener.program().equals(isKernel ? "" : "rpc." + service.getKey()) && listener.port() != NFS)
+                    .filter(listener -> known.stream().anyMatch(client -> client.origin().equals(EXPORTS) && isFor(client, listener)))
+                    .map(Listener::port)
+                    .toList();
+            ports.addAll(fixed.isEmpty() ? List.of(service.getValue()) : fixed);
+            if (fixed.isEmpty()) {
+                settings.append("[%s]\\nport=%d\\n%s".formatted(service.getKey(), service.getValue(), isKernel ? "udp-port=" + service.getValue() + "\\n" : ""));
+            }
+        }
+        for (int port : ports) {
+            List.of("tcp", "udp").forEach(protocol -> reason.approving(protocol, port, named.isEmpty() ? callers.neighbors() : named));
+        }
+        if (!settings.isEmpty()) {
+            reason.advising(
+                    "give these services fixed ports on %s, which pauses NFS briefly: printf '\\n%s' >>/etc/nfs.conf && systemctl restart rpc-statd nfs-server".formatted(node, settings));
         }
     }
 
@@ -223,54 +314,47 @@ final class ServiceRules {
         return sources.isEmpty()
                 ? reach.names(listener.protocol(), listener.port())
                 : sources.stream()
-                        .anyMatch(source -> grants.stream()
-                                        .anyMatch(grant -> isFor(grant, listener)
-                                                && grant.source().covers(source))
+                        .anyMatch(source -> isGranted(new Opening(listener.protocol(), listener.port(), source))
                                 || !(reach.decide(listener.protocol(), source, listener.port())
                                         instanceof ReachModel.Decision.NoMatch));
     }
 
     private void refuseSeenClients() throws Refusal {
-        List<Grant> missing = known.stream()
-                .filter(client -> !client.allowed())
-                .filter(client -> listeners.stream().anyMatch(listener -> isFor(client, listener) && isAdded(listener)))
-                .flatMap(client -> client.network().stream()
-                        .filter(address -> !(reach.decide(client.protocol(), address, client.port())
-                                instanceof ReachModel.Decision.Allowed))
-                        .map(address -> new Grant(client.protocol(), client.port(), address, client.origin())))
-                .filter(wanted -> grants.stream().noneMatch(grant -> grant.covers(wanted)))
-                .toList();
-        if (!missing.isEmpty()) {
-            throw new Refusal(
-                    Precondition.naming(
-                            "the firewall would block recent clients of " + node,
-                            missing.stream()
-                                    .map(grant -> "%s (%s %s)"
-                                            .formatted(grant.source().shortest(), grant.protocol(), grant.port()))
-                                    .toList()),
-                    "allow their networks under [RULES] in cluster.fw: "
-                            + missing.getFirst().rule(),
-                    "or stop these clients and try again later. A client counts as recent for a minute after a TCP connection, and for a day after a time request");
-        }
+        inUse.refuseClients(
+                known.stream()
+                        .filter(client -> !client.allowed())
+                        .filter(client -> listeners.stream().anyMatch(listener -> isFor(client, listener) && isAdded(listener)))
+                        .flatMap(client -> client.network().map(address -> new Opening(client.protocol(), client.port(), address)).stream())
+                        .filter(wanted -> !isGranted(wanted))
+                        .toList(),
+                "recently used");
     }
 
-    private void refuseUnknownPeers() throws Refusal {
+    private void refuseUnknownPeers() {
         for (Listener listener : listeners) {
-            String name = listener.protocol().equals("udp") ? ESSENTIAL_UDP.get(listener.port()) : null;
-            if (name != null
-                    && !reach.names("udp", listener.port())
-                    && !undecidedPorts().contains(listener.port())
-                    && known.stream().noneMatch(client -> client.allowed() && isFor(client, listener))) {
-                throw new Refusal(
-                        "%s listens on UDP port %d of %s, and the firewall would block %s"
-                                .formatted(
-                                        name,
-                                        listener.port(),
-                                        node,
-                                        servesGuests(listener.port())
-                                                ? "the guests that use it"
-                                                : "its peers, which holdfast cannot determine"),
-                        peerAdvice(listener.port()).toArray(String[]::new));
+            int port = listener.port();
+            String name = listener.protocol().equals("udp") ? ESSENTIAL_UDP.get(port) : null;
+            if (name == null
+                    || reach.names("udp", port)
+                    || undecidedPorts().contains(port)
+                    || known.stream().anyMatch(client -> client.allowed() && isFor(client, listener))) {
+                continue;
+            }
+            String why = "%s listens on UDP port %d of %s, and the firewall would block ".formatted(name, port, node);
+            if (servesGuests(port)) {
+                Obstacles.Reason reason = obstacles.add(Harm.GUESTS, why + "the guests that use it").about("udp", port);
+                callers.environment().guestServices().stream()
+                        .filter(path -> !reach.names("udp", path.connection().port()))
+                        .forEach(path -> path.resolve(reason, node));
+                continue;
+            }
+            Obstacles.Reason reason = unknownPeers("udp", port, Set.of(500, 1194, 51_820).contains(port), why + "its peers, which holdfast cannot determine");
+            switch (port) {
+                case DNS -> reason.approving("tcp", DNS, callers.neighbors());
+                // A client without a lease has no address.
+                case 67 -> reason.approving("udp", port, Cidr.parse("0.0.0.0").stream().toList());
+                case 500 -> reason.publishing("udp", 4500).publishing("50", 0);
+                default -> {}
             }
         }
     }
@@ -278,23 +362,6 @@ final class ServiceRules {
     private boolean servesGuests(int port) {
         return callers.environment().guestServices().stream()
                 .anyMatch(path -> path.connection().port() == port);
-    }
-
-    private List<String> peerAdvice(int port) {
-        if (servesGuests(port)) {
-            return callers.environment().guestServices().stream()
-                    .filter(path -> !reach.names("udp", path.connection().port()))
-                    .map(path -> Clean.line(path.advice(node)))
-                    .distinct()
-                    .toList();
-        }
-        return List.of("allow its peers under [RULES] in cluster.fw: "
-                + switch (port) {
-                    case DNS -> "IN DNS(ACCEPT) -source NETWORK";
-                    case 67 -> "IN DHCPfwd(ACCEPT) -i INTERFACE";
-                    case 500 -> "IN IPsecnat(ACCEPT) -source NETWORK";
-                    default -> "IN ACCEPT -source NETWORK -p udp -dport " + port;
-                });
     }
 
     /** Whether it is a server that is not part of Proxmox VE, whose own services have their rules. */
@@ -329,9 +396,5 @@ final class ServiceRules {
 
     private static boolean isFor(KnownClient client, Listener listener) {
         return client.protocol().equals(listener.protocol()) && client.port() == listener.port();
-    }
-
-    private static boolean isFor(Grant grant, Listener listener) {
-        return grant.protocol().equals(listener.protocol()) && grant.port() == listener.port();
     }
 }

@@ -1,22 +1,64 @@
 package holdfast.checks.firewall;
 
+import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.base.yaml.YamlWriter;
+import holdfast.checks.firewall.FirewallFile.Rule;
+import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.checks.firewall.Traffic.Client;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.IncomingPaths;
+import holdfast.model.netfilter.ListeningSocket;
+import holdfast.model.netfilter.Loss;
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.PacketKind;
+import holdfast.model.netfilter.ProxmoxChains;
+import holdfast.model.policy.InputPolicy;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The services in use on a node that the firewall would block. Each one gets a new rule, or is a reason to refuse the
  * fix.
  */
-record ServicesInUse(RequiredAccess callers, ReachModel reach) {
+record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacles) {
 
     /** The monitor ports, and both ends of the range in Proxmox VE's Ceph macro. */
     private static final List<Integer> CEPH = List.of(3300, 6789, 6800, 7300);
+
+    /** The QDevice, and NFS, SMB, iSCSI, NVMe over TCP, GlusterFS and Proxmox Backup Server. */
+    private static final Set<Integer> ESSENTIAL = Set.of(5403, 2049, 445, 3260, 4420, 24_007, 8007);
 
     /** The rules that keep Ceph and sshd's other ports reachable, as lines of cluster.fw. */
     List<String> missingRules() throws Refusal {
@@ -45,26 +87,12 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach) {
         return rules;
     }
 
-    /** The rules for the SSH logins that the policy lists, as lines of host.fw, because members can have different policies. */
-    List<String> loginRules() throws Refusal {
-        List<String> rules = new ArrayList<>();
-        for (Cidr source : callers.loginSources()) {
-            for (int port : callers.environment().sshPorts()) {
-                if (!source.isWithin(callers.policy().firewall().adminNetworks())
-                        && needsRule(source, List.of(port), "sshd")) {
-                    rules.add(RequiredAccess.rule(source, port) + " # holdfast: SSH login in the policy");
-                }
-            }
-        }
-        return rules;
-    }
-
     /** The rules that keep ping for the administrators and the members, unless a rule already decides on it. */
     List<String> pingRules() throws Refusal {
         return callers.pingClients().stream()
                 .filter(source -> switch (reach.decide("ping", source, 0)) {
                     case ReachModel.Decision.Allowed() -> false;
-                    case ReachModel.Decision.Blocked(var by, var surely) ->
+                    case ReachModel.Decision.Blocked(var by, var surely, var line) ->
                         !surely
                                 || reach.catchAlls()
                                         .anyMatch(rule -> rule.where().equals(by));
@@ -74,53 +102,104 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach) {
                 .toList();
     }
 
-    private boolean needsRule(Cidr source, List<Integer> ports, String service) throws Refusal {
+    private boolean needsRule(Cidr source, List<Integer> ports, String service) {
         boolean missing = false;
         for (int port : ports) {
-            switch (reach.tcp(source, port)) {
-                case ReachModel.Decision.Allowed() -> {}
-                case ReachModel.Decision.NoMatch() -> missing = true;
-                case ReachModel.Decision.Blocked(var by, var surely) ->
-                    throw new Refusal(
-                            "%s %s %s from %s on port %d, and holdfast does not reorder rules"
-                                    .formatted(
-                                            Clean.line(by),
-                                            surely ? "blocks" : "may block",
-                                            source.shortest(),
-                                            service,
-                                            port),
-                            "narrow or move that line, or insert this rule above it: "
-                                    + (ports.equals(CEPH)
-                                            ? "IN Ceph(ACCEPT) -source " + source.shortest()
-                                            : RequiredAccess.rule(source, port)));
+            Decision decision = reach.tcp(source, port);
+            if (decision instanceof Decision.Blocked block) {
+                boolean isCeph = ports.equals(CEPH);
+                obstacles.blocked(
+                        isCeph ? Harm.CLUSTER : Harm.LOCKOUT,
+                        block,
+                        "%s from %s on port %d".formatted(source.shortest(), service, port),
+                        isCeph ? "IN Ceph(ACCEPT) -source " + source.shortest() : RequiredAccess.rule(source, port));
+                return false;
             }
+            missing |= decision instanceof Decision.NoMatch;
         }
         return missing;
     }
 
+    /** Whether guests or the cluster's quorum depend on a service. */
+    static boolean isEssential(String protocol, int port) {
+        return protocol.equals("tcp")
+                && (ESSENTIAL.contains(port) || Macros.tcp("Ceph").orElseThrow().stream().anyMatch(ports -> ports.contains(port)));
+    }
+
+    /** Whether a rule blocks a client on purpose. For storage and the QDevice, it must name that client. */
+    boolean isUnwanted(Opening client, boolean essential) throws Refusal {
+        return reach.decide(client) instanceof Decision.Blocked block
+                && (block.namesSource() ? block.definite() : block.namesPort() && !essential)
+                && !isProtected(client.source());
+    }
+
+    private boolean isProtected(Cidr source) throws Refusal {
+        return source.isWithin(callers.essentialClients());
+    }
+
     /**
-     * Refuses if something in use would still be cut off. Only the operator knows which networks such a service is for.
+     * Adds a reason for each service whose clients would be cut off. Only the operator knows whether they are wanted.
+     *
+     * @param use what the clients do, with the service as its object
+     */
+    void refuseClients(List<Opening> clients, String use) throws Refusal {
+        Map<String, List<Opening>> byService = new LinkedHashMap<>();
+        for (Opening client : clients) {
+            if (!(reach.decide(client) instanceof Decision.Allowed) && !isUnwanted(client, isEssential(client.protocol(), client.first()))) {
+                byService.computeIfAbsent(client.service(), service -> new ArrayList<>()).add(client);
+            }
+        }
+        for (List<Opening> same : byService.values()) {
+            String protocol = same.getFirst().protocol();
+            int port = same.getFirst().first();
+            List<Cidr> sources = same.stream().map(Opening::source).distinct().toList();
+            Obstacles.Reason reason = obstacles.add(
+                            isEssential(protocol, port) ? Harm.CLUSTER : Harm.SERVICE,
+                            "%s %s %s on %s, and the firewall would block it"
+                                    .formatted(Plural.list(sources.stream().map(Cidr::shortest).toList(), 5), use, service(protocol, port), callers.node()))
+                    .about(protocol, port)
+                    .approving(protocol, port, sources);
+            for (Opening client : same) {
+                if (reach.decide(client) instanceof Decision.Blocked block && block.namesSource()) {
+                    reason.advising("narrow or remove " + block.by());
+                } else if (!isProtected(client.source()) && !isEssential(protocol, port)) {
+                    reason.orDropping(client.rule());
+                }
+            }
+        }
+    }
+
+    /** Proxmox VE accepts corosync only after the rules of the files. */
+    private void refuseBlockedLinks() throws Refusal {
+        for (Listener link : callers.environment().listeners()) {
+            for (Cidr member : link.program().equals("corosync") ? callers.memberList() : List.<Cidr>of()) {
+                Opening opening = new Opening(link.protocol(), link.port(), member);
+                if (reach.decide(opening) instanceof Decision.Blocked block && block.namesPort()) {
+                    obstacles.blocked(Harm.CLUSTER, block, "the members from " + link, opening.rule());
+                }
+            }
+        }
+    }
+
+    /**
+     * Adds a reason for everything in use that would still be cut off.
      *
      * @param undecided the ports that may still get rules
      */
     void refuseInterruptions(Traffic traffic, Set<Integer> undecided) throws Refusal {
-        for (Client client : blocked(traffic)) {
-            if (!isManagement(client.port()) && !undecided.contains(client.port())) {
-                throw new Refusal(
-                        "%s is connected to %s, and the firewall would block it"
-                                .formatted(client.address().shortest(), service(client.port())),
-                        "allow its network under [RULES] in cluster.fw: "
-                                + RequiredAccess.rule(client.address(), client.port()),
-                        "or stop that client, then run the fix again");
-            }
-        }
-        for (String protocol : traffic.protocols()) {
-            int number = protocol.equals("ospf") ? 89 : 112;
-            if (!reach.opensProtocol(protocol, number)) {
-                throw new Refusal(
-                        "a daemon uses %s, and the firewall would block it"
-                                .formatted(protocol.toUpperCase(Locale.ROOT)),
-                        "allow its peers under [RULES] in cluster.fw: IN ACCEPT -source NETWORK -p " + number);
+        refuseBlockedLinks();
+        refuseClients(
+                traffic.clients().stream()
+                        .filter(client -> !isManagement(client.port()) && !undecided.contains(client.port()))
+                        .map(client -> new Opening("tcp", client.port(), client.address()))
+                        .toList(),
+                "is connected to");
+        for (String name : traffic.protocols()) {
+            String protocol = PrivateService.canonical(name);
+            if (!reach.namesProtocol(protocol)) {
+                obstacles.add(Harm.CLUSTER, "a daemon uses %s, and the firewall would block it".formatted(name.toUpperCase(Locale.ROOT)))
+                        .about(protocol, 0)
+                        .approving(protocol, 0, callers.neighbors());
             }
         }
         if (callers.nftables()
@@ -129,9 +208,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach) {
                         .options()
                         .getOrDefault("policy_forward", "ACCEPT")
                         .equalsIgnoreCase("ACCEPT")) {
-            throw new Refusal(
-                    "this node routes traffic for guests, and policy_forward in cluster.fw would block all traffic that no FORWARD rule allows",
-                    "set policy_forward: ACCEPT in cluster.fw for now, and restrict it once the firewall is enabled");
+            obstacles.add(Harm.GUESTS, "this node routes traffic for guests, and policy_forward in cluster.fw would block all traffic that no FORWARD rule allows").advising(                    "set policy_forward: ACCEPT in cluster.fw for now, and restrict it once the firewall is enabled");
         }
     }
 
@@ -143,22 +220,16 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach) {
                 && !"1".equals(traffic.settings().get("bridge/bridge-nf-call-iptables"));
     }
 
-    private List<Client> blocked(Traffic traffic) {
-        return traffic.clients().stream()
-                .filter(client -> !(reach.tcp(client.address(), client.port()) instanceof ReachModel.Decision.Allowed))
-                .toList();
-    }
-
     private boolean isManagement(int port) {
         return reach.managed(port) || callers.environment().sshPorts().contains(port);
     }
 
-    private String service(int port) {
+    private String service(String protocol, int port) {
         return Clean.line(
                 callers.environment().listeners().stream()
-                        .filter(listener -> listener.protocol().equals("tcp") && listener.port() == port)
+                        .filter(listener -> listener.protocol().equals(protocol) && listener.port() == port)
                         .findFirst()
-                        .orElse(new Listener("tcp", port, ""))
+                        .orElse(new Listener(protocol, port, ""))
                         .toString(),
                 60);
     }

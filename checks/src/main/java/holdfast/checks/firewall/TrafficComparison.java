@@ -1,16 +1,52 @@
 package holdfast.checks.firewall;
 
+import holdfast.base.text.Advice;
+import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.base.yaml.YamlWriter;
+import holdfast.checks.firewall.FirewallFile.Rule;
+import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.ReachModel.Decision;
+import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.FirewallPreview;
 import holdfast.model.netfilter.IncomingPaths;
+import holdfast.model.netfilter.ListeningSocket;
+import holdfast.model.netfilter.Loss;
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.PacketKind;
+import holdfast.model.netfilter.ProxmoxChains;
+import holdfast.model.policy.InputPolicy;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.MemberAddresses;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Compares the node's traffic before and after the planned firewall. Each path keeps working, is named as ending, or
@@ -18,10 +54,12 @@ import java.util.function.Function;
  *
  * @param steps the fix without the results of the comparison
  * @param access the clients and the files after the fix
+ * @param reach the firewall with the rules of the operator and of the policy alone
+ * @param earlier the reasons against the fix that are known already
  * @param startsGuests whether the guests' own firewalls start to filter
  */
 record TrafficComparison(
-        Remedy.Steps steps, RequiredAccess access, ReachModel reach, boolean startsGuests, MemberAddresses members)
+        Remedy.Steps steps, RequiredAccess access, ReachModel reach, boolean startsGuests, MemberAddresses members, Obstacles earlier)
         implements Function<List<String>, Remedy> {
 
     private static final String MANUALLY =
@@ -31,10 +69,20 @@ record TrafficComparison(
     Remedy.Steps planned(FirewallPreview.Edited cluster, FirewallPreview.Edited host) {
         return steps.given(new Change.Precondition(
                 Change.Precondition.Kind.UNUSED,
-                FirewallPreview.query(cluster, host),
+                Sections.SHELL + sideEffects().stream()
+.map(query -> "section %s sh -c %s\n".formatted(Shell.quote(query.why()), Shell.quote(query.command())))
+.collect(Collectors.joining()) + "(%s) && %s".formatted(Tunnels.QUERY, FirewallPreview.query(cluster, host)),
                 "the firewall may block traffic of " + access.node(),
                 MANUALLY,
                 Optional.of(this)));
+    }
+
+    /** These queries would run only after the comparison, so their reasons would need a further round. */
+    private List<Change.Precondition> sideEffects() {
+        return steps.changes().stream()
+                .flatMap(change -> change instanceof Change.Precondition query ? Stream.of(query) : Stream.empty())
+                .filter(query -> query.kind() == Change.Precondition.Kind.UNUSED)
+                .toList();
     }
 
     @Override
@@ -46,7 +94,7 @@ record TrafficComparison(
                 case Reading.Known<FirewallPreview>(var preview) -> compare(preview, sections);
             };
         } catch (Refusal refusal) {
-            return refusal.refused();
+            return refused(refusal);
         } catch (IllegalArgumentException e) {
             return unknown(String.valueOf(e.getMessage()));
         }
@@ -58,9 +106,16 @@ record TrafficComparison(
                     "unrecognized input: " + preview.filter().unrecognized().getFirst());
         }
         IncomingPaths paths = new IncomingPaths(preview);
-        TrafficFindings findings = new TrafficFindings();
+        TrafficFindings findings = new TrafficFindings(access);
+        findings.obstacles().addAll(earlier);
+        for (Change.Precondition query : sideEffects()) {
+            List<String> users = sections.text(query.why()).orElse("").lines().toList();
+            if (!users.isEmpty()) {
+                findings.refuse(Change.Precondition.naming(query.why(), users), List.of(query.instead()));
+            }
+        }
         NodeTraffic node = new NodeTraffic(access, reach, preview.filter(), paths, findings);
-        node.compare(sections.required("protocols"));
+        String standard = node.compare(sections, new Tunnels(access, reach, Tunnels.Routes.of(preview.filter()), findings.obstacles()));
         node.otherNetworks(members);
         for (RequiredPath path : RequiredPath.all(preview.filter())) {
             path.verify(paths, access.node(), findings);
@@ -71,13 +126,21 @@ record TrafficComparison(
         }
         // After the test above, because observed traffic must not refuse the fix.
         node.observed(new ObservedTraffic(access, sections, findings));
+        findings.ends(standard);
         return findings.addTo(steps);
     }
 
     private Remedy unknown(String why) {
-        return Remedy.refused(
+        return refused(new Refusal(
                 "the traffic that the firewall would end on %s could not be determined: %s"
                         .formatted(access.node(), Clean.line(why, 300)),
-                MANUALLY);
+                MANUALLY));
+    }
+
+    private Remedy refused(Refusal last) {
+        Obstacles all = new Obstacles(access);
+        all.addAll(earlier);
+        all.add(Harm.LOCKOUT, last);
+        return all.refusal();
     }
 }

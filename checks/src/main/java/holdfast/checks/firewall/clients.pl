@@ -87,6 +87,13 @@ add("allowed", "udp $_", "WireGuard", "any") for text("/etc/wireguard/*.conf") =
 # The standalone plugin listens only during a renewal.
 my @domains = text("/etc/pve/local/config") =~ /^(acme:.*domains=.*|acmedomain\d+:.*)/mg;
 add("allowed", "tcp 80", "ACME", "any") if grep { !/plugin=(?!standalone\b)/ } @domains;
+# The same applies to other ACME clients, unless they use DNS. certbot's other plugins use the port of a web server.
+my $lego = join "\n", text("/etc/crontab /etc/cron.d/* /var/spool/cron/crontabs/* /etc/systemd/system/*.service") =~ s/\\\n/ /gr =~ /(\blego\s.*)/g;
+my $acme_sh = join "\n", map { text("$_/*.conf") =~ /^Le_Webroot='?([^'\n]*)/mg } map { files("$_/.acme.sh/*") } "/root", files("/home/*");
+my $dehydrated = text("/etc/dehydrated/domains.txt") !~ /\S/ ? "" : (text("/etc/dehydrated/config /etc/dehydrated/conf.d/*.sh") =~ /^\s*CHALLENGETYPE=\W?(\w+)/mg)[-1] // "http";
+my @certbot = grep { /^authenticator\s*=\s*(?:standalone|webroot|nginx|apache)\b/m } map { text($_) } files("/etc/letsencrypt/renewal/*.conf");
+add("allowed", "tcp 80", "ACME", "any") if @certbot || $lego =~ /--http\b(?!-)/ || $acme_sh =~ /(?:^|,)(?!dns|alpn)\S/m || $dehydrated eq "http";
+add("allowed", "tcp 443", "ACME", "any") if $lego =~ /--tls\b(?!-)/ || $acme_sh =~ /(?:^|,)alpn/m || $dehydrated eq "tls";
 
 my $sockets = join "", map { slurp("/proc/net/$_") // "" } "udp", "udp6";
 if ($sockets =~ /^\s*\d+: \w+:007B /m) {

@@ -50,6 +50,9 @@ final class PlannedNode {
     String bridgeNetfilter = "";
     String bridges = "vmbr0 vmbr0 used\nvmbr1 vmbr1 used";
     String protocols = "";
+    String tunnels = "";
+    String units = "";
+    String hostFw = "";
     String observations = "";
     List<String> clients = List.of();
 
@@ -114,7 +117,7 @@ final class PlannedNode {
     }
 
     CheckBench scan(Check<?> check) {
-        String units =
+        String services =
                 "Id=pve-firewall.service\nActiveState=active\nUnitFileState=enabled\n\nId=proxmox-firewall.service\nActiveState=active\nUnitFileState=enabled";
         return bench(
                         check,
@@ -122,11 +125,11 @@ final class PlannedNode {
                                 .among(read.toArray(FakeSource[]::new))
                                 .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
                                 .outputs("cluster.members", members)
-                                .outputs("proxmox.services", section("uptime", "1000.00") + section("units", units))
+                                .outputs("proxmox.services", section("uptime", "1000.00") + section("units", services))
                                 .outputs(
                                         "firewall.state",
                                         section("cluster.fw", (enabled ? "[OPTIONS]\nenable: 1\n" : "") + clusterFw)
-                                                + absent("host.fw")
+                                                + (hostFw.isEmpty() ? absent("host.fw") : section("host.fw", hostFw))
                                                 + section("now", "1795400000")
                                                 + section("connection", "%s 50122 %s 22".formatted(controller, address))
                                                 + section("self", address + " STREAM pve1")
@@ -150,7 +153,7 @@ final class PlannedNode {
                 + section("bridges", bridges)
                 + section("forwards", "no")
                 + section("vnet-firewalls", "")
-                + section("protocols", protocols)
+                + section("protocols", protocols) + section("tunnels", tunnels) + section("units", units)
                 + observations
                 + kernel();
         Remedy remedy = found.getFirst();
@@ -193,7 +196,7 @@ final class PlannedNode {
 
     /** A firewall file after the fix. */
     String edited(String name) throws EditException {
-        String text = name.equals("cluster.fw") ? clusterFw : "";
+        String text = name.equals("cluster.fw") ? clusterFw : hostFw;
         for (Change change : steps().changes()) {
             if (change instanceof Change.EditFile file && file.path().endsWith(name)) {
                 text = file.edit().apply(Optional.of(text));

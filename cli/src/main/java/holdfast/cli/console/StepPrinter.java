@@ -53,7 +53,8 @@ public final class StepPrinter {
             head = " ".repeat(Text.width(prefix));
         }
         for (String line : advice.command().lines().toList()) {
-            out.println(head + line);
+            // The indentation of YAML must fit the file that it is pasted into.
+out.println(Advice.isBlock(step) && line.startsWith(" ") ? line : head + line);
             head = " ".repeat(Text.width(prefix));
         }
     }

@@ -89,13 +89,16 @@ public final class PlanView {
                 .flatMap(target -> verifiedOn(target).stream())
                 .distinct()
                 .toList());
+        boolean isOne = isOne(plan.changing());
         Map<String, PlanGroups> parts = new LinkedHashMap<>();
         for (TargetPlan target : plan.targets()) {
             PlanGroups groups = parts.computeIfAbsent(part(target), unused -> new PlanGroups());
+            List<PlanLine> lines = new ArrayList<>(exact ? PlanSteps.exact(target, diffs, confirm) : PlanSteps.brief(target));
+            lines.removeIf(line -> isOne && line.label().equals("ends"));
             if (exact) {
-                groups.add(heading(target), PlanSteps.exact(target, diffs, confirm));
+                groups.add(heading(target), lines);
             } else {
-                PlanSteps.brief(target).forEach(line -> groups.add(heading(target), List.of(line)));
+                lines.forEach(line -> groups.add(heading(target), List.of(line)));
             }
         }
         parts.forEach((part, groups) -> groups.byTargets().forEach(group -> group(group, part, members)));
@@ -106,6 +109,11 @@ public final class PlanView {
         if (!plan.changing().isEmpty()) {
             summary(plan.changing(), members, refusals, unreachable, unknown, advice);
         }
+    }
+
+    /** For one node or cluster, only the summary lists what ends. */
+    private static boolean isOne(List<TargetPlan> targets) {
+        return targets.stream().map(PlanView::heading).distinct().count() == 1;
     }
 
     /** Counts the targets, such as "3 nodes and 1 cluster". */
@@ -213,7 +221,7 @@ public final class PlanView {
             groups.add(
                     refusal.target(),
                     Stream.concat(
-                                    Stream.of(LongPlan.checks(refusal.check()) + "  " + refusal.why()),
+                                    Stream.of(LongPlan.checks(refusal.check()) + "  " + reasons(refusal)),
                                     refusal.instead().stream())
                             .map(text -> new PlanLine("", text))
                             .toList());
@@ -226,13 +234,22 @@ public final class PlanView {
                             String.join(", ", group.targets()),
                             group.lines().getFirst().text());
             String lead = "  ";
-            for (String line : Text.wrap(displayable(text).replace('\n', ' '), terminal.columns() - 4)) {
+            List<String> lines = displayable(text).lines().toList();
+            for (String line : Text.wrap(lines.getFirst(), terminal.columns() - 4)) {
                 out.println((lead + line).stripTrailing());
                 lead = "    ";
+            }
+            for (int i = 1; i < lines.size(); i++) {
+                Text.wrap("    %d. ".formatted(i), lines.get(i), terminal.columns()).forEach(out::println);
             }
             group.lines().stream().skip(1).forEach(step -> steps.print(Clean.block(step.text())));
         }
         out.println();
+    }
+
+    private static String reasons(Refusal refusal) {
+        List<String> lines = refusal.reasons().stream().map(why -> why.replace('\n', ' ')).toList();
+        return (lines.size() == 1 ? "" : lines.size() + " reasons:\n") + String.join("\n", lines);
     }
 
     /** The summary's length does not grow with the number of nodes. */
@@ -305,7 +322,7 @@ public final class PlanView {
                                 .stream()
                                 .limit(same.stream()
                                         .mapToInt(check -> check.ends().size())
-                                        .reduce(ENDS_SHOWN, Math::max)))
+                                        .reduce(isOne(targets) ? ends.size() : ENDS_SHOWN, Math::max)))
                 .distinct()
                 .toList();
         shown.forEach(access -> line("ends", access));

@@ -1,6 +1,7 @@
 package holdfast.base.text;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -95,6 +96,7 @@ public record Advice(String instruction, String command) {
             "test",
             "timedatectl",
             "timeout",
+            "ufw",
             "update-ca-certificates",
             "update-grub",
             "update-initramfs",
@@ -111,6 +113,10 @@ public record Advice(String instruction, String command) {
 
     /** Splits a step into its two parts. */
     public static Advice of(String step) {
+        if (isBlock(step)) {
+            String[] parts = step.split(":\n", 2);
+            return new Advice(parts[0], parts[1]);
+        }
         for (int at = 0; at >= 0; at = after(step, at)) {
             String rest = step.substring(at);
             if (POLICY.matcher(rest).matches() || RULE.matcher(rest).matches() || isCommand(rest)) {
@@ -166,5 +172,34 @@ public record Advice(String instruction, String command) {
         }
         parts.add(part.toString());
         return quote == 0 ? parts : List.of();
+    }
+
+    /** Returns a step whose lines are pasted together, with their own indentation. */
+    public static String block(String instruction, Collection<String> lines) {
+        return instruction + ":\n" + String.join("\n", lines);
+    }
+
+    public static boolean isBlock(String step) {
+        return step.contains("\n") && step.lines().findFirst().orElse("").endsWith(":");
+    }
+
+    /** Combines two lists of steps, each in its order. Blocks with the same instruction become one. */
+    public static List<String> merged(List<String> some, List<String> more) {
+        List<String> all = new ArrayList<>(some);
+        int next = all.size();
+        for (String step : more.reversed()) {
+            int at = all.stream().map(Advice::identity).toList().indexOf(identity(step));
+            if (at < 0) {
+                all.add(next, step);
+            } else {
+                all.set(at, isBlock(step) ? String.join("\n", (all.get(at) + "\n" + step).lines().distinct().toList()) : step);
+                next = Math.min(next, at);
+            }
+        }
+        return all;
+    }
+
+    private static String identity(String step) {
+        return isBlock(step) ? of(step).instruction() : step;
     }
 }

@@ -267,6 +267,15 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
         return networks.stream().anyMatch(network -> network.covers(this));
     }
 
+    /** Whether the networks together are an entire address family. */
+    public static boolean coverAll(Collection<Cidr> networks, boolean ipv6) {
+        return widest(networks).stream()
+                .filter(network -> network.isIpv6() == ipv6)
+                .map(network -> BigInteger.ONE.shiftLeft(128 - network.prefix()))
+                .reduce(BigInteger.ZERO, BigInteger::add)
+                .testBit(128);
+    }
+
     /** Lists networks for a message. */
     public static String list(Collection<Cidr> networks) {
         return networks.stream().map(Cidr::text).collect(Collectors.joining(", "));

@@ -32,13 +32,19 @@ section("bridges", join "", map { "$_ $parents{$_} " . ($used{$_} || /^fwbr/ ? "
 section("forwards", %used || is_set("ipv4/ip_forward") || is_set("ipv6/conf/all/forwarding") ? "yes" : "no");
 section("vnet-firewalls", join " ", grep { needed("/etc/pve/sdn/firewall/$_.fw") =~ /^\s*enable:\s*1/mi } map { /^(\w+)\.fw$/ } entries("/etc/pve/sdn/firewall"));
 
-# Each line has the IP version, the protocol, the port, the peer and the user of the protocol.
+# Each line has the IP version, the protocol, the port, the peer or its interface, and the user of the protocol.
 my %protocols;
+# The peers of a raw socket that is bound to an interface are on that interface.
+sub raw_users {
+    my ($version, $protocol) = @_;
+    my @sockets = grep { /^\S+\s+\d+\s+\d+\s+\S+:$protocol\s/ } split /\n/, (output("ss", "-$version", qw(-H -wanp)))[0];
+    return @sockets ? map { (/%([^\s:\]]+)/ ? $1 : "any") . " " . (/users:\(\("([\w.-]+)/ ? $1 : "raw socket") } @sockets : "any raw socket";
+}
 for my $version (4, 6) {
     my $suffix = $version == 6 ? 6 : "";
     my $ports = sub { map { hex } needed("/proc/net/$_[0]$suffix") =~ /^\s*\d+: \w+:(\w{4}) /mg };
     # A raw socket has its protocol in the place of a port. 255 only sends, and the others have their own paths.
-    $protocols{"$version $_ 0 any raw socket"} = 1 for grep { !/^(?:0|1|6|17|58|255)$/ } $ports->("raw");
+    for my $protocol (grep { !/^(?:0|1|6|17|58|255)$/ } $ports->("raw")) { $protocols{"$version $protocol 0 $_"} = 1 for raw_users($version, $protocol) }
     $protocols{"$version 136 $_ any UDP-Lite"} = 1 for $ports->("udplite");
     $protocols{"$version 132 $_ any SCTP"} = 1 for needed("/proc/net/sctp/eps") =~ /^\s*\w+\s+\w+\s+\d+\s+10\s+\d+\s+(\d+)/mg;
 }
@@ -46,8 +52,8 @@ my ($links, $failed) = output(qw(ip -d -o link show up));
 my %tunnels = (ipip => [4], sit => [41], ip6tnl => [4, 41], map { ($_ => [47], "ip6$_" => [47]) } qw(gre gretap erspan));
 for my $line (split /\n/, $links) {
     if (my ($name, $options, $port) = $line =~ /^\d+: ([^:\@\s]+).*\\\s+(?:vxlan|geneve) (.*)dstport (\d+)/) {
-        my $peer = $options =~ /\bremote (\S+)/ ? $1 : "any";
-        $protocols{($options =~ /:/ ? 6 : 4) . " 17 $port $peer tunnel $name"} = 1;
+        my @peers = ($options =~ /\bremote (\S+)/, (output(qw(bridge fdb show dev), $name))[0] =~ /^00:00:00:00:00:00 .*\bdst (?!2[23]\d\.|ff)(\S+)/mg);
+        $protocols{("$options $_" =~ /:/ ? 6 : 4) . " 17 $port $_ tunnel $name"} = 1 for @peers ? @peers : $options =~ /\bdev (\S+)/ ? $1 : "any";
         next;
     }
     my ($name, $kind, $peer) = $line =~ /^\d+: ([^:\@\s]+).*\\\s+(\w+) (?:\S+ )?remote (\S+)/ or next;
@@ -56,7 +62,7 @@ for my $line (split /\n/, $links) {
 # A WireGuard client has a random port, and gets only replies.
 if ($links =~ /\\\s+wireguard / && installed("wg")) {
     my %ports = (output(qw(wg show all listen-port)))[0] =~ /^(\S+)\s+(\d+)$/mg;
-    $protocols{"4 17 $ports{$_} any tunnel $_"} = 1 for grep { $ports{$_} < 32_768 || $ports{$_} =~ /^518[2-9]/ } keys %ports;
+    $protocols{"4 17 $ports{$_} any tunnel $_, WireGuard"} = 1 for grep { $ports{$_} < 32_768 || $ports{$_} =~ /^518[2-9]/ } keys %ports;
 }
 # Policies contain no keys. Without the module there are none, and a query would load it.
 if (-d "/sys/module/xfrm_user") {
@@ -66,4 +72,6 @@ if (-d "/sys/module/xfrm_user") {
         $protocols{join " ", $peer =~ /:/ ? 6 : 4, $kind eq "esp" ? 50 : 51, 0, $peer =~ s/^[0.:]+$/any/r, "tunnel IPsec"} = 1;
     }
 }
+# The ports at which systemd listens for a service, with their units.
+section("units", join "", map { /^\S+:(\d+)\s+(\S+\.socket)\b/ ? "$1 $2\n" : () } split /\n/, (output(qw(systemctl list-sockets --no-legend --full)))[0]);
 section("protocols", $failed ? $links : join("\n", sort keys %protocols), $failed);

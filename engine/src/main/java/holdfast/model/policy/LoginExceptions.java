@@ -70,13 +70,4 @@ public record LoginExceptions(List<Cidr> rootFrom, List<Password> passwords) {
                 .distinct()
                 .toList();
     }
-
-    /** Whether the sources together are an entire address family. */
-    boolean coverAll(boolean ipv6) {
-        return Cidr.widest(sources()).stream()
-                .filter(network -> network.isIpv6() == ipv6)
-                .map(network -> BigInteger.ONE.shiftLeft(128 - network.prefix()))
-                .reduce(BigInteger.ZERO, BigInteger::add)
-                .testBit(128);
-    }
 }

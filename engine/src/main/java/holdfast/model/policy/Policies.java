@@ -2,6 +2,7 @@ package holdfast.model.policy;
 
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.base.yaml.TextFile;
@@ -39,7 +40,7 @@ public final class Policies {
             PolicyKeys.PROFILES.stream().collect(Collectors.toUnmodifiableMap(name -> name, Policies::profile));
 
     private static final Pattern LATER_KEYS = Pattern.compile(
-            "sshd\\.(?:root_login_from|password_logins):|host\\.(?:admin|root_password)|access\\.re(?:view|quire)_|vars:|frameworks:|checks_version:|updates\\.|storage\\.|cluster\\.max_latency|access\\.max_denied|guests\\.|logging\\.(?!max_failed_logins)");
+            "sshd\\.(?:root_login_from|password_logins):|firewall\\.private_services:|host\\.(?:admin|root_password)|access\\.re(?:view|quire)_|vars:|frameworks:|checks_version:|updates\\.|storage\\.|cluster\\.max_latency|access\\.max_denied|guests\\.|logging\\.(?!max_failed_logins)");
 
     private final Map<String, Setting> file;
     private final List<String> notices = new ArrayList<>();
@@ -143,12 +144,19 @@ public final class Policies {
         if (exceptions != null) {
             checkExceptions(policy.sshd().exceptions(), exceptions.where(), problems);
         }
+        Setting services = merged.get(PrivateService.KEY);
+        if (services != null) {
+            for (PrivateService service : policy.firewall().privateServices()) {
+                service.problem().ifPresent(problem -> problems.add(
+                        services.where(), "%s: the entry for %s %s".formatted(PrivateService.KEY, PrivateService.name(service.protocol()), problem)));
+            }
+        }
         return policy;
     }
 
     private static void checkExceptions(LoginExceptions exceptions, SourceLocation where, Problems problems) {
         for (boolean ipv6 : List.of(false, true)) {
-            if (exceptions.coverAll(ipv6)) {
+            if (Cidr.coverAll(exceptions.sources(), ipv6)) {
                 problems.add(
                         where,
                         "the sources in sshd.root_login_from and sshd.password_logins cover every %s address: list only the clients' addresses; to allow any address, set 'sshd.root_login: prohibit-password' or 'sshd.password_authentication: true'"

@@ -195,7 +195,7 @@ public record Policy(
      * @param publicPorts the ports that may be open to any address
      */
     public record Firewall(
-            boolean enabled, InputPolicy inputPolicy, List<Cidr> adminNetworks, List<Integer> publicPorts) {
+            boolean enabled, InputPolicy inputPolicy, List<Cidr> adminNetworks, List<Integer> publicPorts, List<PrivateService> privateServices) {
         public Firewall {
             publicPorts = List.copyOf(publicPorts);
             adminNetworks = List.copyOf(adminNetworks);

@@ -140,6 +140,11 @@ public final class PolicyKeys {
                 "backup key fingerprints as printed by proxmox-backup-client key show",
                 "^[0-9a-fA-F]{2}(:[0-9a-fA-F]{2}){7,31}$"),
         PORT("a port such as 443", "ports such as 443", "^[0-9]{1,5}$"),
+        PORT_RANGE("a port such as 443, or a range such as '6000:6010'", "ports and ranges such as 443, '6000:6010'", "^[1-9][0-9]{0,4}(:[1-9][0-9]{0,4})?$"),
+        PROTOCOL(
+                "tcp, udp, sctp, icmp, ipv6-icmp, gre, esp, ah, ospf, vrrp, or a protocol number",
+                "IP protocols",
+                "^(tcp|udp|sctp|icmp|ipv6-icmp|gre|esp|ah|ospf|vrrp|[1-9][0-9]?|1[0-9][0-9]|2[0-4][0-9]|25[0-4])$"),
         NETWORK("a network such as 10.0.0.0/24", "networks such as 10.0.0.0/24", "^[0-9A-Fa-f.:]+(/[0-9]{1,3})?$"),
         SUBJECT(
                 "a user, group or token such as alice@pve, @ops or ci@pve!deploy",
@@ -206,6 +211,8 @@ public final class PolicyKeys {
                 case SERVER -> Names.isHost(text);
                 case ADDRESS -> Cidr.address(text).isPresent();
                 case PORT -> text.matches("[1-9]\\d{0,4}") && Integer.parseInt(text) <= 65_535;
+                case PORT_RANGE -> text.matches(pattern) && PrivateService.last(text) <= 65_535
+                        && (!text.contains(":") || PrivateService.first(text) < PrivateService.last(text));
                 case NETWORK -> Cidr.parse(text).isPresent();
                 case SUBJECT -> Principal.parse(text).isPresent();
                 case USER_ID -> Principal.isUser(text);
@@ -217,7 +224,7 @@ public final class PolicyKeys {
                 case LINE -> !text.isBlank() && text.length() <= 500 && text.equals(Clean.line(text));
                 case BACKUP_TARGET -> text.isEmpty() || BackupTarget.parse(text).isPresent();
                 case RECIPIENT -> Recipient.parse(text).isPresent();
-                case NAME,
+                case NAME, PROTOCOL,
                         CHANNEL,
                         COLLECTOR,
                         COMMAND,
@@ -318,6 +325,13 @@ public final class PolicyKeys {
             List.of(
                     required("user", Item.USER, "the name of the Linux account"),
                     new Field("from", new Type.ListOf(Item.NETWORK), true, "the addresses that it logs in from")));
+
+    private static final Type PRIVATE_SERVICES = new Type.Maps(
+            "a service",
+            List.of(
+                    required("protocol", Item.PROTOCOL, "the IP protocol"),
+                    listField("ports", Item.PORT_RANGE, "required for tcp, udp and sctp"),
+                    new Field("from", new Type.ListOf(Item.NETWORK), true, "the addresses of its clients")));
 
     private static final Type TENANTS = new Type.Maps(
             "a tenant",
@@ -515,6 +529,13 @@ public final class PolicyKeys {
                             .map(String::valueOf)
                             .toList(),
                     "The ports of public services, which may be open to any address."),
+            new Key(
+                    PrivateService.KEY,
+                    PRIVATE_SERVICES,
+                    p -> p.firewall().privateServices().stream()
+                            .map(entry -> new TreeMap<>(Map.of("protocol", PrivateService.name(entry.protocol()), "ports", entry.ports(), "from", texts(entry.from()))))
+                            .toList(),
+                    "Services that must be reachable from the listed sources, such as monitoring, storage or an API client. A fix writes their firewall rules, and removes those of a deleted entry."),
             new Key(
                     "certificates.warn_days",
                     DAYS,

@@ -59,7 +59,7 @@ final class Drafts {
             return new Refusal(
                     cluster.isPresent() ? target : proposal.node(),
                     proposal.finding().check(),
-                    Clean.line(reason.why(), 1000),
+                    printable(reason.reasons()),
                     reason.instead());
         }
     }
@@ -264,11 +264,17 @@ final class Drafts {
                 .findFirst();
     }
 
+    private static List<String> printable(List<String> reasons) {
+        return reasons.stream().map(why -> Clean.line(why, 1000)).toList();
+    }
+
+    /** An inquiry that is part of the cluster's draft refuses the change there. */
     private static boolean blocksClusterChange(Finding finding) {
         return finding.status() == Finding.Status.UNKNOWN
                 || (finding.status() == Finding.Status.FAIL
                         && finding.remedy().isPresent()
-                        && finding.remedy().get() instanceof Remedy.Refused);
+                        && finding.remedy().get() instanceof Remedy.Refused refused
+ && refused.inquiry().filter(FixObstacles::isForCluster).isEmpty());
     }
 
     private static Optional<Remedy.Steps> propose(String target, Finding finding, List<Refusal> refusals) {
@@ -277,11 +283,12 @@ final class Drafts {
         }
         return switch (finding.remedy().get()) {
             case Remedy.Steps steps -> Optional.of(steps);
+            case Remedy.Refused refused when refused.inquiry().isPresent() -> refused.inquiry();
             case Remedy.Refused refused -> {
                 refusals.add(new Refusal(
                         target,
                         finding.check(),
-                        Clean.line(refused.why(), 1000),
+                        printable(refused.reasons()),
                         refused.instead().stream().map(Clean::block).toList()));
                 yield Optional.empty();
             }

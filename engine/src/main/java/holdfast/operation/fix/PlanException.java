@@ -1,7 +1,9 @@
 package holdfast.operation.fix;
 
+import holdfast.base.text.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Thrown when a proposed plan cannot be created. */
 final class PlanException extends Exception {
@@ -10,13 +12,28 @@ final class PlanException extends Exception {
     private final String path;
 
     /** Why a plan cannot be created, and what to do about it. */
-    record RefusalReason(String why, List<String> instead) {
+    record RefusalReason(List<String> reasons, List<String> instead) {
         RefusalReason {
             instead = List.copyOf(instead);
         }
 
+        RefusalReason(String why, List<String> instead) {
+            this(List.of(why), instead);
+        }
+
+        String why() {
+            return String.join("; ", reasons);
+        }
+
+        /** Combines the refusals of two members. */
+        RefusalReason and(RefusalReason other) {
+            return new RefusalReason(
+                    Stream.concat(reasons.stream(), other.reasons.stream()).distinct().toList(),
+                    Advice.merged(instead, other.instead));
+        }
+
         static RefusalReason of(Remedy.Refused refused) {
-            return new RefusalReason(refused.why(), refused.instead());
+            return new RefusalReason(refused.reasons(), refused.instead());
         }
     }
 

@@ -69,7 +69,7 @@ final class PlanQueries {
     /** A fix that is planned again can have a further query, which depends on the first one. */
     static Result run(Remedy.Steps proposed, RootSession session) throws NodeException {
         return switch (keepingUsers(proposed, session)) {
-            case Remedy.Refused refused -> Result.refused(new RefusalReason(refused.why(), refused.instead()));
+            case Remedy.Refused refused -> Result.refused(RefusalReason.of(refused));
             case Remedy.Steps steps -> steps.equals(proposed) ? query(steps, session) : run(steps, session);
         };
     }

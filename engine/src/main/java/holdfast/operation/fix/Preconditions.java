@@ -47,7 +47,7 @@ final class Preconditions {
     /** Returns the proposals whose preconditions are met, and adds a refusal for each of the others. */
     List<Proposal> met(Draft draft, RootSession session, List<Refusal> refusals) throws NodeException {
         List<Proposal> kept = new ArrayList<>();
-        Set<String> refused = new HashSet<>();
+        Map<String, RefusalReason> refused = new HashMap<>();
         Map<Remedy.Need, Optional<RefusalReason>> needs = new HashMap<>();
         Optional<SshdBypass> bypass = SshdBypass.of(draft);
         for (Proposal proposal : draft.proposals()) {
@@ -60,8 +60,7 @@ final class Preconditions {
             PlanQueries.Result result =
                     problem.isPresent() ? PlanQueries.Result.refused(problem.get()) : query(proposal, draft, session);
             if (result.refusal().isPresent()) {
-                refusals.add(draft.refusal(proposal, result.refusal().get()));
-                refused.add(proposal.finding().check());
+                refused.merge(proposal.finding().check(), result.refusal().get(), RefusalReason::and);
             } else {
                 Remedy.Steps steps = result.steps().orElseThrow();
                 kept.add(
@@ -69,7 +68,11 @@ final class Preconditions {
             }
         }
         // The members' proposals for one check are one change, so a refusal on any member applies to all.
-        kept.removeIf(proposal -> refused.contains(proposal.finding().check()));
+        kept.removeIf(proposal -> refused.containsKey(proposal.finding().check()));
+        for (Proposal proposal : draft.proposals()) {
+            Optional.ofNullable(refused.remove(proposal.finding().check()))
+                    .ifPresent(reason -> refusals.add(draft.refusal(proposal, reason)));
+        }
         // A local process cannot detect an SSH lockout.
         Optional<Scan.Seen> local = draft.verifiedOn().stream()
                 .filter(seen -> seen.assignment().target().local())

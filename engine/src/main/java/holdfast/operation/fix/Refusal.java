@@ -7,11 +7,20 @@ import java.util.List;
  *
  * @param target the node's name, or {@code cluster NAME}
  * @param check the ID of the failed check
- * @param why the harm that the fix would do, as a sentence
+ * @param reasons each harm that the fix would do, as a sentence
  * @param instead what to do about it
  */
-public record Refusal(String target, String check, String why, List<String> instead) {
+public record Refusal(String target, String check, List<String> reasons, List<String> instead) {
     public Refusal {
+        reasons = List.copyOf(reasons);
         instead = List.copyOf(instead);
+    }
+
+    public Refusal(String target, String check, String why, List<String> instead) {
+        this(target, check, List.of(why), instead);
+    }
+
+    public String why() {
+        return String.join("; ", reasons);
     }
 }

@@ -193,22 +193,32 @@ public sealed interface Remedy {
     /**
      * A fix that exists but would do harm here or needs an operator's decision.
      *
-     * @param why the harm, as a sentence
+     * @param reasons each harm as a sentence, the worst first
      * @param instead what to do about it, in order
      * @param then the fix to apply afterwards; empty if it is part of {@code instead} or depends on it
+     * @param inquiry the fix with a query that plans it again, if only that query finds all reasons
      */
-    record Refused(String why, List<String> instead, Optional<Steps> then) implements Remedy {
+    record Refused(List<String> reasons, List<String> instead, Optional<Steps> then, Optional<Steps> inquiry) implements Remedy {
         public Refused {
+            reasons = List.copyOf(reasons);
             instead = List.copyOf(instead);
+        }
+
+        public Refused(String why, List<String> instead, Optional<Steps> then) {
+            this(List.of(why), instead, then, Optional.empty());
+        }
+
+        public String why() {
+            return String.join("; ", reasons);
         }
 
         @Override
         public Refused advising(List<String> steps) {
-            return new Refused(why, steps, Optional.empty());
+            return new Refused(reasons, steps, Optional.empty(), inquiry);
         }
 
         public Refused then(Steps steps) {
-            return new Refused(why, instead, Optional.of(steps));
+            return new Refused(reasons, instead, Optional.of(steps), inquiry);
         }
 
         @Override

@@ -21,6 +21,7 @@ firewall:
   input_policy: DROP
   admin_networks: []
   public_ports: []
+  private_services: []
 certificates:
   warn_days: 45
   fail_days: 14

@@ -1,0 +1,223 @@
+package holdfast.checks.firewall;
+
+import holdfast.base.text.Advice;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.base.yaml.YamlWriter;
+import holdfast.checks.firewall.FirewallFile.Rule;
+import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.checks.firewall.ReachModel.Decision;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.IncomingPaths;
+import holdfast.model.netfilter.ListeningSocket;
+import holdfast.model.netfilter.Loss;
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.PacketKind;
+import holdfast.model.netfilter.ProxmoxChains;
+import holdfast.model.policy.InputPolicy;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Collects the reasons against a fix, so that one refusal lists them all and one round of edits resolves them. */
+final class Obstacles {
+
+    private static final int MAX_LINE = 4000;
+
+    /** The worst comes first. */
+    enum Harm {
+        LOCKOUT,
+        CLUSTER,
+        GUESTS,
+        EXPOSURE,
+        SERVICE
+    }
+
+    /** One reason, with what resolves it. */
+    static final class Reason {
+        private final Harm harm;
+        private final String why;
+        private final List<Opening> approvals = new ArrayList<>();
+        private final List<String> rules = new ArrayList<>();
+        private final List<Integer> publicPorts = new ArrayList<>();
+        private final List<String> steps = new ArrayList<>();
+        private final List<String> drops = new ArrayList<>();
+        private String subject = "";
+
+        private Reason(Harm harm, String why) {
+            this.harm = harm;
+            this.why = Clean.line(why, MAX_LINE);
+        }
+
+        /** Marks it as a guess about this port, which a query can {@link Obstacles#withdraw}. */
+        Reason about(String protocol, int port) {
+            subject = protocol + " " + port;
+            return this;
+        }
+
+        /** Proposes entries for the policy. */
+        Reason approving(String protocol, int port, Collection<Cidr> sources) {
+            sources.forEach(source -> approvals.add(new Opening(protocol, port, source)));
+            return !sources.isEmpty()
+                    ? this
+                    : advising("add this to %s in the policy, with the clients' network: - { protocol: %s,%s from: [NETWORK] }"
+                            .formatted(PrivateService.KEY, PrivateService.name(protocol), port == 0 ? "" : " ports: [" + port + "],"));
+        }
+
+        /** Proposes an ACCEPT rule that no policy entry can express, or that must take effect before the steps. */
+        Reason allowing(String rule) {
+            rules.add(rule);
+            return this;
+        }
+
+        /** Proposes to open a port to any address. */
+        Reason publishing(String protocol, int port) {
+            if (ExposedPorts.examines(protocol, port)) {
+                publicPorts.add(port);
+            }
+            return allowing("IN ACCEPT -p %s%s".formatted(protocol, port == 0 ? "" : " -dport " + port));
+        }
+
+        /** Offers the DROP rule with the conditions of this rule as the other decision. */
+        Reason orDropping(String rule) {
+            drops.add(rule.replace("ACCEPT", "DROP"));
+            return this;
+        }
+
+        Reason advising(String... advice) {
+            Stream.of(advice).forEach(step -> steps.add(Advice.isBlock(step) ? Clean.block(step) : Clean.line(step, MAX_LINE)));
+            return this;
+        }
+    }
+
+    private final String node;
+    private final Policy.Firewall policy;
+    private final List<Reason> reasons = new ArrayList<>();
+
+    Obstacles(RequiredAccess access) {
+        this.node = access.node();
+        this.policy = access.policy().firewall();
+    }
+
+    Reason add(Harm harm, String why) {
+        reasons.add(new Reason(harm, why));
+        return reasons.getLast();
+    }
+
+    void add(Harm harm, Refusal refusal) {
+        add(harm, refusal.refused().why()).advising(refusal.refused().instead().toArray(String[]::new));
+    }
+
+    void addAll(Obstacles earlier) {
+        reasons.addAll(earlier.reasons);
+    }
+
+    /** Adds a line of the firewall's files that blocks a required client. */
+    Reason blocked(Harm harm, Decision.Blocked block, String client, String rule) {
+        Reason reason = add(harm, "%s %s %s, and holdfast does not reorder rules"
+                .formatted(block.by(), block.definite() ? "blocks" : "may block", client));
+        return block.rule().isPresent() ? reason.allowing(rule) : reason.advising("narrow or remove " + block.by());
+    }
+
+    void withdraw(String protocol, int port) {
+        reasons.removeIf(reason -> reason.subject.equals(protocol + " " + port));
+    }
+
+    boolean isEmpty() {
+        return reasons.isEmpty();
+    }
+
+    /** Returns the refusal. Whatever allows traffic comes before the steps, which may remove a rule. */
+    Remedy.Refused refusal() {
+        List<String> advice = new ArrayList<>();
+        List<Opening> approvals = all(reason -> reason.approvals);
+        if (!approvals.isEmpty()) {
+            boolean isFirst = policy.privateServices().isEmpty();
+            advice.add(Advice.block(
+                    "review these sources, and add the lines under '%s:' in the policy".formatted(isFirst ? "firewall" : "private_services"),
+                    Stream.concat(Stream.of("  private_services:").filter(key -> isFirst), entries(approvals)).toList()));
+        }
+        List<Integer> ports = Stream.concat(policy.publicPorts().stream(), all(reason -> reason.publicPorts).stream()).distinct().toList();
+        if (!ports.equals(policy.publicPorts())) {
+            advice.add(Advice.block("set this under 'firewall:' in the policy", List.of("  public_ports: " + YamlWriter.line(ports))));
+        }
+        List<String> rules = all(reason -> reason.rules);
+        if (!rules.isEmpty()) {
+            advice.add(Advice.block("add these rules, as root on the node", rules.stream().map(rule -> command(node, rule)).toList()));
+        }
+        advice.addAll(all(reason -> reason.steps));
+        List<String> drops = all(reason -> reason.drops);
+        if (!drops.isEmpty()) {
+            advice.add(Advice.block("to block unwanted traffic instead, leave it out above, and add its rule under Firewall for the node", drops));
+        }
+        return new Remedy.Refused(all(reason -> List.of(reason.why)), advice, Optional.empty(), Optional.empty());
+    }
+
+    private <T> List<T> all(Function<Reason, List<T>> part) {
+        return reasons.stream()
+                .sorted(Comparator.comparing(reason -> reason.harm))
+                .flatMap(reason -> part.apply(reason).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Ports with the same sources share an entry. */
+    private static Stream<String> entries(List<Opening> openings) {
+        Map<List<String>, Set<Integer>> ports = new LinkedHashMap<>();
+        for (Opening one : openings) {
+            List<Cidr> sources = Cidr.widest(openings.stream()
+                    .filter(other -> other.isFor(one.protocol(), one.first()))
+                    .map(Opening::source)
+                    .toList());
+            String from = YamlWriter.line(sources.stream().map(Cidr::text).sorted().toList());
+            ports.computeIfAbsent(List.of(one.protocol(), from), key -> new TreeSet<>()).add(one.first());
+        }
+        return ports.entrySet().stream()
+                .map(entry -> "    - { protocol: %s,%s from: %s }"
+                        .formatted(
+                                PrivateService.name(entry.getKey().getFirst()),
+                                entry.getValue().contains(0) ? "" : " ports: " + entry.getValue() + ",",
+                                entry.getKey().getLast()));
+    }
+
+    /** Returns the command that inserts a rule at the top of host.fw, where it precedes all others. It creates the file. */
+    static String command(String node, String text) {
+        Rule rule = FirewallFile.parse(Kind.HOST, "[RULES]\n" + text).rules().getFirst();
+        return Stream.of("iface", "source", "dest", "proto", "sport", "dport")
+                .flatMap(name -> rule.parameter(name).map(value -> " --%s %s".formatted(name, Shell.word(value))).stream())
+                .collect(Collectors.joining(
+                        "",
+                        "pvesh create %s --type in --action %s --enable 1%s"
+                                .formatted(
+                                        Shell.word("/nodes/%s/firewall/rules".formatted(node)),
+                                        rule.action(),
+                                        rule.macro().map(" --macro "::concat).orElse("")),
+                        ""));
+    }
+}

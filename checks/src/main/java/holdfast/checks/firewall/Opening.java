@@ -1,0 +1,116 @@
+package holdfast.checks.firewall;
+
+import holdfast.base.text.Advice;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.base.yaml.YamlWriter;
+import holdfast.checks.firewall.FirewallFile.Rule;
+import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.ReachModel.Decision;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.IncomingPaths;
+import holdfast.model.netfilter.ListeningSocket;
+import holdfast.model.netfilter.Loss;
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.PacketKind;
+import holdfast.model.netfilter.ProxmoxChains;
+import holdfast.model.policy.InputPolicy;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * One port, range or protocol for one source.
+ *
+ * @param protocol as in {@link PrivateService}
+ * @param first 0 for a protocol without ports
+ */
+record Opening(String protocol, int first, int last, Cidr source) {
+
+    /** The comment of the rules that follow the policy, and that a fix removes with their entry. It is stored on nodes. */
+    static final String MARK = "# holdfast: policy";
+
+    Opening(String protocol, int port, Cidr source) {
+        this(PrivateService.canonical(protocol), port, port, source);
+    }
+
+    /** Returns what the policy approves: its private services, and SSH for the sources of its logins. */
+    static List<Opening> of(Policy policy, List<Integer> sshPorts) {
+        Stream<Opening> logins = policy.sshd().exceptions().sources().stream()
+                .flatMap(source -> sshPorts.stream().map(port -> new Opening("tcp", port, source)));
+        return Stream.concat(logins, policy.firewall().privateServices().stream().flatMap(Opening::of))
+                .filter(opening -> !opening.source.isLoopback())
+                .distinct()
+                .toList();
+    }
+
+    private static Stream<Opening> of(PrivateService service) {
+        List<String> ports = service.ports().isEmpty() ? List.of("0") : service.ports();
+        return service.from().stream()
+                .flatMap(source -> ports.stream()
+                        .map(range -> new Opening(service.protocol(), PrivateService.first(range), PrivateService.last(range), source)));
+    }
+
+    /** Returns what a rule opens, if a fix wrote it for the policy. */
+    static Optional<Opening> writtenAs(Rule rule) {
+        String ports = rule.parameter("dport").orElse("0");
+        if (!rule.text().strip().endsWith(MARK) || !rule.action().equals("ACCEPT") || !ports.matches("\\d{1,5}(:\\d{1,5})?")) {
+            return Optional.empty();
+        }
+        return rule.parameter("source").flatMap(Cidr::parse)
+                .map(source -> new Opening(
+                        PrivateService.canonical(rule.parameter("proto").orElse("")), PrivateService.first(ports), PrivateService.last(ports), source));
+    }
+
+    boolean isFor(String otherProtocol, int port) {
+        return protocol.equals(otherProtocol) && first <= port && port <= last;
+    }
+
+    boolean covers(Opening other) {
+        return isFor(other.protocol, other.first) && other.last <= last && source.covers(other.source);
+    }
+
+    String ports() {
+        return first == last ? Integer.toString(first) : first + ":" + last;
+    }
+
+    String rule() {
+        return "IN ACCEPT -source %s -p %s%s".formatted(source.shortest(), protocol, first == 0 ? "" : " -dport " + ports());
+    }
+
+    String service() {
+        return first == 0 ? "IP protocol " + PrivateService.name(protocol) : protocol + " " + ports();
+    }
+
+    @Override
+    public String toString() {
+        return service() + " from " + source.shortest();
+    }
+}

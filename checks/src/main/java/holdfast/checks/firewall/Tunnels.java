@@ -1,0 +1,157 @@
+package holdfast.checks.firewall;
+
+import holdfast.base.text.Advice;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.base.yaml.YamlWriter;
+import holdfast.checks.firewall.FirewallFile.Rule;
+import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.ReachModel.Decision;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.IncomingPaths;
+import holdfast.model.netfilter.ListeningSocket;
+import holdfast.model.netfilter.Loss;
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.PacketKind;
+import holdfast.model.netfilter.ProxmoxChains;
+import holdfast.model.policy.InputPolicy;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the tunnels through which administrators arrive. The new login of a fix cannot verify that, because the kernel
+ * still tracks the tunnel's present connection.
+ *
+ * @param after the firewall after the fix, without the rules that the fix derives for members and configured clients
+ */
+record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles obstacles) {
+
+    static final String QUERY = Perl.command(ScriptFile.beside(Tunnels.class, "tunnels.pl"));
+
+    private static final String ROW =
+            "\\S{1,50}\t(needed|possible|outward|unknown)\t(tcp|udp|50|-)\t\\d{1,5}\t[\\w.-]{1,20}\t[-0-9a-f.: ]+";
+
+    /** The sources of one address family that keep a port, and those that lose it. */
+    record Sources(AddressSet kept, AddressSet lost) {}
+
+    /** The IPv4 and IPv6 sources behind each interface. Unlike a {@link PacketFilter}, a remedy can be compared by it. */
+    record Routes(Map<String, List<AddressSet>> links) {
+        static Routes of(PacketFilter filter) {
+            return new Routes(filter.links().stream()
+                    .collect(Collectors.toMap(link -> link, link -> List.of(filter.behind(link, false), filter.behind(link, true)))));
+        }
+
+        AddressSet behind(String link, boolean ipv6) {
+            return Optional.ofNullable(links.get(link)).map(both -> both.get(ipv6 ? 1 : 0)).orElse(AddressSet.none(ipv6));
+        }
+
+        boolean isUplink(String link) {
+            return behind(link, false).isMajority() || behind(link, true).isMajority();
+        }
+    }
+
+    /** Adds an obstacle for each port that a new handshake may need. */
+    void verify(Sections sections, Function<Listener, List<Sources>> compare) throws Refusal {
+        for (String[] row : sections.rows("tunnels", ROW).toList()) {
+            Listener socket = new Listener(row[2], Integer.parseInt(row[3]), row[4]);
+            List<Cidr> peers = Stream.of(row[5].split(" ")).flatMap(peer -> Cidr.parse(peer).stream()).toList();
+            Optional<String> user = user(row[0]);
+            if (row[1].equals("outward")) {
+                obstacles.withdraw(socket.protocol(), socket.port());
+            } else if (user.isPresent() && row[1].equals("needed")) {
+                require(user.get(), row[0], socket, peers, compare.apply(socket));
+            } else if (user.isPresent() && row[1].equals("possible")) {
+                decide(user.get(), socket, compare);
+            } else if (user.isPresent() && !routes.isUplink(row[0])) {
+                access.environment().listeners().stream()
+                        .filter(listener -> !listener.isStandard())
+                        .forEach(listener -> decide(user.get(), listener, compare));
+            }
+        }
+    }
+
+    /** Says who arrives through a tunnel, if an administrator does. */
+    Optional<String> user(String tunnel) {
+        if (tunnel.equals("login")) {
+            return Optional.of("this login arrives through a program on " + access.node());
+        }
+        String through = " arrives through the tunnel %s on %s".formatted(tunnel, access.node());
+        Predicate<Cidr> uses = network -> !inside(tunnel, network.isIpv6()).and(AddressSet.of(network)).isEmpty();
+        return access.environment().client().filter(uses).map(client -> "this login" + through)
+                .or(() -> access.administrators().stream().filter(uses).findFirst()
+                        .map(network -> "the admin network " + network.shortest() + through));
+    }
+
+    private AddressSet inside(String tunnel, boolean ipv6) {
+        return routes.behind(tunnel, ipv6).or(AddressSet.of(ipv6, Cidr.enclosing(tunnel).stream().toList()));
+    }
+
+    private void require(String user, String tunnel, Listener socket, List<Cidr> peers, List<Sources> results) throws Refusal {
+        obstacles.withdraw(socket.protocol(), socket.port());
+        List<Cidr> members = access.memberList();
+        boolean isKept = peers.stream().noneMatch(peer -> results.stream().anyMatch(one -> one.lost().contains(peer.address())))
+                && (results.stream().allMatch(one -> one.lost().isEmpty())
+                        || (socket.isStandard() && !peers.isEmpty())
+                        // A rule for the tunnel's own network, or for the members, admits no handshake.
+                        || (hasRule(socket) && results.stream().map(Sources::kept).anyMatch(kept -> !kept
+                                .minus(routes.isUplink(tunnel) ? AddressSet.none(kept.isIpv6()) : inside(tunnel, kept.isIpv6()))
+                                .minus(AddressSet.of(kept.isIpv6(), members))
+                                .isEmpty())));
+        if (isKept) {
+            return;
+        }
+        Obstacles.Reason reason = obstacles.add(Harm.LOCKOUT, "%s, and the firewall would block a new handshake at %s%s"
+                .formatted(user, socket, peers.isEmpty() ? "" : " from " + Plural.list(peers.stream().map(Cidr::text).distinct().toList(), 3)));
+        if (socket.isStandard()) {
+            reason.approving(socket.protocol(), socket.port(), peers);
+        } else {
+            reason.publishing(socket.protocol(), socket.port());
+        }
+    }
+
+    private boolean hasRule(Listener socket) {
+        return socket.port() == 0 ? after.namesProtocol(socket.protocol()) : after.opens(socket.protocol(), socket.port());
+    }
+
+    private void decide(String user, Listener socket, Function<Listener, List<Sources>> compare) {
+        if (!after.names(socket.protocol(), socket.port())
+                && compare.apply(socket).stream().anyMatch(one -> !one.lost().isEmpty())) {
+            // Any service can be among these ports, so the block must not open them to every address.
+            String rule = "IN ACCEPT -p %s -dport %d".formatted(socket.protocol(), socket.port());
+            obstacles.add(Harm.LOCKOUT, "%s, which may need %s, and no rule decides on that port".formatted(user, socket))
+                    .advising("only if the tunnel uses %s, %s: %s".formatted(
+                            socket,
+                            ExposedPorts.examines(socket.protocol(), socket.port()) ? "add the port to firewall.public_ports, and open it" : "open it",
+                            Obstacles.command(access.node(), rule)))
+                    .orDropping(rule);
+        }
+    }
+}
