@@ -77,11 +77,9 @@ record PasswordSources(Sshd sshd, LoginExceptions exceptions, Map<String, List<S
 
     /** Returns the listed logins that sshd blocks. */
     List<Sshd.Caller> blocked() {
-        return Stream.concat(aroundListed(), sshd.callers().stream())
-                .filter(this::isListed)
-                .filter(caller ->
-                        !caller.allowsPassword() || !restrictions(caller).isEmpty())
-                .toList();
+        return Sshd.blockedEverywhere(
+                Stream.concat(aroundListed(), sshd.callers().stream()).filter(this::isListed).toList(),
+                caller -> !caller.allowsPassword() || !restrictions(caller).isEmpty());
     }
 
     /** One policy can list a user that only some nodes have. */

@@ -83,7 +83,7 @@ record Restriction(String keyword, Sshd.Caller caller) {
             case "allowgroups" -> "append a group of %s to %s".formatted(user, setting(facts));
             case "denyusers", "denygroups" -> "remove what matches %s from %s".formatted(user, setting(facts));
             default ->
-                "add the lines 'Match User %s Address %s' and '%s' to %s01-logins.conf"
+                "if one factor is enough for this login, add the lines 'Match User %s Address %s' and '%s' to %s01-logins.conf"
                         .formatted(
                                 user,
                                 from,

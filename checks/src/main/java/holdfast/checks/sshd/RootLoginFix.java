@@ -96,7 +96,7 @@ final class RootLoginFix {
 
     /** A block for these sources must not restrict what the policy allows for any address. */
     private List<Cidr> keySources() {
-        return policy.sshd().rootLogin() == YES ? List.of() : exceptions.rootFrom();
+        return policy.sshd().rootLogin() == YES && sources.blockedSources().isEmpty() ? List.of() : exceptions.rootFrom();
     }
 
     private RootLogin.DropIn dropIn(boolean override) {
@@ -131,6 +131,14 @@ final class RootLoginFix {
                 .forEach(source -> changes.add(new Change.Gain("SSH login as root with a key%s from %s"
                         .formatted(
                                 exceptions.allowsPassword("root", source) ? " or the password" : "", source.text()))));
+        if (sources.blockedSources().stream().anyMatch(caller -> caller.setting(KEYWORD).equals("forced-commands-only"))) {
+            changes.add(new Change.Gain("a root shell for keys without a forced command, from the listed sources where PermitRootLogin is forced-commands-only now"));
+        }
+        if (sources.queried().stream()
+                .filter(caller -> caller.kind() == Sshd.Kind.OUTSIDE)
+                .anyMatch(caller -> caller.with(KEYWORD, policy.sshd().rootLogin().label()).rootLogin().compareTo(caller.rootLogin()) > 0)) {
+            changes.add(new Change.Gain("SSH login as root from any address, because the policy has sshd.root_login: " + policy.sshd().rootLogin().label()));
+        }
         for (Cidr network : sources.openings()) {
             changes.add(new Change.Gain(
                     "SSH login as root from every host in %s, because the addresses of %s there could not be read; a fix of all members closes it"

@@ -174,12 +174,10 @@ final class RootSources {
 
     /** Returns the connections from the policy's sources that sshd blocks. The password settings are another check's. */
     List<Sshd.Caller> blockedSources() {
-        return all.stream()
-                .filter(caller -> caller.isFrom(exceptions.rootSources()))
-                .filter(caller -> !restrictions(caller).isEmpty()
-                        || !caller.setting("permitrootlogin")
-                                .matches(usesPassword(caller) ? "yes" : "yes|\\w+-password"))
-                .toList();
+        return Sshd.blockedEverywhere(
+                all.stream().filter(caller -> caller.isFrom(exceptions.rootSources())).toList(),
+                caller -> !restrictions(caller).isEmpty()
+                        || !caller.setting("permitrootlogin").matches(usesPassword(caller) ? "yes" : "yes|\\w+-password"));
     }
 
     private boolean usesPassword(Sshd.Caller caller) {

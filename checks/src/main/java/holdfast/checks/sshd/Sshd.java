@@ -509,6 +509,15 @@ record Sshd(
                 sharedSources(sources).stream().map("; warning: "::concat).collect(Collectors.joining()));
     }
 
+    /** Returns the blocked connections of the clients that no other local address or port admits. */
+    static List<Caller> blockedEverywhere(List<Caller> callers, Predicate<Caller> isBlocked) {
+        List<List<String>> admitted = callers.stream()
+                .filter(isBlocked.negate())
+                .map(caller -> List.of(caller.user(), caller.address()))
+                .toList();
+        return callers.stream().filter(caller -> !admitted.contains(List.of(caller.user(), caller.address()))).toList();
+    }
+
     /** Returns those of the sources that the connections come from. */
     static List<Cidr> sourcesOf(List<Caller> callers, List<Cidr> sources) {
         return sources.stream()

@@ -300,7 +300,8 @@ if (@matches) {
     my ($accounts, $groups) = ($listed->("passwd", "users"), $listed->("group", "groups"));
     my @accounts = map { [split /:/] } split /\n/, $accounts;
     my @groups = map { [split /:/] } split /\n/, $groups;
-    my $few = sub { my $most = shift; return @_ > $most ? @_[0 .. $most - 1] : @_ };
+    # The policy's users are all tested, and may be exempt, so they cannot represent others.
+    my $few = sub { my $most = shift; @_ = grep { index(" $glass ", " $_ ") < 0 } @_; return @_ > $most ? @_[0 .. $most - 1] : @_ };
     for my $words (map { [split /[ \t="]+/] } @matches) {
         for my $i (1 .. $#$words) {
             next unless $words->[$i - 1] =~ /^(user|group)$/i;

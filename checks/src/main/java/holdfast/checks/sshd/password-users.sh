@@ -1,5 +1,5 @@
-# Prints the accounts that depend on SSH password logins. Given: $keyed (the accounts that have a key, or keep their
-# password login), $root (set if root can log in with a password). No hash is printed.
+# Prints the accounts that depend on SSH password logins. Given: $keyed (the accounts that have a key), $root (set if root
+# can log in with a password). No hash is printed.
 # shellcheck disable=SC2154
 # The built-in SFTP server also serves accounts without a shell.
 sftp=$(grep -Ehrs '^[^#]*internal-sftp' /etc/ssh/sshd_config /etc/ssh/sshd_config.d | head -n 1)

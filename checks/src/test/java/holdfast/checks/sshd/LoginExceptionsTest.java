@@ -210,6 +210,34 @@ final class LoginExceptionsTest {
     }
 
     @Test
+    void restrictedSecondPortBlocksNoListedLogin() {
+        node.file(OWN, "Port 22\nPort 2222\nMatch LocalPort 2222\nAllowUsers sftp\n");
+        policy(BOTH);
+
+        assertThat(fix(ROOT).because()).contains("10.5.0.40");
+        assertThat(fix(PASSWORD).because()).contains("backup");
+    }
+
+    @Test
+    void listedUsersDoNotRepresentOthers() {
+        policy("password_logins: [{user: u1, from: [10.5.0.9]}, {user: u2, from: [10.5.0.9]}, {user: u3, from: [10.5.0.9]}]");
+        fix(PASSWORD);
+        node.file("/etc/passwd", "root:x:0:0::/:/bin/sh\nu1:x:1:1::/:/false\nu2:x:2:1::/:/false\nu3:x:3:1::/:/false\nu4:x:4:1::/:/false\n")
+                .file(OWN, "Match User u? Address 10.5.0.9\nPasswordAuthentication yes\n");
+
+        assertThat(scan(PASSWORD).because()).startsWith("u4 can log in");
+    }
+
+    @Test
+    void planNamesWhatARewriteLoosens() {
+        node.file(OWN, "PermitRootLogin no\nMatch Address 10.5.0.40\nPermitRootLogin forced-commands-only\n");
+        policy("root_login: yes, root_login_from: [10.5.0.40]");
+
+        assertThat(write(ROOT).changes().toString()).contains("as root from any address", "without a forced command");
+        assertThat(scan(ROOT)).isInstanceOf(Verdict.Pass.class);
+    }
+
+    @Test
     void loopbackAndJumpHostAreWarnedAbout() {
         policy("root_login_from: [127.0.0.1, 192.0.2.7]");
         login.throughJumpHost();

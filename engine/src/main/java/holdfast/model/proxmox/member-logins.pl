@@ -26,7 +26,7 @@ for my $peer (@queried) {
     my $child = open(my $in, "-|") // give_up("cannot fork: $!");
     if (!$child) {
         my $works = login("login $peer->[0]", "peer_ssh", @$peer, "true");
-        $works &&= login("login $peer->[0] $_", "network_ssh", @$peer, $_) for @networks;
+        login("login $peer->[0] $_", "network_ssh", @$peer, $_) for $works ? @networks : ();
         exit 0;
     }
     push @running, $in;
@@ -46,7 +46,8 @@ for my $network ($own ? ("", @networks) : ()) {
     my $command = $network ? "network_ssh $me $own $network" : "peer_ssh $me $own true -oLogLevel=VERBOSE";
     for my $peer (grep { !$failed{$_} } @reached) {
         last if time - $begun >= 8 * $factor;
-        $failed{$peer} = !login(join(" ", "return", $peer->[0], $network || ()), "peer_ssh", @$peer, "$function\nHOLDFAST_TIME_FACTOR=$factor\n$command");
+        my $works = login(join(" ", "return", $peer->[0], $network || ()), "peer_ssh", @$peer, "$function\nHOLDFAST_TIME_FACTOR=$factor\n$command");
+        $failed{$peer} = !$works if !$network;
     }
 }
 # Prints a section, and returns whether the login worked. Retry a connection that is dropped before sshd's banner while

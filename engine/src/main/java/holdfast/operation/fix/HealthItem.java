@@ -117,14 +117,9 @@ record HealthItem(String what, List<String> call) {
             return List.of();
         }
         Peers.Peer next = peers.others().getFirst();
-        return List.of(of(
-                "root login between %s and %s through %s".formatted(peers.name(), next.name(), network),
-                THROUGH_NETWORK,
-                network,
-                next.name(),
-                next.address(),
-                peers.name(),
-                peers.address().get()));
+        return List.of(
+                of("root login from %s through %s".formatted(peers.name(), network), THROUGH_NETWORK, network, next.name(), next.address()),
+                of("root login to %s through %s".formatted(peers.name(), network), THROUGH_NETWORK, network, next.name(), next.address(), peers.name(), peers.address().get()));
     }
 
     /** {@code pvecm qdevice setup} logs in to every member, including the one that it runs on. */

@@ -51,8 +51,8 @@ HOLDFAST_TIME_FACTOR=${HOLDFAST_TIME_FACTOR:-1}
 peer_ssh $3 $4 true"
 }
 
-test_network() { # NETWORK NAME ADDRESS OWN-NAME OWN-ADDRESS
-    network_ssh "$2" "$3" "$1" || return
+test_network() { # NETWORK NAME ADDRESS [OWN-NAME OWN-ADDRESS]
+    if [ $# = 3 ]; then network_ssh "$2" "$3" "$1"; return; fi
     peer_ssh "$2" "$3" "$peer_ssh_text
 HOLDFAST_TIME_FACTOR=${HOLDFAST_TIME_FACTOR:-1}
 network_ssh $4 $5 $1"
