@@ -22,6 +22,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ServiceState;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
@@ -110,6 +111,9 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                                 ? Stream.of(NETWORK)
                                 : Stream.<BootFault>empty(),
                         startup.hasQuorumDevice() ? quorumDevice(facts.services()).stream() : Stream.<BootFault>empty(),
+                        Stream.ofNullable(facts.services().get("proxmox-firewall.service"))
+                                .filter(unit -> startup.needsNftables().matches(needed -> needed))
+                                .flatMap(unit -> service(unit.id(), unit).stream()),
                         services(facts.services()))
                 .flatMap(all -> all)
                 .sorted(Comparator.comparing(BootFault::severity).reversed())
@@ -123,6 +127,9 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     .severity(worst.severity())
                     .expected("no fault in the configuration for the next boot")
                     .remedy(remedy(obstacles));
+        }
+        if (startup.needsNftables() instanceof Reading.Unknown<Boolean>(var why)) {
+            return unknown("proxmox-firewall.service is not enabled, and host.fw could not be read: %s", why);
         }
         if (!kernel.unread().isEmpty()) {
             return unknown("%s", String.join("; ", kernel.unread()));

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * @param corosync the state of corosync's key; empty without a {@code corosync.conf}
  * @param rings the addresses of corosync, each with the interface that has it now
  * @param hasQuorumDevice whether {@code corosync.conf} has a QDevice
+ * @param needsNftables whether host.fw selects proxmox-firewall; read only if that unit is not enabled
  * @param network the contents of {@code /etc/network/interfaces}; read on Proxmox VE only
  * @param mounts the lines of {@code /etc/fstab}
  * @param isNetworkPending whether the next boot applies pending network changes
@@ -43,6 +44,7 @@ record Startup(
         Optional<String> corosync,
         Map<String, String> rings,
         boolean hasQuorumDevice,
+        Reading<Boolean> needsNftables,
         Optional<NetworkConfig> network,
         List<Mount> mounts,
         boolean isNetworkPending,
@@ -195,6 +197,9 @@ record Startup(
                         .collect(Collectors.toMap(
                                 row -> row[0], row -> row[1], (one, other) -> one, LinkedHashMap::new)),
                 is(sections, "qdevice"),
+                sections.section("nftables").isEmpty()
+                        ? Reading.known(false)
+                        : sections.text("nftables").map(value -> !value.strip().equals("0")),
                 isProxmox
                         ? Optional.of(NetworkConfig.parse(needed(sections, "interfaces"), needed(sections, "links")))
                         : Optional.empty(),

@@ -184,4 +184,13 @@ if (-e "/etc/kernel/proxmox-boot-uuids") {
 } elsif (-d "/boot/grub") {
     contents("grub", "/boot/grub/grub.cfg", sub { grub_menu($_[0] . needed("/boot/grub/custom.cfg"), needed("/boot/grub/grubenv")) });
 }
+# /etc/pve may hang, so the firewall's back end is read only if the nftables daemon may not start.
+my $unit = "proxmox-firewall.service";
+if (-x "/usr/libexec/proxmox/proxmox-firewall" && (-l "/etc/systemd/system/$unit" || !-l "/etc/systemd/system/multi-user.target.wants/$unit")) {
+    local $time_limit = 5;
+    command_section("nftables", sub {
+        -e "/etc/pve/local" or give_up("/etc/pve is not mounted");
+        print((needed("/etc/pve/local/host.fw") =~ /^[ \t]*nftables:[ \t]*(\d+)/mgi)[-1] // 0);
+    });
+}
 section("finished");

@@ -33,6 +33,14 @@ final class BootsTest {
     // ------------------------------------------------------------------ pass
 
     @Test
+    void nftablesDaemonMustStartOnlyWhereItIsUsed() {
+        StartupNode node = node().service("proxmox-firewall", "active", "disabled");
+        runs(on(node.with("nftables", "1")), "systemctl enable -q proxmox-firewall.service");
+        on(node.with("nftables", "0")).passes();
+        on(node.broken("nftables", "timed out")).isUnknown("host.fw could not be read");
+    }
+
+    @Test
     void bootingNewestKernelPasses() {
         on(node())
                 .passes("GRUB boots kernel 6.8.12-11-pve, pve1 resolves to 192.0.2.11")
