@@ -89,7 +89,7 @@ record GuestFilters(
             return "enable the datacenter firewall: holdfast fix --checks firewall.enabled";
         }
         if (configuredLevel(guest, nic).compareTo(wanted) >= 0) {
-            return "the firewall is configured but not loaded; find the cause on the node: pve-firewall status";
+            return "the firewall is configured but not loaded; find the cause on the node: journalctl -u pve-firewall -u proxmox-firewall -n 50";
         }
         return wanted == Level.FIREWALL
                 ? "add the guest's rules, and set Firewall both under Firewall > Options and on the network device"

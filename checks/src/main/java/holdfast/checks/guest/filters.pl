@@ -5,6 +5,8 @@ sub options { my ($text) = @_; return $text =~ /^\s*\[options\][^\n]*\n(.*?)(?:^
 sub enabled { my ($key, $text) = @_; my @values = options($text) =~ /^\s*$key:\s*(\d+)\s*(?:#.*)?$/mgi; return @values && $values[-1] > 0 }
 sub listing { my @command = @_; my ($text, $status) = output(@command); give_up("@command: $text") if $status; return $text }
 
+# proxmox-firewall ignores an IP set ipfilter-netN without the option ipfilter.
+my $nftables = enabled("nftables", needed("/etc/pve/local/host.fw")) && -x "/usr/libexec/proxmox/proxmox-firewall";
 my $configured = "";
 if (enabled("enable", needed("/etc/pve/firewall/cluster.fw"))) {
     opendir(my $directory, "/etc/pve/firewall") or give_up("/etc/pve/firewall: $!");
@@ -12,7 +14,7 @@ if (enabled("enable", needed("/etc/pve/firewall/cluster.fw"))) {
         next unless -e "/etc/pve/local/qemu-server/$id.conf" || -e "/etc/pve/local/lxc/$id.conf";
         my $text = needed("/etc/pve/firewall/$id.fw");
         next unless enabled("enable", $text);
-        $configured .= join(" ", $id, enabled("ipfilter", $text) ? "all" : map { lc } $text =~ /^\s*\[ipset\s+ipfilter-(net\d+)\]/mgi) . "\n";
+        $configured .= join(" ", $id, enabled("ipfilter", $text) ? "all" : $nftables ? () : map { lc } $text =~ /^\s*\[ipset\s+ipfilter-(net\d+)\]/mgi) . "\n";
     }
     section("configured", $configured);
 } else {
