@@ -2,6 +2,7 @@ package holdfast.audit.poll;
 
 import holdfast.audit.scan.NodeReader;
 import holdfast.audit.scan.Progress;
+import holdfast.base.text.Cidr;
 import holdfast.inventory.Assignment;
 import holdfast.model.netfilter.KernelRules;
 import holdfast.model.netfilter.ListeningSocket;
@@ -156,7 +157,7 @@ public final class FirewallPoll {
     private static Optional<FirewallResult> atSocket(
             String node, ListeningSocket socket, Reachability result, FirewallQuery query) {
         InetAddress caller = query.caller();
-        String address = caller.getHostAddress();
+        String address = Cidr.of(caller).shortest();
         boolean direct = socket.port() == query.port();
         String service = socket.transport().word() + " " + socket.port()
                 + (socket.program().isEmpty() ? "" : " (" + socket.program() + ")")

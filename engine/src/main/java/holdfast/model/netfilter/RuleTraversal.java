@@ -169,11 +169,11 @@ final class RuleTraversal {
     /** Returns the packets that reach the end of the chain or return from it. */
     private PacketGroups chain(String name, PacketGroups arriving, Frame caller) {
         PacketGroups back = new PacketGroups();
-        back.add(run(caller.rules().chain(name), false, arriving, caller.nested(back)));
+        back.add(run(caller.rules().chain(name), name, false, arriving, caller.nested(back)));
         return back;
     }
 
-    private PacketGroups run(List<Rule> rules, boolean firstMatch, PacketGroups arriving, Frame frame) {
+    private PacketGroups run(List<Rule> rules, String chain, boolean firstMatch, PacketGroups arriving, Frame frame) {
         PacketGroups done = new PacketGroups();
         PacketGroups here = arriving;
         for (Rule rule : rules) {
@@ -194,7 +194,7 @@ final class RuleTraversal {
                 }
                 next.add(packet, match.fit() == Fit.YES ? all.minus(match.who()) : all);
                 if (match.fit() != Fit.NO) {
-                    apply(rule.texts(), rule.action(), packet, match.who(), frame, firstMatch ? done : next);
+                    apply(located(rule, chain), rule.action(), packet, match.who(), frame, firstMatch ? done : next);
                 }
             });
             here = next;
@@ -229,7 +229,8 @@ final class RuleTraversal {
                 frame.returned().add(packet, addresses);
             }
             case Action.Block(List<Rule> rules, boolean firstMatch) ->
-                onward.add(run(rules, firstMatch, PacketGroups.of(packet, addresses), frame.nested(frame.returned())));
+                onward.add(
+                        run(rules, "", firstMatch, PacketGroups.of(packet, addresses), frame.nested(frame.returned())));
             case Action.Mark mark -> onward.add(packet.marked(mark), addresses);
             case Action.Untrack() -> onward.add(packet.tracked(Tracking.UNTRACKED), addresses);
             case Action.Translate translate ->
@@ -326,6 +327,18 @@ final class RuleTraversal {
                                 .map(packet::from)
                                 .orElse(packet),
                         addresses);
+    }
+
+    /** nft lists a rule without its chain, so a verdict alone would not identify it. */
+    private static List<Rule.Text> located(Rule rule, String chain) {
+        String text = rule.texts().getFirst().text();
+        return !chain.isEmpty()
+                        && (text.equals("accept")
+                                || text.equals("drop")
+                                || text.equals("reject")
+                                || text.equals("jump do-reject"))
+                ? text(text + " in the chain " + chain)
+                : rule.texts();
     }
 
     private static List<Rule.Text> text(String text) {
