@@ -221,7 +221,8 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
                         "%s may be shared: passwordless sudo would give root access to keys that the policy does not approve (%s)"
                                 .formatted(user(), String.join(", ", unapproved)),
                         otherName(),
-                        "or remove those keys from the account, or add them to " + list()));
+                        "or remove those keys from the account once a new login with a listed key works, or add them to "
+                                + list()));
     }
 
     private Optional<Remedy> unsafeRemoval(List<KeyAccess.Key> keys) {
@@ -239,9 +240,10 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
                 .filter(file -> file.startsWith("/etc/pve/")
                         || !List.of(file.split("[/.]")).contains(user()))
                 .findFirst()
-                .map(file -> refused(
-                        "other accounts may use the key file %s of %s".formatted(file, user()),
-                        "remove the unlisted keys manually, or add them to host.admins"));
+                .map(
+                        file -> refused(
+                                "other accounts may use the key file %s of %s".formatted(file, user()),
+                                "remove the unlisted keys manually once a new login with a listed key works, or add them to host.admins"));
     }
 
     private Optional<Remedy> blocked() {

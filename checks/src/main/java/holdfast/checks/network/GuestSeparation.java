@@ -186,6 +186,8 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                 .limit(MAX_LISTED)
                 .toList();
         List<String> advice = new ArrayList<>();
+        advice.add(
+                "keep your session open until a new login works; if you connect through a guest, such as a VPN gateway, first give that guest another route or an ACCEPT rule");
         switch (path) {
             case UNFILTERED, SHARED_NETWORK -> {
                 advice.add(
@@ -195,7 +197,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                             "or enable the firewall and close the ports that it leaves open: see firewall.enabled and firewall.exposure");
                 }
                 advice.add(
-                        "%s, list the members and administrators individually in the IP set 'management', limit network-wide rules to the hosts that need them, and then set the alias local_network in cluster.fw to one member's address"
+                        "%s, list the members and administrators individually in the IP set 'management', including your own address, limit network-wide rules to the hosts that need them, and then set the alias local_network in cluster.fw to one member's address"
                                 .formatted(
                                         path == Path.UNFILTERED
                                                 ? "if the guests share the node's network"

@@ -45,7 +45,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     private static final Remedy LISTEN_IP = Remedy.refused(
             "an administrator must choose the API's listen address: changing it requires a restart, and clients and members may depend on it",
             "if the address is intended, as behind a reverse proxy, list it in the policy: pveproxy: { addresses: [ADDRESS] }",
-            "otherwise, set or remove LISTEN_IP in /etc/default/pveproxy",
+            "otherwise, set or remove LISTEN_IP in /etc/default/pveproxy, over SSH; the administrators and all members must be able to reach that address",
             "make sure that the user www-data can read that file",
             "then restart pveproxy (without quorum, the API is down for 93 seconds): systemctl restart pveproxy");
 

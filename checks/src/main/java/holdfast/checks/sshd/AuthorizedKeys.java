@@ -531,7 +531,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 ? refused(
                         "a weak key may still be needed until it has been replaced",
                         "have the key's owner generate a new key: ssh-keygen -t ed25519",
-                        "replace the weak key with the new one, and add the new one to sshd.authorized_keys in the policy")
+                        "add the new key next to the weak one, and to sshd.authorized_keys in the policy",
+                        "remove the weak key once a login with the new one works")
                 : refused(
                         "holdfast cannot determine which of these keys are legitimate",
                         "list the legitimate keys in the policy: sshd: { authorized_keys: [%s] }"

@@ -33,9 +33,10 @@ final class DropInFix {
     static Optional<Remedy> refusal(Sshd facts, String path, List<Cause> failing) {
         ConfigLines written = facts.written();
         if (facts.otherServer().isPresent()) {
-            return Optional.of(Remedy.refused(
-                    facts.otherServer().get(),
-                    "stop the second SSH server, or apply the same settings to it manually"));
+            return Optional.of(
+                    Remedy.refused(
+                            facts.otherServer().get(),
+                            "stop the second SSH server once a login through the first one works, or apply the same settings to it manually"));
         }
         if (!written.main().equals(MAIN)) {
             return Optional.of(Remedy.refused(

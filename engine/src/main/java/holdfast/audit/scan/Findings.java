@@ -18,6 +18,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.Waiver;
+import holdfast.remote.remedy.Lockout;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.session.TimeFactor;
 import java.time.Clock;
@@ -145,7 +146,10 @@ final class Findings {
                 interner.intern(Clean.line(fail.expected(), 400)),
                 Clean.line(fail.actual(), 400),
                 evidence(fail.evidence()),
-                fail.advice().stream().map(Clean::block).map(interner::intern).toList(),
+                Lockout.cautioned(key.check().definition().tags(), fail.advice()).stream()
+                        .map(Clean::block)
+                        .map(interner::intern)
+                        .toList(),
                 Finding.RenderedFile.of(fail.snippets().stream()
                                 .map(file -> new Finding.RenderedFile(
                                         file.path(), templates.render(file.template(), file.model())))

@@ -1,6 +1,9 @@
 package holdfast.remote.remedy;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Which changes can keep an administrator from logging in. This decides a warning, and never whether a fix is guarded. */
 public final class Lockout {
@@ -22,7 +25,18 @@ public final class Lockout {
             Pattern.compile("if systemctl is-active --quiet (systemd-(?:journald|journal-upload|timesyncd)\\.service); "
                     + "then systemctl reset-failed \\1 && systemctl restart \\1(?: && journalctl --flush)?; fi");
 
+    /** Manual steps have no rollback. A multiplexed connection would reuse the old login and verify nothing. */
+    public static final String KEEP_SESSION =
+            "keep a root session open during these steps, and revert them there unless a new login can still become root: ssh -o ControlPath=none USER@NODE";
+
     private Lockout() {}
+
+    /** Puts the precaution before the manual steps of a check that is about logins. */
+    public static List<String> cautioned(Collection<String> tags, List<String> advice) {
+        return advice.isEmpty() || Stream.of("sshd", "pam", "sudo").noneMatch(tags::contains)
+                ? advice
+                : Stream.concat(Stream.of(KEEP_SESSION), advice.stream()).toList();
+    }
 
     public static boolean isPossible(Change change) {
         return switch (change) {

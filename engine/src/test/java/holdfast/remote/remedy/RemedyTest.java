@@ -33,6 +33,14 @@ final class RemedyTest {
     }
 
     @Test
+    void adviceAboutLoginsStartsWithThePrecaution() {
+        assertThat(Lockout.cautioned(List.of("cis", "sshd"), List.of("edit")))
+                .containsExactly(Lockout.KEEP_SESSION, "edit");
+        assertThat(Lockout.cautioned(List.of("time"), List.of("edit"))).containsExactly("edit");
+        assertThat(Lockout.cautioned(List.of("sshd"), List.of())).isEmpty();
+    }
+
+    @Test
     void commandsAreChainedInFixOrder() {
         assertThat(Remedy.steps(RELOAD, run("a || b"), VALID, FILE).advice())
                 .containsExactly("x -t && { a || b; } && systemctl reload x");

@@ -125,7 +125,7 @@
   why: A service account needs no interactive login.
   require:
     - {accounts: users, where: {system: true, login_shell: true, name: {not_equals: root}}, exists: false}
-  advice: set the shell to /usr/sbin/nologin with usermod -s, unless the service needs one
+  advice: set the shell to /usr/sbin/nologin with usermod -s, unless a service or an SSH login needs one
 
 - id: cis.service-passwords
   title: Accounts without a shell have no usable password
@@ -308,7 +308,7 @@
   why: The account may be usable without a password.
   require:
     - {accounts: users, where: {password: empty}, exists: false}
-  advice: lock the password with passwd -l
+  advice: set a password if the account is used to log in or for sudo; otherwise lock the password with passwd -l
 
 - id: cis.primary-groups
   title: The primary group of every account exists

@@ -55,7 +55,7 @@
       - {package: pve-firewall, installed: true}
   require:
     - {unit: nftables.service, active: false, enabled: false}
-  advice: &second-advice move its rules to the Proxmox VE firewall and its NAT rules for guests to /etc/network/interfaces, then disable the service
+  advice: &second-advice first add the admin networks, the members and your own address to the IP set 'management'; then copy the service's rules to the Proxmox VE firewall and its NAT rules for guests to /etc/network/interfaces; then disable the service without deleting its rules, and keep your session open until a new login works
 
 - id: cis.firewall-ufw
   title: ufw does not manage the rules

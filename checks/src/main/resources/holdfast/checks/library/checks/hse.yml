@@ -108,7 +108,7 @@
       matches: {pattern: '"nftables":"?1', meaning: the option nftables}
       not_matches: {pattern: '"enable":"?0', meaning: a disabled host firewall}
     - {unit: proxmox-firewall.service, active: true}
-  advice: switch the node to the nftables firewall, add rules for the forwarded traffic that you need, and then set the datacenter's forward policy to DROP
+  advice: first add the admin networks, the members and your own address to the IP set 'management'; switch the node to the nftables firewall, add rules for the forwarded traffic that you need, and then set the datacenter's forward policy to DROP; keep your session open until a new login works
 
 - id: hse.osd-encryption
   title: Ceph's OSDs are encrypted

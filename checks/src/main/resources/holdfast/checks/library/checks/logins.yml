@@ -44,7 +44,7 @@
         - {sshd: AllowGroups, not_matches: *everyone}
         - {sshd: DenyUsers, not_equals: ""}
         - {sshd: DenyGroups, not_equals: ""}
-  advice: set AllowUsers or AllowGroups; include root from the cluster members, the break-glass users and the account that holdfast uses
+  advice: set AllowUsers or AllowGroups; include root from the cluster members, every administrator, the break-glass users and the account that holdfast uses
 
 - id: cis.sshd-banner
   title: SSH shows a banner before the login

@@ -494,4 +494,4 @@
       - {package: pve-firewall, installed: true}
   require:
     - {unit: [ufw.service, firewalld.service, nftables.service, netfilter-persistent.service], active: false, enabled: false}
-  advice: move its rules to the Proxmox VE firewall and its NAT rules for guests to /etc/network/interfaces, then disable the service
+  advice: first add the admin networks, the members and your own address to the IP set 'management'; then copy the service's rules to the Proxmox VE firewall and its NAT rules for guests to /etc/network/interfaces; then disable the service without deleting its rules, and keep your session open until a new login works
