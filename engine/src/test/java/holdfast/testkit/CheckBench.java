@@ -267,6 +267,7 @@ public final class CheckBench {
                     case Change.Precondition precondition -> "/";
                     case Change.Rescue rescue -> "/";
                     case Change.SideEffect effect -> "/";
+                    case Change.Verify verify -> "/";
                     case Change.Gain gain -> "/";
                 };
                 assertThat(path).startsWith("/").doesNotContain("..").doesNotContain("/etc/pve/local");

@@ -1,6 +1,8 @@
 package holdfast.checks.firewall;
 
 import holdfast.model.netfilter.ProxmoxChains;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
@@ -43,6 +45,10 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
     private static final String UNHOOK =
             "; for t in iptables ip6tables; do for c in INPUT OUTPUT FORWARD; do while $t -D $c -j PVEFW-$c 2>/dev/null; do :; done; done; done";
 
+    /** The checks do not examine every rule that a fix adds, and can pass before a daemon has read the files. */
+    static final Change.Verify LOADED =
+            new Change.Verify(Perl.command(Enabled.DAEMON + ScriptFile.beside(Activation.class, "loaded.pl")));
+
     /** As {@link #activated}, for a firewall that filters already. */
     Remedy.Steps reloaded(List<Change> edits) throws Refusal {
         return activated(edits, new Traffic(List.of(), false, false, List.of(), new TreeMap<>()));
@@ -50,10 +56,10 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
 
     /** Completes the edits with the steps that validate, load and reverse them. */
     Remedy.Steps activated(List<Change> edits, Traffic traffic) throws Refusal {
+        refuseRejectedFiles();
         List<Change> changes = new ArrayList<>(edits);
         List<Change> starts = new ArrayList<>();
         services(starts);
-        // Restoring the files would not unload these rules again, so the step that loads them must do that.
         boolean unloaded = starts.isEmpty() && facts.isClusterEnabled() && !facts.isHostDisabled() && !loaded();
         if (!changes.isEmpty()) {
             changes.add(COMPILES);
@@ -66,10 +72,12 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
         if (changes.isEmpty()) {
             throw new Refusal(
                     "the configuration meets the policy and the services are running, but the rules loaded in the kernel do not match",
-                    "find out why the rules are not loaded: journalctl -u pve-firewall -n 50");
+                    "find out why the rules are not loaded: journalctl -u %s -n 50"
+                            .formatted(facts.usesNftables() ? "proxmox-firewall" : "pve-firewall"));
         }
+        changes.add(LOADED);
         boolean hooked = facts.ipv4().matches(ProxmoxChains::hooked);
-        if (!facts.usesNftables() && !hooked && !traffic.settings().isEmpty()) {
+        if (!facts.usesNftables() && !hooked && !unloaded && !traffic.settings().isEmpty()) {
             // Added first so that it is undone last, after the daemon has stopped.
             changes.addFirst(KernelSettings.restored(
                     traffic,
@@ -82,6 +90,21 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
                 .anyMatch(change ->
                         change instanceof Change.EditFile edit && edit.path().equals(EnableFirewall.CLUSTER_FILE));
         return clusterWide ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps;
+    }
+
+    /** The daemon also rejects the timestamp of a trial, but the fix replaces that. */
+    private void refuseRejectedFiles() throws Refusal {
+        if (facts.rejection().isPresent() && facts.enable() <= 1) {
+            throw new Refusal(
+                    "proxmox-firewall rejects its configuration: "
+                            + facts.rejection().get(),
+                    "do not restart proxmox-firewall or the node, because no rules would be loaded afterward",
+                    "keep this session open, and make sure that the IP set 'management' has the admin networks, the members and your own address: the correction activates all pending edits",
+                    "correct the files in /etc/pve/firewall or the node's host.fw; if the error names no cause, look for a rule with a deleted security group, and for protection_synflood",
+                    "verify that a new login works, and that the error no longer repeats: "
+                            + (facts.proxmoxFirewall().equals("active") ? "" : "systemctl start proxmox-firewall; ")
+                            + "journalctl -u proxmox-firewall -f");
+        }
     }
 
     /** If the rules break quorum, the files in /etc/pve cannot be restored. The rules must then be unloaded instead. */
@@ -119,6 +142,11 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
         String undo = masked
                 ? "systemctl disable --now %1$s; systemctl mask%2$s %1$s".formatted(unit, runtime)
                 : file.startsWith("enabled") ? "systemctl stop " + unit : "systemctl disable --now " + unit;
+        if (unit.equals("proxmox-firewall") && loaded()) {
+            // The daemon had died and left its rules, which a regular stop would remove. It first loads the restored
+            // files.
+            undo = "sleep 8; systemctl kill -s KILL %s; %s".formatted(unit, undo);
+        }
         changes.add(new Change.Run(
                 (masked ? "systemctl unmask%s %s && ".formatted(runtime, unit) : "") + "systemctl enable --now " + unit,
                 "start %s and enable it at boot".formatted(unit),
@@ -129,19 +157,19 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
 
     boolean loaded() {
         if (facts.usesNftables()) {
-            return facts.nftables().matches(ProxmoxChains::hooked);
+            return facts.nftables().matches(ProxmoxChains::hostChain);
         }
         return Stream.concat(Stream.of(facts.ipv4()), facts.ipv6().stream())
                 .allMatch(reading -> reading.matches(kernel -> kernel.hooked() && kernel.hostChain()));
     }
 
-    /** For a service that runs but has not loaded its rules. Stopping the service unloads them again. */
+    /** For a service that runs but has not loaded its rules. A rollback starts each unit that an undo names and that was running, unless it had to stop the unit for lack of quorum. */
     private Change reload() {
         return facts.usesNftables()
                 ? new Change.Run(
-                                "nft list chain inet proxmox-firewall input >/dev/null 2>&1 || systemctl restart proxmox-firewall",
+                                "nft list chain inet proxmox-firewall cluster-in 2>&1 | grep -qE 'accept|drop|reject' || systemctl restart proxmox-firewall",
                                 "restart proxmox-firewall to load its rules",
-                                "systemctl stop proxmox-firewall",
+                                "systemctl reset-failed proxmox-firewall",
                                 List.of(),
                                 Duration.ofSeconds(60))
                         .manual("systemctl restart proxmox-firewall")
@@ -150,7 +178,7 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
                         loaded() { "$1" -t filter | grep -qx -e '-A PVEFW-INPUT -j PVEFW-HOST-IN'; }
                         { loaded iptables-save && loaded ip6tables-save; } || systemctl reload-or-restart pve-firewall""",
                                 "reload pve-firewall to load its rules",
-                                "systemctl stop pve-firewall",
+                                "systemctl reset-failed pve-firewall",
                                 List.of(),
                                 Duration.ofSeconds(60))
                         .manual("systemctl reload-or-restart pve-firewall");

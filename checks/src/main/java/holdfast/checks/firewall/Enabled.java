@@ -9,6 +9,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.netfilter.KernelRules;
 import holdfast.model.netfilter.ProxmoxChains;
@@ -66,6 +67,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
      * @param ipv6 the ip6tables rules; empty if the node has no reachable IPv6 address
      * @param hasProxmoxFirewall whether proxmox-firewall is installed: without it, pve-firewall ignores {@code nftables: 1}
      * @param nftables the table inet proxmox-firewall
+     * @param rejection the error of proxmox-firewall for the present files, which then do not describe the kernel
      * @param now the node's time, which determines when a trial ends
      * @param environment needed only for the fix, so the check can fail without it
      * @param traffic likewise
@@ -81,6 +83,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             Optional<Reading<ProxmoxChains>> ipv6,
             boolean hasProxmoxFirewall,
             Reading<ProxmoxChains> nftables,
+            Optional<String> rejection,
             Instant now,
             Reading<NetworkEnvironment> environment,
             Reading<Traffic> traffic,
@@ -105,6 +108,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     ipv6,
                     hasProxmoxFirewall,
                     nftables,
+                    rejection,
                     now,
                     environment,
                     traffic,
@@ -156,14 +160,17 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         }
     }
 
+    static final String DAEMON = ScriptFile.beside(Enabled.class, "daemon.pl");
+
     private static final Probe<Facts> STATE = Probe.both(
             Probe.both(
                     Probe.any(
                             "firewall.state",
                             Perl.command(ClusterFiles.COMMON
                                     + SourceReader.code(SourceReader.DATACENTER)
+                                    + DAEMON
                                     + ScriptFile.beside(Enabled.class, "state.pl")),
-                            Duration.ofSeconds(10),
+                            Duration.ofSeconds(20),
                             output -> output.ok()
                                     ? Reading.known(Sections.withClocks(output))
                                     : Reading.unknown("%s", output.errorMessage())),
@@ -221,6 +228,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                                 () -> new IllegalArgumentException("the output of the firewall probe is incomplete"))
                         .ok(),
                 nftables(sections, rules),
+                sections.section("rejection")
+                        .map(error -> Clean.line(error.text().strip(), 300)),
                 Instant.ofEpochSecond(sections.section("now")
                         .map(section -> Long.parseLong(section.text().strip()))
                         .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"))),
@@ -255,10 +264,12 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     .exempting("firewall.enabled", List.of(false));
         }
         List<String> evidence = evidence(facts);
-        return disabled(facts, evidence)
+        Optional<Verdict> fault = disabled(facts, evidence)
                 .or(() -> Stream.concat(
                                 notLoaded(facts, evidence).stream(), inputPolicy(facts, policy, evidence).stream())
-                        .reduce(FaultId::withFurther))
+                        .reduce(FaultId::withFurther));
+        return Stream.concat(rejected(facts, evidence).stream(), fault.stream())
+                .reduce(FaultId::withFurther)
                 .map(verdict -> verdict instanceof Verdict.Fail fail
                         ? FaultId.addTo(fail, ids(facts)).remedy(EnableFirewall.remedy(facts, policy))
                         : verdict)
@@ -273,6 +284,20 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                         .evidence(
                                 "the chains of Proxmox VE are loaded",
                                 facts.usesNftables() ? "nft list ruleset" : "iptables-save"));
+    }
+
+    private static Optional<Verdict> rejected(Facts facts, List<String> evidence) {
+        return facts.rejection()
+                .map(error -> fail(
+                                "proxmox-firewall rejects its configuration, so %s: %s",
+                                facts.nftables().matches(chains -> !chains.hostChain())
+                                        ? "no rules are loaded"
+                                        : "edits have no effect and a restart or reboot removes all rules",
+                                error)
+                        .comparedOn("configuration-rejected")
+                        .expected("no error in journalctl -u proxmox-firewall")
+                        .actual(error)
+                        .evidence(evidence));
     }
 
     private static Optional<Verdict> unrecognized(Facts facts) {
@@ -339,7 +364,15 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     private static Optional<Verdict> notLoaded(Facts facts, List<String> evidence) {
         if (facts.usesNftables()) {
             if (!facts.proxmoxFirewall().equals("active")) {
-                return Optional.of(stopped("proxmox-firewall", facts.proxmoxFirewall(), evidence));
+                return Optional.of(stopped("proxmox-firewall", facts.proxmoxFirewall(), facts.nftables(), evidence));
+            }
+            if (facts.nftables().matches(table -> table.hooked() && !table.hostChain())) {
+                return Optional.of(
+                        fail("the firewall is enabled, but its nftables rules are not loaded (cluster-in is empty)")
+                                .comparedOn("rules-not-loaded", "nftables")
+                                .expected("rules in the chain cluster-in")
+                                .actual("missing")
+                                .evidence(evidence));
             }
             return switch (facts.nftables()) {
                 case Reading.Unknown<ProxmoxChains>(var why) ->
@@ -358,7 +391,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             };
         }
         if (!facts.pveFirewall().equals("active")) {
-            return Optional.of(stopped("pve-firewall", facts.pveFirewall(), evidence));
+            return Optional.of(stopped("pve-firewall", facts.pveFirewall(), facts.ipv4(), evidence));
         }
         return Stream.concat(
                         family("IPv4", facts.ipv4(), evidence).stream(),
@@ -366,10 +399,14 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 .reduce(FaultId::withFurther);
     }
 
-    private static Verdict stopped(String unit, String state, List<String> evidence) {
+    private static Verdict stopped(String unit, String state, Reading<ProxmoxChains> kernel, List<String> evidence) {
         return fail(
-                        "the firewall is enabled, but %s is %s, so no rules are active",
-                        unit, state.isEmpty() ? "missing" : state)
+                        "the firewall is enabled, but %s is %s, so %s",
+                        unit,
+                        state.isEmpty() ? "missing" : state,
+                        kernel.matches(chains -> !chains.hooked() || !chains.hostChain())
+                                ? "no rules are active"
+                                : "its rules are no longer updated")
                 .comparedOn("service-inactive", unit)
                 .expected(unit + " active")
                 .actual(state)
@@ -410,7 +447,9 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     }
 
     private static Verdict open(String family, String rule, List<String> evidence) {
-        return fail("a firewall rule opens every port to any address (%s): %s", family, rule)
+        return fail(
+                        "a firewall rule opens every port to any address (%s): %s",
+                        family, rule.equals("accept") ? "IN ACCEPT in host.fw or cluster.fw" : rule)
                 .comparedOn("accept-all-rule", family, rule)
                 .expected("rules that specify a source or a port")
                 .actual(rule)

@@ -260,7 +260,7 @@ final class EnabledTest {
     @Test
     void stoppedServiceFails() {
         pveFirewall = "inactive";
-        node().fails("the firewall is enabled, but pve-firewall is inactive, so no rules are active")
+        node().fails("the firewall is enabled, but pve-firewall is inactive, so its rules are no longer updated")
                 .advising("systemctl enable --now pve-firewall");
     }
 
@@ -441,6 +441,26 @@ final class EnabledTest {
     }
 
     @Test
+    void rejectedConfigurationFailsAndRefusesTheFix() {
+        host("nftables: 1");
+        loadNftables("input {'jump': {'target': 'cluster-in'}}", "cluster-in {'drop': null}");
+        backEnd += section("rejection", "invalid section");
+        node().fails("a restart or reboot removes all rules: invalid section").advising("do not restart");
+        loadNftables("input {'jump': {'target': 'cluster-in'}}");
+        node().fails("no rules are loaded: invalid section").advising("journalctl -u proxmox-firewall");
+    }
+
+    @Test
+    void fixedChainsAloneAreNotLoadedRules() {
+        host("nftables: 1");
+        loadNftables("input {'jump': {'target': 'cluster-in'}}");
+        node().fails("cluster-in is empty").fixedBy(steps -> {
+            assertThat(steps.changes()).contains(Activation.LOADED);
+            assertThat(descriptions(steps)).noneMatch(step -> step.contains("systemctl stop"));
+        });
+    }
+
+    @Test
     void nftablesWithoutTableFails() {
         host("nftables: 1");
         node().fails("the firewall is enabled, but the nftables table inet proxmox-firewall is not loaded");
@@ -547,7 +567,9 @@ final class EnabledTest {
                 .filter(change -> !(change instanceof Change.EditFile edit
                         && edit.edit() instanceof FirewallEdit.AddRules added
                         && added.rules().stream().allMatch(rule -> rule.startsWith("IN Ping"))))
-                .filter(change -> !(change instanceof Change.Rescue || change instanceof Change.Precondition))
+                .filter(change -> !(change instanceof Change.Rescue
+                        || change instanceof Change.Verify
+                        || change instanceof Change.Precondition))
                 .map(change -> switch (change) {
                     case Change.EditFile edit ->
                         (edit.live() ? "live " : "") + edit.path().replaceFirst(".*/", "") + ": "
@@ -558,6 +580,7 @@ final class EnabledTest {
                     case Change.Reload reload -> "reload " + reload.command();
                     case Change.Precondition precondition -> "only if " + precondition.command();
                     case Change.Rescue rescue -> "rescue " + rescue.command();
+                    case Change.Verify verify -> "verify";
                     case Change.Gain gain -> "gain " + gain.access();
                     case Change.SideEffect effect -> "effect " + effect.purpose();
                 })
@@ -832,7 +855,7 @@ final class EnabledTest {
                 .hasSize(2)
                 .last()
                 .asString()
-                .endsWith("reload-or-restart pve-firewall / systemctl stop pve-firewall"));
+                .endsWith("reload-or-restart pve-firewall / systemctl reset-failed pve-firewall"));
     }
 
     @Test
@@ -1148,7 +1171,9 @@ final class EnabledTest {
         Remedy.Steps steps = planned();
         assertThat(Queries.run(Queries.query(steps, "has no rule").command(), root))
                 .containsExactly("guest 100");
-        assertThat(Queries.run(Perl.command(GuestTraffic.GUESTS), root)).containsExactly("guest 100", "guest 101");
+        assertThat(Queries.run(Perl.command(GuestTraffic.GUESTS), root))
+                .map(line -> line.split(" \\(", 2)[0])
+                .containsExactly("guest 100", "guest 101");
     }
 
     @ParameterizedTest

@@ -137,6 +137,7 @@ final class RemediesOnRealNodesTest {
                     case Change.Validate validate -> node.sh(validate.command());
                     case Change.Run run -> node.sh(run.command());
                     case Change.Reload reload -> node.sh(reload.command());
+                    case Change.Verify verify -> {}
                     case Change.Gain gain -> {}
                     case Change.SideEffect effect ->
                         throw new AssertionError("no check here has side effects: " + effect);

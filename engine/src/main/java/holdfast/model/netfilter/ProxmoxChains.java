@@ -99,7 +99,8 @@ public record ProxmoxChains(
         return new ProxmoxChains(
                 !hooks.isEmpty(),
                 List.of(),
-                !hooks.isEmpty(),
+                !hooks.isEmpty()
+                        && !rules(rulesets.getFirst(), NFT + "cluster-in").isEmpty(),
                 all(rulesets, false, open),
                 rules(rulesets.getFirst(), NFT + "cluster-in").reversed().stream()
                         .findFirst()

@@ -11,6 +11,7 @@ import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Target;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Change;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import java.time.Duration;
@@ -198,10 +199,13 @@ final class ChangeVerifier {
     private Map<String, String> stillFailing(Attempt attempt, List<PlannedCheck> checks)
             throws StepFailedException, InterruptedException {
         Map<String, Reading<Source>> sources = new ConcurrentHashMap<>();
+        Map<String, String> inactive = new ConcurrentHashMap<>();
         Attempt.checkInterrupted();
         Map<String, Optional<String>> problems = onEach(attempt.plan.verifiedOn(), assignment -> {
             String name = assignment.target().name();
             try (RootSession session = logins.open(assignment.target(), attempt.connectDeadline)) {
+                // First, so that the checks and the next login see the effect.
+                inactive.putAll(inactive(session, name, checks));
                 sources.put(name, tryRead(session, checks, assignment.policy()));
                 return Optional.empty();
             } catch (NodeException e) {
@@ -218,16 +222,43 @@ final class ChangeVerifier {
                 return Map.of(UNREAD, "%s could not be read: %s".formatted(source.getKey(), why));
             }
         }
-        Map<String, String> failing = new LinkedHashMap<>();
+        Map<String, String> failing = new LinkedHashMap<>(inactive);
         for (Check<?> check :
                 checks.stream().map(PlannedCheck::check).distinct().toList()) {
             Optional<String> problem = switch (check) {
                 case Check.OfNode<?> ofNode -> onEachNode(ofNode, attempt.plan.verifiedOn(), sources);
                 case Check.OfCluster<?> ofCluster -> onAll(ofCluster, attempt.plan.verifiedOn(), sources);
             };
-            problem.ifPresent(text -> failing.put(check.id(), text));
+            problem.ifPresent(text -> failing.putIfAbsent(check.id(), text));
         }
         return failing;
+    }
+
+    /** Runs each {@link Change.Verify} once, and returns the errors by check id. */
+    private static Map<String, String> inactive(RootSession session, String node, List<PlannedCheck> checks) {
+        Map<Change.Verify, Optional<String>> results = new LinkedHashMap<>();
+        Map<String, String> errors = new LinkedHashMap<>();
+        for (PlannedCheck planned : checks) {
+            for (Change change : planned.changes()) {
+                if (change instanceof Change.Verify verify) {
+                    results.computeIfAbsent(verify, any -> error(session, verify))
+                            .ifPresent(error -> errors.put(
+                                    planned.check().id(),
+                                    "the change is not active on %s: %s".formatted(node, Clean.line(error, 500))));
+                }
+            }
+        }
+        return errors;
+    }
+
+    private static Optional<String> error(RootSession session, Change.Verify verify) {
+        try {
+            RootSession.ScriptResult result =
+                    session.query("(" + verify.command() + "\n) 2>&1\n", Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT);
+            return result.ok() ? Optional.empty() : Optional.of(result.output().strip());
+        } catch (NodeException e) {
+            return Optional.of(e.why());
+        }
     }
 
     private Reading<Source> tryRead(RootSession session, List<PlannedCheck> checks, Policy policy) {

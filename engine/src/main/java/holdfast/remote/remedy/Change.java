@@ -92,6 +92,12 @@ public sealed interface Change {
         }
     }
 
+    /**
+     * A read-only command that must exit with 0 on every affected node before the fix is confirmed; otherwise its output
+     * is the error message. It is repeated while the change settles.
+     */
+    record Verify(String command) implements Change {}
+
     /** Names an access that the other changes give. Nothing is run for it, and the plan's summary shows it. */
     record Gain(String access) implements Change {
 

@@ -115,6 +115,7 @@ public sealed interface Remedy {
                         case Change.Precondition precondition -> "";
                         case Change.Rescue rescue -> "";
                         case Change.SideEffect effect -> "";
+                        case Change.Verify verify -> "";
                         case Change.Gain gain -> "";
                     })
                     .filter(command -> !command.isEmpty());

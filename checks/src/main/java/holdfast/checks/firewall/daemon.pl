@@ -1,0 +1,51 @@
+# Observes proxmox-firewall, which loads its files every five seconds and reports errors only in the journal. The program
+# itself is never run: before version 1.1.0 it ignores its arguments and starts a second daemon. Requires sections.pl.
+sub uses_nftables {
+    my @values = needed("/etc/pve/local/host.fw") =~ /^[ \t]*nftables:[ \t]*(\d+)/mgi;
+    return @values && $values[-1] == 1 && -x "/usr/libexec/proxmox/proxmox-firewall";
+}
+# The time and text of the unit's last matching message after a time.
+sub logged {
+    my ($unit, $since, $pattern) = @_;
+    my ($text, $status) = output(qw(journalctl -q -a -b -o short-unix -u), $unit, "--since", "@" . int $since);
+    give_up("the journal of $unit could not be read: $text") if $status;
+    my @found;
+    while ($text =~ /^([\d.]+) \S+ \S+ $pattern/mg) { @found = ($1, $2) if $1 > $since }
+    return @found;
+}
+sub update_error { my ($since) = @_; return logged("proxmox-firewall", $since, qr/.*?error updating firewall rules: (.+)/) }
+# Each successful update replaces these rules, which gives them new handles. Nothing if the chain does not exist.
+sub handles {
+    my ($text, $status) = output(qw(nft -a list chain inet proxmox-firewall cluster-in));
+    return $status ? undef : join " ", $text =~ /[^{] # handle (\d+)$/mg;
+}
+# Waits for the next update. Returns its error, "" if it loaded the rules, or nothing if there was no update.
+sub next_update {
+    my ($since) = @_;
+    my ($before, $until) = (handles() // "", time + 8);
+    while (time < $until) {
+        sleep 1;
+        my (undef, $error) = update_error($since);
+        return $error if defined $error;
+        my $after = handles();
+        return "" if $after && $after ne $before;
+    }
+    return;
+}
+sub last_edit {
+    my @files = ("/etc/pve/local/host.fw");
+    for my $directory ("/etc/pve/firewall", "/etc/pve/sdn/firewall") {
+        opendir(my $all, $directory) or next;
+        push @files, map { "$directory/$_" } grep { /\.fw$/ } readdir $all;
+    }
+    return (sort { $b <=> $a } map { (stat)[9] // 0 } @files)[0];
+}
+# The daemon's error for the present files, or "". Waits only after a recent error or edit.
+sub rejection {
+    my ($unit) = output(qw(systemctl show --timestamp=unix -p ActiveState -p ActiveExitTimestamp proxmox-firewall));
+    my ($stopped) = $unit =~ /^ActiveState=active$/m ? () : $unit =~ /=\@(\d+)/;
+    my ($at, $error) = update_error($stopped ? $stopped - 7 : time - 60);
+    return $at && $at > last_edit() + 1 ? $error : "" if $stopped;
+    return "" if !$at && abs(time - last_edit()) > 6;
+    return next_update($at // time - 60) // (defined handles() ? $error : "") // "";
+}
