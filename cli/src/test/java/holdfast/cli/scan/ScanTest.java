@@ -249,6 +249,14 @@ final class ScanTest {
         }
     }
 
+    @Test
+    void manualStepsForSshIncludeANewLogin() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            cluster.node(1).file("/etc/ssh/sshd_config.d/00-a.conf", "PermitRootLogin yes\n");
+            assertThat(report(cluster, "--checks", "sshd.root-login").out()).contains("ControlPath=none");
+        }
+    }
+
     // ------------------------------------------------------------------ connection faults
 
     @Test

@@ -110,7 +110,7 @@ public final class DataCheck {
                 .forEach(warning -> text.append("After the fix, ")
                         .append(Clean.line(warning))
                         .append(".\n\n"));
-        Lockout.cautioned(header.definition().tags(), defaults.advice())
+        Lockout.cautioned(header.definition().id(), header.definition().tags(), defaults.advice())
                 .forEach(step -> text.append(Clean.block(step)).append("\n\n"));
         if (source.get("fix").isEmpty()) {
             return text.append("The check has no automatic fix.\n").toString();

@@ -146,7 +146,7 @@ final class Findings {
                 interner.intern(Clean.line(fail.expected(), 400)),
                 Clean.line(fail.actual(), 400),
                 evidence(fail.evidence()),
-                Lockout.cautioned(key.check().definition().tags(), fail.advice()).stream()
+                Lockout.cautioned(key.check().id(), key.check().definition().tags(), fail.advice()).stream()
                         .map(Clean::block)
                         .map(interner::intern)
                         .toList(),

@@ -32,8 +32,10 @@ public final class Lockout {
     private Lockout() {}
 
     /** Puts the precaution before the manual steps of a check that is about logins. */
-    public static List<String> cautioned(Collection<String> tags, List<String> advice) {
-        return advice.isEmpty() || Stream.of("sshd", "pam", "sudo").noneMatch(tags::contains)
+    public static List<String> cautioned(String check, Collection<String> tags, List<String> advice) {
+        return advice.isEmpty()
+                        || Stream.of("sshd", "pam", "sudo")
+                                .noneMatch(tag -> tags.contains(tag) || check.startsWith(tag + "."))
                 ? advice
                 : Stream.concat(Stream.of(KEEP_SESSION), advice.stream()).toList();
     }

@@ -34,10 +34,10 @@ final class RemedyTest {
 
     @Test
     void adviceAboutLoginsStartsWithThePrecaution() {
-        assertThat(Lockout.cautioned(List.of("cis", "sshd"), List.of("edit")))
+        assertThat(Lockout.cautioned("cis.x", List.of("cis", "sshd"), List.of("edit")))
                 .containsExactly(Lockout.KEEP_SESSION, "edit");
-        assertThat(Lockout.cautioned(List.of("time"), List.of("edit"))).containsExactly("edit");
-        assertThat(Lockout.cautioned(List.of("sshd"), List.of())).isEmpty();
+        assertThat(Lockout.cautioned("cis.x", List.of("time"), List.of("edit"))).containsExactly("edit");
+        assertThat(Lockout.cautioned("cis.x", List.of("sshd"), List.of())).isEmpty();
     }
 
     @Test
