@@ -11,55 +11,21 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
-import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import holdfast.checks.firewall.Obstacles.Harm;
-import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.IncomingPaths;
 import holdfast.model.netfilter.KernelRules;
-import holdfast.model.netfilter.ListeningSocket;
-import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
-import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.netfilter.Reachability;
 import holdfast.model.netfilter.Transport;
-import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
-import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.MemberAddresses;
-import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Checks that the firewall admits the required clients, including one that was added after it was enabled. */
@@ -85,16 +51,23 @@ public final class AdminNetworks implements Check.OfNode<Exposure.Facts> {
     public Verdict evaluate(Exposure.Facts facts, Policy policy) {
         if (!policy.firewall().enabled()
                 || (policy.firewall().adminNetworks().isEmpty()
-                        && policy.sshd().exceptions().sources().isEmpty() && policy.firewall().privateServices().isEmpty()
+                        && policy.sshd().exceptions().sources().isEmpty()
+                        && policy.firewall().privateServices().isEmpty()
                         && facts.firewall()
                                 .environment()
                                 .matches(known -> known.clusterNetworks().isEmpty()))) {
             return notConfigured("the policy lists no firewall.admin_networks, or does not require the firewall");
         }
         Enabled.Facts firewall = facts.firewall();
+        if (firewall.rejection().isPresent()) {
+            return unknown(
+                    "proxmox-firewall rejects its configuration: %s",
+                    firewall.rejection().get());
+        }
         Reading<Verdict> verdict = facts.filter()
                 .then(filter -> RequiredAccess.of(firewall, policy)
-                        .then(access -> access.membership().members().map(members -> evaluate(firewall, filter, access))));
+                        .then(access ->
+                                access.membership().members().map(members -> evaluate(firewall, filter, access))));
         return switch (verdict) {
             case Reading.Known<Verdict>(var known) -> known;
             case Reading.Unknown<Verdict>(var why) -> unknown("the firewall's state could not be read: %s", why);
@@ -119,8 +92,10 @@ public final class AdminNetworks implements Check.OfNode<Exposure.Facts> {
                 .forEach(network ->
                         faults.add(fault("blocked-network", network, "%s, which firewall.admin_networks lists")));
         access.openings().stream()
-                .filter(opening -> access.isSsh(opening) ? admission.blocksPartOf(opening.source()) : admission.blocks(opening))
-                .forEach(opening -> faults.add(new FaultMessage(FaultId.of("blocked-service", opening), opening + ", which the policy approves")));
+                .filter(opening ->
+                        access.isSsh(opening) ? admission.blocksPartOf(opening.source()) : admission.blocks(opening))
+                .forEach(opening -> faults.add(new FaultMessage(
+                        FaultId.of("blocked-service", opening), opening + ", which the policy approves")));
         shared.stream()
                 .filter(network -> others.within(List.of(network)).stream().anyMatch(admission::blocksPartOf)
                         || (unread.isPresent() && admission.blocksAllOf(network)))
@@ -151,7 +126,12 @@ public final class AdminNetworks implements Check.OfNode<Exposure.Facts> {
                 : pass("the Proxmox VE firewall blocks no required network or service")
                         .evidence(
                                 "networks",
-                                Stream.of(admins, access.openings().stream().map(Opening::source).toList(), shared)
+                                Stream.of(
+                                                admins,
+                                                access.openings().stream()
+                                                        .map(Opening::source)
+                                                        .toList(),
+                                                shared)
                                         .flatMap(List::stream)
                                         .map(Cidr::shortest)
                                         .distinct()
@@ -160,7 +140,8 @@ public final class AdminNetworks implements Check.OfNode<Exposure.Facts> {
     }
 
     private static FaultMessage fault(String key, Cidr network, String text) {
-        return new FaultMessage(FaultId.of(key, network.shortest()), "SSH from " + text.replace("%s", network.shortest()));
+        return new FaultMessage(
+                FaultId.of(key, network.shortest()), "SSH from " + text.replace("%s", network.shortest()));
     }
 
     private record Admission(Enabled.Facts firewall, ReachModel configured, PacketFilter filter, List<Integer> ports) {
@@ -175,9 +156,13 @@ public final class AdminNetworks implements Check.OfNode<Exposure.Facts> {
                     && !firewall.isHostDisabled()
                     && !(configured.decide(opening) instanceof ReachModel.Decision.Allowed)
                     && filter.sockets().stream()
-                            .filter(socket -> opening.equals(new Opening(socket.transport().word(), socket.port(), opening.source())))
-                            .flatMap(socket -> filter.callers(socket, opening.source().isIpv6()).stream())
-                            .noneMatch(callers -> AddressSet.of(opening.source()).minus(callers.in()).isEmpty());
+                            .filter(socket -> opening.equals(
+                                    new Opening(socket.transport().word(), socket.port(), opening.source())))
+                            .flatMap(socket ->
+                                    filter.callers(socket, opening.source().isIpv6()).stream())
+                            .noneMatch(callers -> AddressSet.of(opening.source())
+                                    .minus(callers.in())
+                                    .isEmpty());
         }
 
         boolean blocksAllOf(Cidr network) {

@@ -3,12 +3,9 @@ package holdfast.checks.firewall;
 import static holdfast.remote.remedy.Remedy.refused;
 
 import holdfast.audit.check.Verdict;
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.firewall.FirewallEdit.AddManagement;
 import holdfast.checks.firewall.FirewallEdit.DisableRules;
 import holdfast.checks.firewall.FirewallEdit.Entry;
@@ -16,44 +13,17 @@ import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
-import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.IncomingPaths;
-import holdfast.model.netfilter.ListeningSocket;
-import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.Observation;
 import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
-import holdfast.model.netfilter.ProxmoxChains;
-import holdfast.model.netfilter.Transport;
-import holdfast.model.policy.InputPolicy;
-import holdfast.model.policy.Policy;
-import holdfast.model.policy.PrivateService;
-import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -86,12 +56,16 @@ final class DisableOpenRules {
             refuseOthers(
                     new ForeignRules(present, obstacles),
                     openPorts.stream()
-                            .filter(port -> port.through().isPresent() || isForeign(port)
-                                    || !(lines.explains(port) || subnet.filter(local -> reaches(local.subnet(), port)).isPresent()))
+                            .filter(port -> port.through().isPresent()
+                                    || isForeign(port)
+                                    || !(lines.explains(port)
+                                            || subnet.filter(local -> reaches(local.subnet(), port))
+                                                    .isPresent()))
                             .toList());
             List<Change> alias = subnet.isEmpty()
                     ? List.of()
-                    : List.of(new Change.EditFile(EnableFirewall.CLUSTER_FILE, subnet.get().restriction(), true));
+                    : List.of(new Change.EditFile(
+                            EnableFirewall.CLUSTER_FILE, subnet.get().restriction(), true));
             if (!obstacles.isEmpty()) {
                 return obstacles.refusal();
             }
@@ -103,12 +77,18 @@ final class DisableOpenRules {
             if (!obstacles.isEmpty()) {
                 return obstacles.refusal();
             }
-            Remedy.Steps steps = described(new Activation(facts, callers).reloaded(changes), facts, callers, lines.rules(), openPorts, subnet);
+            Remedy.Steps steps = described(
+                    new Activation(facts, callers).reloaded(changes), facts, callers, lines.rules(), openPorts, subnet);
             return steps.given(Change.Precondition.keeps(
                     "(%s) && (%s)".formatted(Tunnels.QUERY, Observation.QUERY),
                     "the fix may block clients of " + callers.node(),
                     new WithObserved(
-                            steps, callers, callers.sshClients(), present.reach(facts.configured()), callers.reach(facts.configured()), Tunnels.Routes.of(filter))));
+                            steps,
+                            callers,
+                            callers.sshClients(),
+                            present.reach(facts.configured()),
+                            callers.reach(facts.configured()),
+                            Tunnels.Routes.of(filter))));
         } catch (Refusal refusal) {
             obstacles.add(Harm.EXPOSURE, refusal);
             return obstacles.refusal();
@@ -116,39 +96,64 @@ final class DisableOpenRules {
     }
 
     private static boolean reaches(Cidr network, OpenPort port) {
-        return !port.untrusted().and(AddressSet.of(port.untrusted().isIpv6(), List.of(network))).isEmpty();
+        return !port.untrusted()
+                .and(AddressSet.of(port.untrusted().isIpv6(), List.of(network)))
+                .isEmpty();
     }
 
     private static boolean isForeign(OpenPort port) {
-        return port.rule().filter(rule -> rule.matches("-A (?!PVEFW-|GROUP-).*")).isPresent();
+        return port.rule()
+                .filter(rule -> rule.matches("-A (?!PVEFW-|GROUP-).*"))
+                .isPresent();
     }
 
     /** Adds the ports that no line of the firewall's files opens. */
     private static void refuseOthers(ForeignRules foreign, List<OpenPort> ports) throws Refusal {
-        List<OpenPort> direct = ports.stream().filter(port -> port.through().isEmpty()).toList();
+        List<OpenPort> direct =
+                ports.stream().filter(port -> port.through().isEmpty()).toList();
         foreign.narrow(
-                        "a rule outside cluster.fw and host.fw opens " + Plural.list(direct.stream().map(OpenPort::service).distinct().toList(), 8),
-                        direct.stream().map(port -> port.rule().orElse("see holdfast firewall can")).toList())
+                        "a rule outside cluster.fw and host.fw opens "
+                                + Plural.list(
+                                        direct.stream()
+                                                .map(OpenPort::service)
+                                                .distinct()
+                                                .toList(),
+                                        8),
+                        direct.stream()
+                                .map(port -> port.rule().orElse("see holdfast firewall can"))
+                                .toList())
                 .ifPresent(reason -> direct.stream()
                         .filter(port -> !port.isPublic())
-                        .forEach(port -> reason.approving(port.transport().word(), port.port(), port.untrusted().networks(64))));
+                        .forEach(port -> reason.approving(
+                                port.transport().word(),
+                                port.port(),
+                                port.untrusted().networks(64))));
         for (OpenPort port : ports) {
             if (port.through().isPresent()) {
                 foreign.obstacles()
-                        .add(Harm.EXPOSURE, "a NAT rule redirects port %d to this service, and holdfast does not edit NAT rules".formatted(port.through().get()))
+                        .add(
+                                Harm.EXPOSURE,
+                                "a NAT rule redirects port %d to this service, and holdfast does not edit NAT rules"
+                                        .formatted(port.through().get()))
                         .advising("add a copy of this rule for each of the sources %s, and only then remove it: %s"
-                                .formatted(Cidr.list(foreign.access().essentialClients()), Clean.line(port.rule().orElse("see holdfast firewall can"), 200)));
+                                .formatted(
+                                        Cidr.list(foreign.access().essentialClients()),
+                                        Clean.line(port.rule().orElse("see holdfast firewall can"), 200)));
             }
         }
     }
 
     /** Adds the edits that allow the required clients, and returns the files after them. */
-    private static RequiredAccess keepClients(Enabled.Facts facts, RequiredAccess rest, List<Change> changes, Obstacles obstacles) throws Refusal {
+    private static RequiredAccess keepClients(
+            Enabled.Facts facts, RequiredAccess rest, List<Change> changes, Obstacles obstacles) throws Refusal {
         ReachModel reach = rest.reach(facts.configured());
         List<String> rules = new ArrayList<>(PolicyRules.missing(rest, reach, obstacles));
         rules.addAll(new ServicesInUse(rest, reach, obstacles).sshPortRules());
         if (!rules.isEmpty()) {
-            changes.add(new Change.EditFile(EnableFirewall.hostFile(rest.membership()), new FirewallEdit.AddRules(Kind.HOST, rules, true), true));
+            changes.add(new Change.EditFile(
+                    EnableFirewall.hostFile(rest.membership()),
+                    new FirewallEdit.AddRules(Kind.HOST, rules, true),
+                    true));
         }
         RequiredAccess callers = rest.withFirstRules(rules);
         List<Entry> additions = callers.additions(callers.reach(facts.configured()), obstacles);
@@ -158,37 +163,60 @@ final class DisableOpenRules {
         return callers;
     }
 
-    private static void disable(Enabled.Facts facts, RequiredAccess access, List<Rule> rules, List<Change> changes) throws Refusal {
+    private static void disable(Enabled.Facts facts, RequiredAccess access, List<Rule> rules, List<Change> changes)
+            throws Refusal {
         for (Kind kind : List.of(Kind.CLUSTER, Kind.HOST)) {
-            DisableRules edit = new DisableRules(kind, rules.stream().filter(rule -> rule.file().equals(kind.file)).map(Rule::text).distinct().toList());
+            DisableRules edit = new DisableRules(
+                    kind,
+                    rules.stream()
+                            .filter(rule -> rule.file().equals(kind.file))
+                            .map(Rule::text)
+                            .distinct()
+                            .toList());
             try {
                 edit.apply(kind == Kind.CLUSTER ? facts.clusterText() : facts.hostText());
             } catch (EditException e) {
                 throw new Refusal(e.why(), "then scan again");
             }
             if (!edit.rules().isEmpty()) {
-                changes.add(new Change.EditFile(kind == Kind.CLUSTER ? EnableFirewall.CLUSTER_FILE : EnableFirewall.hostFile(access.membership()), edit, true));
+                changes.add(new Change.EditFile(
+                        kind == Kind.CLUSTER
+                                ? EnableFirewall.CLUSTER_FILE
+                                : EnableFirewall.hostFile(access.membership()),
+                        edit,
+                        true));
             }
         }
     }
 
     private static Remedy.Steps described(
-            Remedy.Steps plain, Enabled.Facts facts, RequiredAccess callers, List<Rule> rules, List<OpenPort> openPorts, Optional<LocalSubnet> subnet)
+            Remedy.Steps plain,
+            Enabled.Facts facts,
+            RequiredAccess callers,
+            List<Rule> rules,
+            List<OpenPort> openPorts,
+            Optional<LocalSubnet> subnet)
             throws Refusal {
-        List<Opening> outdated = rules.stream().flatMap(rule -> Opening.writtenAs(rule).stream()).toList();
+        List<Opening> outdated =
+                rules.stream().flatMap(rule -> Opening.writtenAs(rule).stream()).toList();
         Stream<String> others = openPorts.stream()
-                .filter(port -> outdated.stream().noneMatch(one -> one.isFor(port.transport().word(), port.port()) && port.untrusted().equals(AddressSet.of(one.source()))))
+                .filter(port -> outdated.stream()
+                        .noneMatch(one -> one.isFor(port.transport().word(), port.port())
+                                && port.untrusted().equals(AddressSet.of(one.source()))))
                 .map(port -> port.service() + " from " + port.sources());
         Remedy.Steps steps = plain.given(Change.Precondition.ends(
                         "access to %s from outside the approved networks".formatted(callers.node()),
-                        Stream.concat(others, outdated.stream().map(Opening::toString)).distinct().toList()))
+                        Stream.concat(others, outdated.stream().map(Opening::toString))
+                                .distinct()
+                                .toList()))
                 .given(ManagementClients.ending(callers, callers.reach(facts.configured())));
         if (outdated.isEmpty() || outdated.size() < rules.size()) {
             steps = steps.noting(
                     "ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management'%s",
                     subnet.isPresent() ? "" : " and to the node's own subnet " + Cidr.list(LocalSubnet.of(facts)));
         }
-        return callers.environment().notingTunnel(withSourceAdvice(subnet.isPresent() ? subnet.get().described(steps) : steps, rules));
+        return callers.environment()
+                .notingTunnel(withSourceAdvice(subnet.isPresent() ? subnet.get().described(steps) : steps, rules));
     }
 
     /**
@@ -197,7 +225,12 @@ final class DisableOpenRules {
      * @param required the clients that are or will be in the IP set 'management'
      */
     private record WithObserved(
-            Remedy.Steps steps, RequiredAccess access, List<Cidr> required, ReachModel before, ReachModel after, Tunnels.Routes routes)
+            Remedy.Steps steps,
+            RequiredAccess access,
+            List<Cidr> required,
+            ReachModel before,
+            ReachModel after,
+            Tunnels.Routes routes)
             implements Function<List<String>, Remedy> {
         @Override
         public Remedy apply(List<String> output) {
@@ -216,8 +249,10 @@ final class DisableOpenRules {
             return Stream.of(false, true)
                     .map(ipv6 -> {
                         boolean isManaged = socket.protocol().equals("tcp") && after.managed(socket.port());
-                        AddressSet kept = accepted(after, socket, ipv6).or(AddressSet.of(ipv6, isManaged ? required : List.of()));
-                        return new Tunnels.Sources(kept, accepted(before, socket, ipv6).minus(kept));
+                        AddressSet kept =
+                                accepted(after, socket, ipv6).or(AddressSet.of(ipv6, isManaged ? required : List.of()));
+                        return new Tunnels.Sources(
+                                kept, accepted(before, socket, ipv6).minus(kept));
                     })
                     .toList();
         }

@@ -2,58 +2,32 @@ package holdfast.checks.firewall;
 
 import static holdfast.remote.remedy.Remedy.refused;
 
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.firewall.FirewallEdit.AddManagement;
 import holdfast.checks.firewall.FirewallEdit.AddRules;
 import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallEdit.SetOption;
-import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
-import holdfast.checks.firewall.ReachModel.Decision;
-import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.FirewallPreview;
-import holdfast.model.netfilter.IncomingPaths;
-import holdfast.model.netfilter.ListeningSocket;
-import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.Nat;
-import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
 import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
-import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -134,7 +108,8 @@ final class EnableFirewall {
         try {
             Remedy.Steps steps = steps();
             boolean isQueried = steps.changes().stream()
-                    .anyMatch(change -> change instanceof Change.Precondition query && query.keeping().isPresent());
+                    .anyMatch(change -> change instanceof Change.Precondition query
+                            && query.keeping().isPresent());
             if (obstacles.isEmpty() || clients.isPresent()) {
                 // The last query refuses, with its own reasons too.
                 return steps;
@@ -145,7 +120,8 @@ final class EnableFirewall {
                     : new Remedy.Refused(
                             known.reasons(),
                             Stream.concat(
-                                            Stream.of("a plan lists any further reasons: holdfast fix --checks firewall.enabled --check"),
+                                            Stream.of(
+                                                    "a plan lists any further reasons: holdfast fix --checks firewall.enabled --check"),
                                             known.instead().stream())
                                     .toList(),
                             Optional.empty(),
@@ -176,7 +152,8 @@ final class EnableFirewall {
                 ? List.of()
                 : List.of(new Change.EditFile(CLUSTER_FILE, subnet.get().restriction(), facts.clusterLive()));
         RequiredAccess restricted = subnet.isPresent() ? callers.withoutSubnet() : callers;
-        List<String> first = new ArrayList<>(PolicyRules.missing(restricted, restricted.reach(targetPolicy), obstacles));
+        List<String> first =
+                new ArrayList<>(PolicyRules.missing(restricted, restricted.reach(targetPolicy), obstacles));
         RequiredAccess required = restricted.withFirstRules(first);
         ServicesInUse present = new ServicesInUse(required, required.reach(targetPolicy), obstacles);
         Optional<ServiceRules> services = filters ? Optional.empty() : Optional.of(ServiceRules.of(present, clients));
@@ -312,7 +289,7 @@ final class EnableFirewall {
                 ? given
                 : given.given(Change.Precondition.unused(
                         Perl.command(GuestTraffic.GUESTS, "unconfigured"),
-                        "guests on %s would lose all incoming connections, because their own firewall is enabled and has no rule"
+                        "guests on %s would lose all incoming connections, because their own firewall is enabled and has no rule that accepts traffic"
                                 .formatted(node),
                         "under Firewall for each guest, add its rules, set its input policy, or disable its firewall"));
     }
@@ -327,8 +304,13 @@ final class EnableFirewall {
     private void refuseOutputPolicy() {
         String out = cluster.options().getOrDefault("policy_out", "ACCEPT");
         if (!facts.isClusterEnabled() && !out.equalsIgnoreCase("ACCEPT")) {
-            obstacles.add(Harm.CLUSTER, "cluster.fw sets policy_out: %s, so the nodes would lose every DNS, NTP, update and storage server that no rule allows"
-                            .formatted(out.toUpperCase(Locale.ROOT))).advising("set policy_out: ACCEPT in cluster.fw for now, and restrict it once the firewall is enabled");
+            obstacles
+                    .add(
+                            Harm.CLUSTER,
+                            "cluster.fw sets policy_out: %s, so the nodes would lose every DNS, NTP, update and storage server that no rule allows"
+                                    .formatted(out.toUpperCase(Locale.ROOT)))
+                    .advising(
+                            "set policy_out: ACCEPT in cluster.fw for now, and restrict it once the firewall is enabled");
         }
     }
 

@@ -89,10 +89,12 @@ final class ExposedPorts {
 
     /** The kernel drops a packet from outside that has one of the node's own addresses as its source. */
     static AddressSet withoutOwn(AddressSet sources, PacketFilter filter) {
-        return sources.minus(AddressSet.of(sources.isIpv6(), filter.links().stream()
-                .flatMap(link -> filter.addresses(link, sources.isIpv6()).stream())
-                .map(Cidr::of)
-                .toList()));
+        return sources.minus(AddressSet.of(
+                sources.isIpv6(),
+                filter.links().stream()
+                        .flatMap(link -> filter.addresses(link, sources.isIpv6()).stream())
+                        .map(Cidr::of)
+                        .toList()));
     }
 
     /** Returns the open ports, in an order that does not depend on the order of the sockets. */
@@ -121,10 +123,14 @@ final class ExposedPorts {
     private void examine(
             Service service, boolean ipv6, Function<PacketFilter, SortedMap<Integer, Reachability>> query) {
         SortedMap<Integer, Reachability> accessByPort = query.apply(filter);
-        AddressSet named = AddressSet.of(ipv6, approved).or(AddressSet.of(ipv6, openings.stream()
-                .filter(opening -> opening.isFor(service.transport().word(), service.port()))
-                .map(Opening::source)
-                .toList()));
+        AddressSet named = AddressSet.of(ipv6, approved)
+                .or(AddressSet.of(
+                        ipv6,
+                        openings.stream()
+                                .filter(opening ->
+                                        opening.isFor(service.transport().word(), service.port()))
+                                .map(Opening::source)
+                                .toList()));
         AddressSet trusted = service.port() == DNS ? named.or(internalNetworks(ipv6)) : named;
         for (Reachability access : accessByPort.values()) {
             admitted.add(access.in());
@@ -220,7 +226,9 @@ final class ExposedPorts {
      * @param more a share of the internet that is added to these addresses
      */
     private boolean counts(AddressSet untrusted, double more) {
-        return hasAdminNetworks ? !untrusted.isEmpty() && !withoutOwn(untrusted, filter).isEmpty() : share(untrusted) + more > largeShare(untrusted.isIpv6());
+        return hasAdminNetworks
+                ? !untrusted.isEmpty() && !withoutOwn(untrusted, filter).isEmpty()
+                : share(untrusted) + more > largeShare(untrusted.isIpv6());
     }
 
     static boolean isLargeShare(AddressSet sources) {

@@ -190,7 +190,15 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                                 : (hasAdminNetworks ? ", and from" : ", but reachable from") + " the node's own subnet "
                                         + Plural.list(subnets, 5),
                         ports.servesInternalDns() ? "; DNS is also open to the node's internal networks" : "")
-                .and(access.openings().isEmpty() ? "" : "; the policy also approves " + Plural.list(access.openings().stream().map(Opening::toString).toList(), 10))
+                .and(
+                        access.openings().isEmpty()
+                                ? ""
+                                : "; the policy also approves "
+                                        + Plural.list(
+                                                access.openings().stream()
+                                                        .map(Opening::toString)
+                                                        .toList(),
+                                                10))
                 .evidence(
                         "no listening port is accepted from "
                                 + (hasAdminNetworks ? "an unapproved address" : "a public address"),
@@ -209,7 +217,9 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
         return reach.origin(port)
                 .map(FirewallFile.Rule::where)
                 .or(() -> OpenRules.entries(reach.cluster(), List.of(port)).stream()
-                        .filter(entry -> port.rule().filter(ReachModel.MANAGEMENT_SET.asPredicate()).isPresent())
+                        .filter(entry -> port.rule()
+                                .filter(ReachModel.MANAGEMENT_SET.asPredicate())
+                                .isPresent())
                         .map(OpenRules::where)
                         .findFirst())
                 .or(() -> LocalSubnet.of(firewall).stream()
@@ -217,7 +227,9 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                                         .first()
                                         .filter(subnet::contains)
                                         .isPresent()
-                                && port.rule().filter(ReachModel.MANAGEMENT_SET.asPredicate()).isPresent())
+                                && port.rule()
+                                        .filter(ReachModel.MANAGEMENT_SET.asPredicate())
+                                        .isPresent())
                         .map(subnet -> "Proxmox VE's default for the node's own subnet " + subnet.shortest())
                         .findFirst())
                 .or(port::rule);

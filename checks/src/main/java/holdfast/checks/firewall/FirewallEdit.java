@@ -315,7 +315,10 @@ sealed interface FirewallEdit extends Edit {
                     .toList();
             // The same rule further down has no effect if another one blocks its traffic.
             List<String> missing = rules.stream()
-                    .filter(rule -> section.stream().map(Line::text).takeWhile(text -> !first || !text.matches("(?i)GROUP .*|IN \\S*(DROP|REJECT).*")).noneMatch(rule::equals))
+                    .filter(rule -> section.stream()
+                            .map(Line::text)
+                            .takeWhile(text -> !first || !text.matches("(?i)GROUP .*|IN \\S*(DROP|REJECT).*"))
+                            .noneMatch(rule::equals))
                     .toList();
             if (missing.isEmpty()) {
                 return text(lines.all());
@@ -350,7 +353,9 @@ sealed interface FirewallEdit extends Edit {
         public String edited(FirewallLines lines) {
             return lines.all().stream()
                     .map(line -> line.body() && line.section() == Section.RULES && rules.contains(line.text())
-                            ? line.text().endsWith(Opening.MARK) ? "" : line.raw().replace(line.text(), "|" + line.text())
+                            ? line.text().endsWith(Opening.MARK)
+                                    ? ""
+                                    : line.raw().replace(line.text(), "|" + line.text())
                             : line.raw())
                     .collect(Collectors.joining());
         }

@@ -276,7 +276,9 @@ record FirewallFile(
 
     FirewallFile withRules(List<String> lines, boolean first) {
         List<Rule> all = new ArrayList<>(rules);
-        all.addAll(first ? 0 : all.size(), parse(kind, "[RULES]\n" + String.join("\n", lines)).rules());
+        all.addAll(
+                first ? 0 : all.size(),
+                parse(kind, "[RULES]\n" + String.join("\n", lines)).rules());
         return new FirewallFile(kind, options, ignored, aliases, sets, all, groups);
     }
 

@@ -2,48 +2,19 @@ package holdfast.checks.firewall;
 
 import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
-import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
-import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
-import holdfast.checks.firewall.ReachModel.Decision;
-import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.IncomingPaths;
-import holdfast.model.netfilter.ListeningSocket;
-import holdfast.model.netfilter.Loss;
-import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
 import holdfast.model.netfilter.ProxmoxChains;
-import holdfast.model.policy.InputPolicy;
-import holdfast.model.policy.Policy;
-import holdfast.model.policy.PrivateService;
-import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -65,7 +36,8 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
         List<String> bypass = new ArrayList<>();
         for (Reading<ProxmoxChains> reading : facts.kernel()) {
             if (!facts.usesNftables() && reading instanceof Reading.Unknown<ProxmoxChains>(var why)) {
-                throw new Refusal("the kernel's firewall rules could not be read: " + why, "show the error: iptables-save");
+                throw new Refusal(
+                        "the kernel's firewall rules could not be read: " + why, "show the error: iptables-save");
             }
             reading.ifKnown(chains -> bypass.addAll(chains.bypass()));
             for (String rule : reading.map(ProxmoxChains::open).orElse(List.of())) {
@@ -76,12 +48,16 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
     }
 
     private List<String> ports() {
-        return Stream.concat(access.environment().sshPorts().stream(), Stream.of(8006)).map(Object::toString).toList();
+        return Stream.concat(access.environment().sshPorts().stream(), Stream.of(8006))
+                .map(Object::toString)
+                .toList();
     }
 
     private void refuseOpen(String rule) throws Refusal {
         Obstacles.Reason reason = obstacles.add(
-                Harm.EXPOSURE, "a rule accepts traffic from any address, and holdfast cannot determine which clients need it: " + rule);
+                Harm.EXPOSURE,
+                "a rule accepts traffic from any address, and holdfast cannot determine which clients need it: "
+                        + rule);
         for (Cidr client : access.essentialClients()) {
             // Members and storage use more ports than can be listed.
             reason.allowing("IN ACCEPT -source " + client.shortest()
@@ -100,9 +76,11 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
         if (rules.isEmpty()) {
             return Optional.empty();
         }
-        Obstacles.Reason reason = obstacles.add(Harm.EXPOSURE, why + ": " + String.join(", ", new LinkedHashSet<>(rules)));
+        Obstacles.Reason reason =
+                obstacles.add(Harm.EXPOSURE, why + ": " + String.join(", ", new LinkedHashSet<>(rules)));
         Set<String> ports = new LinkedHashSet<>(ports());
-        rules.forEach(rule -> PORTS.matcher(rule).results()
+        rules.forEach(rule -> PORTS.matcher(rule)
+                .results()
                 .filter(match -> match.group(1).equals("tcp"))
                 .forEach(match -> ports.addAll(List.of(match.group(2).split(",")))));
         if (ports.size() > ports().size() || !rules.stream().allMatch(PORTS.asPredicate())) {
@@ -114,14 +92,20 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
                 .forEach(opening -> clients.merge(opening.source(), opening.ports(), (one, more) -> one + "," + more));
         access.essentialClients().forEach(client -> clients.put(client, String.join(",", ports)));
         if (access.administrators().isEmpty()) {
-            reason.advising("list the administrators' networks in firewall.admin_networks, and scan again for the steps that keep their access");
+            reason.advising(
+                    "list the administrators' networks in firewall.admin_networks, and scan again for the steps that keep their access");
         } else if (rules.stream().allMatch(rule -> rule.matches("-A ufw6?-user-.*"))) {
-            reason.advising(ufw(clients, rules), "delete a rule that remains by its number: ufw status numbered", TEST_LAST);
+            reason.advising(
+                    ufw(clients, rules), "delete a rule that remains by its number: ufw status numbered", TEST_LAST);
         } else {
             reason.advising(
-                    "in the program that adds these rules, first allow TCP " + clients.entrySet().stream()
-                            .map(client -> "%s from %s".formatted(client.getValue(), client.getKey().shortest()))
-                            .collect(Collectors.joining(" and ")),
+                    "in the program that adds these rules, first allow TCP "
+                            + clients.entrySet().stream()
+                                    .map(client -> "%s from %s"
+                                            .formatted(
+                                                    client.getValue(),
+                                                    client.getKey().shortest()))
+                                    .collect(Collectors.joining(" and ")),
                     "then remove these rules there, or limit them to those sources",
                     TEST_LAST);
         }
@@ -131,11 +115,14 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
     /** One chain of commands, so that nothing is deleted if a rule could not be added. */
     private String ufw(Map<Cidr, String> clients, List<String> rules) {
         Stream<String> allow = clients.entrySet().stream()
-                .map(client -> "ufw allow from %s to any port %s proto tcp".formatted(client.getKey().shortest(), client.getValue()));
+                .map(client -> "ufw allow from %s to any port %s proto tcp"
+                        .formatted(client.getKey().shortest(), client.getValue()));
         Stream<String> delete = rules.stream()
                 .filter(rule -> !rule.matches(".* -[sdi] .*"))
                 .flatMap(rule -> Stream.concat(
-                                PROFILE.matcher(rule).results().map(match -> Shell.word(match.group(1).replace("%20", " "))),
+                                PROFILE.matcher(rule)
+                                        .results()
+                                        .map(match -> Shell.word(match.group(1).replace("%20", " "))),
                                 PORTS.matcher(rule).results().map(match -> match.group(2) + "/" + match.group(1)))
                         .limit(1))
                 .map("ufw delete allow "::concat);

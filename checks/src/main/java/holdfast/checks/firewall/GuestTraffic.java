@@ -68,7 +68,7 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
             ownFirewalls(bridges.stream().filter(Bridge::isFirewallBridge).toList());
             if (sections.required("forwards").equals("yes")
                     && !"1".equals(access.host().options().get("nf_conntrack_allow_invalid"))) {
-                findings.ends(
+                findings.note(
                         "guest connections that pass %s in only one direction (asymmetric routing) may end; to keep them, set nf_conntrack_allow_invalid: 1 in its host.fw"
                                 .formatted(access.node()));
             }

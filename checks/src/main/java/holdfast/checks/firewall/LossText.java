@@ -1,49 +1,16 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
-import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import holdfast.checks.firewall.Obstacles.Harm;
-import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.IncomingPaths;
-import holdfast.model.netfilter.ListeningSocket;
 import holdfast.model.netfilter.Loss;
-import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
-import holdfast.model.netfilter.ProxmoxChains;
-import holdfast.model.policy.InputPolicy;
-import holdfast.model.policy.Policy;
-import holdfast.model.policy.PrivateService;
-import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Remedy;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Describes who loses which services. Services that the same hosts lose share a line. */
@@ -122,20 +89,30 @@ final class LossText {
         }
         String kept = networks(families.stream().map(others), own);
         boolean losesIpv6 = own.stream().anyMatch(address -> address.isIpv6() && !address.isLinkLocal())
-                && families.stream().anyMatch(loss -> loss.ends().isIpv6() && !loss.ends().isEmpty() && others.apply(loss).isEmpty());
+                && families.stream()
+                        .anyMatch(loss -> loss.ends().isIpv6()
+                                && !loss.ends().isEmpty()
+                                && others.apply(loss).isEmpty());
         if (!sure) {
             return kept.isEmpty() ? "may end" : "may end, except for " + kept;
         }
         // A family that stays open to most hosts can still lose some.
-        String few = networks(families.stream().filter(loss -> others.apply(loss).isMajority()).map(affected), own);
+        String few = networks(
+                families.stream()
+                        .filter(loss -> others.apply(loss).isMajority())
+                        .map(affected),
+                own);
         return kept.isEmpty()
                 ? "closed"
-                : "only from " + kept + (few.isEmpty() ? "" : ", but not from " + few) + (losesIpv6 ? ", and not over IPv6" : "");
+                : "only from " + kept + (few.isEmpty() ? "" : ", but not from " + few)
+                        + (losesIpv6 ? ", and not over IPv6" : "");
     }
 
     private String networks(Stream<AddressSet> sets, List<Cidr> own) {
         return Plural.list(
-                sets.flatMap(set -> set.isMajority() ? Stream.of(set.isIpv6() ? "IPv6 hosts" : "IPv4 hosts") : names(set, own))
+                sets.flatMap(set -> set.isMajority()
+                                ? Stream.of(set.isIpv6() ? "IPv6 hosts" : "IPv4 hosts")
+                                : names(set, own))
                         .distinct()
                         .toList(),
                 MAX_NETWORKS);
@@ -144,13 +121,15 @@ final class LossText {
     /** Adjacent addresses form a small network that no administrator has configured. */
     private Stream<String> names(AddressSet set, List<Cidr> own) {
         AddressSet cluster = AddressSet.of(set.isIpv6(), members);
-        boolean hasAll = cluster.minus(set).minus(AddressSet.of(set.isIpv6(), own)).isEmpty();
+        boolean hasAll =
+                cluster.minus(set).minus(AddressSet.of(set.isIpv6(), own)).isEmpty();
         return set.networks(10_000).stream()
                 .flatMap(network -> network.prefix() == 31 && network.isIpv4()
                         ? network.boundaries().stream().filter(network::covers)
                         : Stream.of(network))
                 .filter(network -> !own.contains(network))
-                .map(network -> hasAll && AddressSet.of(network).minus(cluster).isEmpty() ? "the members" : network.shortest());
+                .map(network ->
+                        hasAll && AddressSet.of(network).minus(cluster).isEmpty() ? "the members" : network.shortest());
     }
 
     List<String> lines(String node) {
@@ -158,12 +137,18 @@ final class LossText {
     }
 
     String inOneLine(String node) {
-        return "standard services on %s: %s".formatted(node, services.isEmpty() ? "unchanged" : String.join("; ", clauses("")));
+        return "standard services on %s: %s"
+                .formatted(node, services.isEmpty() ? "unchanged" : String.join("; ", clauses("")));
     }
 
     private List<String> clauses(String place) {
         return services.entrySet().stream()
-                .map(entry -> "%s%s%s: %s".formatted(Plural.list(entry.getValue(), 100), place, entry.getKey().where(), entry.getKey().who()))
+                .map(entry -> "%s%s%s: %s"
+                        .formatted(
+                                Plural.list(entry.getValue(), 100),
+                                place,
+                                entry.getKey().where(),
+                                entry.getKey().who()))
                 .toList();
     }
 }

@@ -80,7 +80,10 @@ record NetworkEnvironment(
 
         @Override
         public String toString() {
-            return "%s%s".formatted(port == 0 ? "IP protocol " + protocol : protocol + " " + port, program.isEmpty() ? "" : " (" + program + ")");
+            return "%s%s"
+                    .formatted(
+                            port == 0 ? "IP protocol " + protocol : protocol + " " + port,
+                            program.isEmpty() ? "" : " (" + program + ")");
         }
     }
 

@@ -1,16 +1,9 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
-import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
-import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
-import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Connection;
 import holdfast.model.netfilter.IncomingPaths;
@@ -19,26 +12,16 @@ import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.Observation.Flow;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.PacketKind;
-import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.netfilter.Transport;
 import holdfast.model.policy.InputPolicy;
-import holdfast.model.policy.Policy;
 import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.MemberAddresses;
-import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,13 +29,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Compares every path to the node itself: its sockets, ICMP and other IP protocols. */
@@ -91,7 +71,8 @@ record NodeTraffic(
                                 .addAll(losses);
                     }
                 }));
-        List<Protocol> protocols = sections.required("protocols").lines().map(Protocol::parse).toList();
+        List<Protocol> protocols =
+                sections.required("protocols").lines().map(Protocol::parse).toList();
         protocols.forEach(one -> findings.obstacles().withdraw(one.name(), one.port()));
         protocols.stream()
                 .filter(one -> !one.peer().equals("any") || protocols.stream().noneMatch(one::isDetailedBy))
@@ -112,11 +93,14 @@ record NodeTraffic(
         reach.blocking("out")
                 .forEach(rule ->
                         findings.ends("outgoing traffic of %s that %s blocks".formatted(access.node(), rule.where())));
-        List.of(false, true).forEach(ipv6 -> paths.untrackedReplies(ipv6).keySet().forEach(this::refuseUntracked));
+        List.of(false, true)
+                .forEach(ipv6 -> paths.untrackedReplies(ipv6).keySet().forEach(this::refuseUntracked));
         new WebAccess(access, filter, findings).verify(tcp);
         tunnels.verify(sections, this::sources);
         return standard.inOneLine(access.node())
-                + (reach.policy() == InputPolicy.ACCEPT ? "" : "; every other port without a rule closes too, even if nothing listens there now");
+                + (reach.policy() == InputPolicy.ACCEPT
+                        ? ""
+                        : "; every other port without a rule closes too, even if nothing listens there now");
     }
 
     private List<Tunnels.Sources> sources(Listener socket) {
@@ -130,13 +114,16 @@ record NodeTraffic(
                         .map(loss -> new Tunnels.Sources(loss.kept(), loss.lost()))
                         // A rule can name the one address of the node that the peers use.
                         .reduce((one, other) -> new Tunnels.Sources(
-                                one.kept().or(other.kept()), one.lost().or(other.lost()).minus(one.kept()).minus(other.kept())))
+                                one.kept().or(other.kept()),
+                                one.lost().or(other.lost()).minus(one.kept()).minus(other.kept())))
                         .stream())
                 .toList();
     }
 
     private static String name(Listener listener, Sections sections) {
-        return sections.text("units").orElse("").lines()
+        return sections.text("units")
+                .orElse("")
+                .lines()
                 .filter(line -> listener.program().equals("systemd") && line.startsWith(listener.port() + " "))
                 .findFirst()
                 .map(line -> new Listener(listener.protocol(), listener.port(), line.split(" ", 2)[1]).toString())
@@ -204,8 +191,10 @@ record NodeTraffic(
     /** The node's connections to storage and to members would end too. */
     private void refuseUntracked(String rule) {
         findings.obstacles()
-                .add(Harm.CLUSTER, "the firewall would block the replies to connections of %s, because '%s' exempts them from connection tracking"
-                        .formatted(access.node(), Clean.line(rule, 200)))
+                .add(
+                        Harm.CLUSTER,
+                        "the firewall would block the replies to connections of %s, because '%s' exempts them from connection tracking"
+                                .formatted(access.node(), Clean.line(rule, 200)))
                 .advising("remove that NOTRACK rule on %s, also where it is configured".formatted(access.node()));
     }
 
@@ -219,8 +208,7 @@ record NodeTraffic(
                 .findFirst()
                 .ifPresent(loss -> findings.note(
                         "the address of %s is public. Providers monitor servers by ping, and may restart one that does not reply. To reply to any address, add this rule: IN Ping(ACCEPT)"
-                                .formatted(
-                                        access.node())));
+                                .formatted(access.node())));
     }
 
     /**
@@ -234,7 +222,12 @@ record NodeTraffic(
             if (!row.matches()) {
                 throw new IllegalArgumentException("unrecognized input: " + line);
             }
-            return new Protocol(row.group(1).equals("6"), Integer.parseInt(row.group(2)), Integer.parseInt(row.group(3)), row.group(4), row.group(5));
+            return new Protocol(
+                    row.group(1).equals("6"),
+                    Integer.parseInt(row.group(2)),
+                    Integer.parseInt(row.group(3)),
+                    row.group(4),
+                    row.group(5));
         }
 
         String name() {
@@ -243,14 +236,20 @@ record NodeTraffic(
 
         /** A daemon can receive on a socket that is bound to an interface, and send on another. */
         boolean isDetailedBy(Protocol other) {
-            return !other.peer.equals("any") && equals(new Protocol(other.ipv6, other.number, other.port, peer, other.user));
+            return !other.peer.equals("any")
+                    && equals(new Protocol(other.ipv6, other.number, other.port, peer, other.user));
         }
 
         String service() {
             String label = PrivateService.name(name());
             return name().equals("udp")
                     ? "udp %d (%s)".formatted(port, user)
-                    : "IP protocol %d%s (%s%s)".formatted(number, port == 0 ? "" : " port " + port, label.equals(name()) ? "" : label.toUpperCase(Locale.ROOT) + ", ", user);
+                    : "IP protocol %d%s (%s%s)"
+                            .formatted(
+                                    number,
+                                    port == 0 ? "" : " port " + port,
+                                    label.equals(name()) ? "" : label.toUpperCase(Locale.ROOT) + ", ",
+                                    user);
         }
     }
 
@@ -264,12 +263,15 @@ record NodeTraffic(
         }
         // Without a known peer, a rule for any source shows that the operator has decided on the protocol.
         Optional<Cidr> peer = Cidr.parse(one.peer());
-        AddressSet sources = peer.map(known -> AddressSet.of(one.ipv6(), List.of(known))).orElse(AddressSet.all(one.ipv6()));
+        AddressSet sources =
+                peer.map(known -> AddressSet.of(one.ipv6(), List.of(known))).orElse(AddressSet.all(one.ipv6()));
         List<Loss> relevant = losses.stream().map(loss -> loss.from(sources)).toList();
         boolean forMembers = !tunnel && one.port() != 0;
         AddressSet users = forMembers ? AddressSet.of(one.ipv6(), members) : sources;
-        Optional<String> administrator = tunnel ? tunnels.user(one.user().substring("tunnel ".length())) : Optional.empty();
-        if (relevant.stream().anyMatch(loss -> !loss.kept().isEmpty() || (loss.isDeliberate() && administrator.isEmpty()))
+        Optional<String> administrator =
+                tunnel ? tunnels.user(one.user().substring("tunnel ".length())) : Optional.empty();
+        if (relevant.stream()
+                        .anyMatch(loss -> !loss.kept().isEmpty() || (loss.isDeliberate() && administrator.isEmpty()))
                 || relevant.stream().allMatch(loss -> loss.lost().and(users).isEmpty())) {
             return;
         }
@@ -277,7 +279,12 @@ record NodeTraffic(
                 .add(
                         administrator.isPresent() ? Harm.LOCKOUT : Harm.CLUSTER,
                         "the firewall would block %s on %s, %s"
-                                .formatted(one.service(), access.node(), administrator.map("and "::concat).orElse("which guests, storage or other hosts may need")))
+                                .formatted(
+                                        one.service(),
+                                        access.node(),
+                                        administrator
+                                                .map("and "::concat)
+                                                .orElse("which guests, storage or other hosts may need")))
                 .about(one.name(), one.port());
         int port = PrivateService.hasPorts(one.name()) ? one.port() : 0;
         if (administrator.isEmpty()) {

@@ -3,46 +3,24 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
-import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.ReachModel.Decision;
-import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.IncomingPaths;
-import holdfast.model.netfilter.ListeningSocket;
-import holdfast.model.netfilter.Loss;
-import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
-import holdfast.model.netfilter.ProxmoxChains;
-import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PrivateService;
-import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Collects the reasons against a fix, so that one refusal lists them all and one round of edits resolves them. */
@@ -86,8 +64,12 @@ final class Obstacles {
             sources.forEach(source -> approvals.add(new Opening(protocol, port, source)));
             return !sources.isEmpty()
                     ? this
-                    : advising("add this to %s in the policy, with the clients' network: - { protocol: %s,%s from: [NETWORK] }"
-                            .formatted(PrivateService.KEY, PrivateService.name(protocol), port == 0 ? "" : " ports: [" + port + "],"));
+                    : advising(
+                            "add this to %s in the policy, with the clients' network: - { protocol: %s,%s from: [NETWORK] }"
+                                    .formatted(
+                                            PrivateService.KEY,
+                                            PrivateService.name(protocol),
+                                            port == 0 ? "" : " ports: [" + port + "],"));
         }
 
         /** Proposes an ACCEPT rule that no policy entry can express, or that must take effect before the steps. */
@@ -111,7 +93,8 @@ final class Obstacles {
         }
 
         Reason advising(String... advice) {
-            Stream.of(advice).forEach(step -> steps.add(Advice.isBlock(step) ? Clean.block(step) : Clean.line(step, MAX_LINE)));
+            Stream.of(advice)
+                    .forEach(step -> steps.add(Advice.isBlock(step) ? Clean.block(step) : Clean.line(step, MAX_LINE)));
             return this;
         }
     }
@@ -140,8 +123,10 @@ final class Obstacles {
 
     /** Adds a line of the firewall's files that blocks a required client. */
     Reason blocked(Harm harm, Decision.Blocked block, String client, String rule) {
-        Reason reason = add(harm, "%s %s %s, and holdfast does not reorder rules"
-                .formatted(block.by(), block.definite() ? "blocks" : "may block", client));
+        Reason reason = add(
+                harm,
+                "%s %s %s, and holdfast does not reorder rules"
+                        .formatted(block.by(), block.definite() ? "blocks" : "may block", client));
         return block.rule().isPresent() ? reason.allowing(rule) : reason.advising("narrow or remove " + block.by());
     }
 
@@ -160,21 +145,30 @@ final class Obstacles {
         if (!approvals.isEmpty()) {
             boolean isFirst = policy.privateServices().isEmpty();
             advice.add(Advice.block(
-                    "review these sources, and add the lines under '%s:' in the policy".formatted(isFirst ? "firewall" : "private_services"),
-                    Stream.concat(Stream.of("  private_services:").filter(key -> isFirst), entries(approvals)).toList()));
+                    "review these sources, and add the lines under '%s:' in the policy"
+                            .formatted(isFirst ? "firewall" : "private_services"),
+                    Stream.concat(Stream.of("  private_services:").filter(key -> isFirst), entries(approvals))
+                            .toList()));
         }
-        List<Integer> ports = Stream.concat(policy.publicPorts().stream(), all(reason -> reason.publicPorts).stream()).distinct().toList();
+        List<Integer> ports = Stream.concat(policy.publicPorts().stream(), all(reason -> reason.publicPorts).stream())
+                .distinct()
+                .toList();
         if (!ports.equals(policy.publicPorts())) {
-            advice.add(Advice.block("set this under 'firewall:' in the policy", List.of("  public_ports: " + YamlWriter.line(ports))));
+            advice.add(Advice.block(
+                    "set this under 'firewall:' in the policy", List.of("  public_ports: " + Policy.yaml(ports))));
         }
         List<String> rules = all(reason -> reason.rules);
         if (!rules.isEmpty()) {
-            advice.add(Advice.block("add these rules, as root on the node", rules.stream().map(rule -> command(node, rule)).toList()));
+            advice.add(Advice.block(
+                    "add these rules, as root on the node",
+                    rules.stream().map(rule -> command(node, rule)).toList()));
         }
         advice.addAll(all(reason -> reason.steps));
         List<String> drops = all(reason -> reason.drops);
         if (!drops.isEmpty()) {
-            advice.add(Advice.block("to block unwanted traffic instead, leave it out above, and add its rule under Firewall for the node", drops));
+            advice.add(Advice.block(
+                    "to block unwanted traffic instead, leave it out above, and add its rule under Firewall for the node",
+                    drops));
         }
         return new Remedy.Refused(all(reason -> List.of(reason.why)), advice, Optional.empty(), Optional.empty());
     }
@@ -195,8 +189,9 @@ final class Obstacles {
                     .filter(other -> other.isFor(one.protocol(), one.first()))
                     .map(Opening::source)
                     .toList());
-            String from = YamlWriter.line(sources.stream().map(Cidr::text).sorted().toList());
-            ports.computeIfAbsent(List.of(one.protocol(), from), key -> new TreeSet<>()).add(one.first());
+            String from = Policy.yaml(sources.stream().map(Cidr::text).sorted().toList());
+            ports.computeIfAbsent(List.of(one.protocol(), from), key -> new TreeSet<>())
+                    .add(one.first());
         }
         return ports.entrySet().stream()
                 .map(entry -> "    - { protocol: %s,%s from: %s }"
@@ -210,7 +205,8 @@ final class Obstacles {
     static String command(String node, String text) {
         Rule rule = FirewallFile.parse(Kind.HOST, "[RULES]\n" + text).rules().getFirst();
         return Stream.of("iface", "source", "dest", "proto", "sport", "dport")
-                .flatMap(name -> rule.parameter(name).map(value -> " --%s %s".formatted(name, Shell.word(value))).stream())
+                .flatMap(name ->
+                        rule.parameter(name).map(value -> " --%s %s".formatted(name, Shell.word(value))).stream())
                 .collect(Collectors.joining(
                         "",
                         "pvesh create %s --type in --action %s --enable 1%s"

@@ -1,49 +1,21 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.IncomingPaths;
-import holdfast.model.netfilter.ListeningSocket;
-import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
-import holdfast.model.netfilter.ProxmoxChains;
-import holdfast.model.policy.InputPolicy;
-import holdfast.model.policy.Policy;
-import holdfast.model.policy.PrivateService;
-import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The lines of the firewall's files that open ports to unapproved addresses, and the manual steps that close them. */
@@ -66,11 +38,15 @@ final class OpenRules {
         this.filter = filter;
         this.before = access.reach(facts.configured());
         this.ports = open.stream().filter(port -> port.through().isEmpty()).toList();
-        this.rules = Stream.concat(before.activeRules().filter(rule -> !opened(rule).isEmpty()), PolicyRules.outdated(access).stream())
+        this.rules = Stream.concat(
+                        before.activeRules().filter(rule -> !opened(rule).isEmpty()),
+                        PolicyRules.outdated(access).stream())
                 .distinct()
                 .sorted(Comparator.comparingInt(this::widestPrefix))
                 .toList();
-        this.entries = entries(access.cluster(), ports.stream().filter(port -> before.managed(port.port())).toList());
+        this.entries = entries(
+                access.cluster(),
+                ports.stream().filter(port -> before.managed(port.port())).toList());
     }
 
     List<Rule> rules() {
@@ -81,8 +57,12 @@ final class OpenRules {
     static List<FirewallFile.Entry> entries(FirewallFile cluster, List<OpenPort> ports) {
         return cluster.sets().getOrDefault(FirewallEdit.MANAGEMENT, List.of()).stream()
                 .filter(entry -> !entry.excluded())
-                .filter(entry -> ports.stream().map(OpenPort::untrusted)
-                        .anyMatch(sources -> !sources.and(AddressSet.of(sources.isIpv6(), entry.network().stream().toList())).isEmpty()))
+                .filter(entry -> ports.stream()
+                        .map(OpenPort::untrusted)
+                        .anyMatch(sources -> !sources.and(AddressSet.of(
+                                        sources.isIpv6(),
+                                        entry.network().stream().toList()))
+                                .isEmpty()))
                 .toList();
     }
 
@@ -99,15 +79,20 @@ final class OpenRules {
         boolean ipv6 = port.untrusted().isIpv6();
         AddressSet named = before.sources(rule, ipv6)
                 .orElse(before.origin(port).equals(Optional.of(rule)) ? port.untrusted() : AddressSet.none(ipv6));
-        return rule.parameter("iface").map(link -> named.and(filter.behind(link, ipv6))).orElse(named);
+        return rule.parameter("iface")
+                .map(link -> named.and(filter.behind(link, ipv6)))
+                .orElse(named);
     }
 
     private List<OpenPort> opened(Rule rule) {
         return ports.stream()
                 .filter(port -> ReachModel.accepts(rule, port.transport().word(), port.port()))
                 // The model cannot resolve the names in /etc/services.
-                .filter(port -> !rule.parameter("dport").orElse("").replace("ssh", "").matches(".*[a-z].*") || before.origin(port).equals(Optional.of(rule)))
-                .filter(port -> !ExposedPorts.withoutOwn(sources(rule, port).and(port.untrusted()), filter).isEmpty())
+                .filter(port ->
+                        !rule.parameter("dport").orElse("").replace("ssh", "").matches(".*[a-z].*")
+                                || before.origin(port).equals(Optional.of(rule)))
+                .filter(port -> !ExposedPorts.withoutOwn(sources(rule, port).and(port.untrusted()), filter)
+                        .isEmpty())
                 .toList();
     }
 
@@ -122,7 +107,8 @@ final class OpenRules {
     /** Whether one of these lines opens the port, and not a rule from elsewhere. */
     boolean explains(OpenPort port) {
         return rules.stream().anyMatch(rule -> opened(rule).contains(port))
-                || (before.managed(port.port()) && !entries(access.cluster(), List.of(port)).isEmpty());
+                || (before.managed(port.port())
+                        && !entries(access.cluster(), List.of(port)).isEmpty());
     }
 
     /** Returns why the fix does not disable a rule. The clients of SSH and the API are known. */
@@ -137,14 +123,18 @@ final class OpenRules {
                 .anyMatch(port -> rule.parameter("dport").equals(Optional.of(Integer.toString(port.port())))
                         && port.transport().word().equals("tcp")
                         && access.environment().sshPorts().contains(port.port()));
-        boolean isManaged = before.opensOnlyManagedPorts(rule) && opened(rule).stream().allMatch(port -> port.transport().word().equals("tcp"));
+        boolean isManaged = before.opensOnlyManagedPorts(rule)
+                && opened(rule).stream()
+                        .allMatch(port -> port.transport().word().equals("tcp"));
         return isKnown || isManaged || Opening.writtenAs(rule).isPresent()
                 ? Optional.empty()
-                : Optional.of("holdfast cannot determine which clients need the ports that the IP set 'management' does not cover");
+                : Optional.of(
+                        "holdfast cannot determine which clients need the ports that the IP set 'management' does not cover");
     }
 
     boolean needsOperator() {
-        return !entries.isEmpty() || rules.stream().anyMatch(rule -> obstacle(rule).isPresent());
+        return !entries.isEmpty()
+                || rules.stream().anyMatch(rule -> obstacle(rule).isPresent());
     }
 
     /** Returns the clients and the files without these lines. */
@@ -172,16 +162,31 @@ final class OpenRules {
         for (Rule rule : rules) {
             List<OpenPort> opened = opened(rule);
             boolean isPublic = opened.stream().anyMatch(port -> ExposedPorts.isLargeShare(sources(rule, port)));
-            reasons.add(obstacles.add(Harm.EXPOSURE, "%s opens %s to %s%s".formatted(
-                    rule.where(),
-                    opened.isEmpty() ? "a port" : Plural.list(opened.stream().map(OpenPort::service).distinct().toList(), 8),
-                    isPublic ? "any address" : "unapproved addresses",
-                    obstacle(rule).map(", and "::concat).orElse(""))));
+            reasons.add(obstacles.add(
+                    Harm.EXPOSURE,
+                    "%s opens %s to %s%s"
+                            .formatted(
+                                    rule.where(),
+                                    opened.isEmpty()
+                                            ? "a port"
+                                            : Plural.list(
+                                                    opened.stream()
+                                                            .map(OpenPort::service)
+                                                            .distinct()
+                                                            .toList(),
+                                                    8),
+                                    isPublic ? "any address" : "unapproved addresses",
+                                    obstacle(rule).map(", and "::concat).orElse(""))));
             boolean isOwn = Opening.writtenAs(rule).isPresent();
             for (OpenPort port : isPublic || isOwn ? List.<OpenPort>of() : opened) {
-                reasons.getLast().approving(port.transport().word(), port.port(), sources(rule, port).networks(64));
+                reasons.getLast()
+                        .approving(
+                                port.transport().word(),
+                                port.port(),
+                                sources(rule, port).networks(64));
             }
-            removals.add((isPublic || isOwn ? "then remove " : "then, unless the policy now approves it, remove ") + rule.where());
+            removals.add((isPublic || isOwn ? "then remove " : "then, unless the policy now approves it, remove ")
+                    + rule.where());
         }
         for (FirewallFile.Entry entry : entries) {
             reasons.add(obstacles.add(Harm.EXPOSURE, where(entry) + " opens SSH and the API to unapproved addresses"));
@@ -194,7 +199,8 @@ final class OpenRules {
         Obstacles.Reason first = reasons.getFirst();
         keepClients(first, obstacles);
         if (rules.stream().anyMatch(rule -> !before.opensOnlyManagedPorts(rule))) {
-            first.advising("if a port is meant to be public, as for a VPN through which administrators connect, keep a rule for it, and list it in firewall.public_ports");
+            first.advising(
+                    "if a port is meant to be public, as for a VPN through which administrators connect, keep a rule for it, and list it in firewall.public_ports");
         }
         if (rules.stream().anyMatch(rule -> rule.group().isPresent())) {
             first.advising("if guests need the present rules of a security group, first give them a copy of the group");
@@ -207,12 +213,14 @@ final class OpenRules {
         ReachModel after = without().reach(facts.configured());
         for (Cidr client : access.essentialClients()) {
             Map<String, String> lost = access.environment().listeners().stream()
-                    .filter(listener -> listener.port() != 111 || !access.administrators().contains(client))
+                    .filter(listener ->
+                            listener.port() != 111 || !access.administrators().contains(client))
                     .map(listener -> new Opening(listener.protocol(), listener.port(), client))
                     .filter(opening -> loses(opening, after))
                     .distinct()
                     .sorted(Comparator.comparingInt(Opening::first))
-                    .collect(Collectors.groupingBy(Opening::protocol, Collectors.mapping(Opening::ports, Collectors.joining(","))));
+                    .collect(Collectors.groupingBy(
+                            Opening::protocol, Collectors.mapping(Opening::ports, Collectors.joining(","))));
             // iptables takes 15 ports in a rule.
             lost.forEach((protocol, list) -> reason.allowing("IN ACCEPT -source %s -p %s%s"
                     .formatted(client.shortest(), protocol, list.split(",").length > 15 ? "" : " -dport " + list)));
@@ -220,14 +228,18 @@ final class OpenRules {
                 access.unapprovedController(obstacles);
             }
         }
-        access.openings().stream().filter(opening -> loses(opening, after)).forEach(opening -> reason.allowing(opening.rule()));
+        access.openings().stream()
+                .filter(opening -> loses(opening, after))
+                .forEach(opening -> reason.allowing(opening.rule()));
     }
 
     private boolean loses(Opening opening, ReachModel after) {
         Cidr client = opening.source();
         boolean byRule = rules.stream()
                 .filter(rule -> ReachModel.accepts(rule, opening.protocol(), opening.first()))
-                .anyMatch(rule -> before.sources(rule, client.isIpv6()).filter(named -> named.and(AddressSet.of(client)).isEmpty()).isEmpty());
+                .anyMatch(rule -> before.sources(rule, client.isIpv6())
+                        .filter(named -> named.and(AddressSet.of(client)).isEmpty())
+                        .isEmpty());
         boolean byEntry = before.managed(opening.first())
                 && entries.stream().flatMap(entry -> entry.network().stream()).anyMatch(client::overlaps);
         return (byRule || byEntry) && !(after.decide(opening) instanceof Decision.Allowed);

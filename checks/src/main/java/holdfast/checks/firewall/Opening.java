@@ -1,49 +1,11 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
-import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import holdfast.checks.firewall.Obstacles.Harm;
-import holdfast.checks.firewall.ReachModel.Decision;
-import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.IncomingPaths;
-import holdfast.model.netfilter.ListeningSocket;
-import holdfast.model.netfilter.Loss;
-import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
-import holdfast.model.netfilter.ProxmoxChains;
-import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PrivateService;
-import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Remedy;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -65,7 +27,8 @@ record Opening(String protocol, int first, int last, Cidr source) {
     static List<Opening> of(Policy policy, List<Integer> sshPorts) {
         Stream<Opening> logins = policy.sshd().exceptions().sources().stream()
                 .flatMap(source -> sshPorts.stream().map(port -> new Opening("tcp", port, source)));
-        return Stream.concat(logins, policy.firewall().privateServices().stream().flatMap(Opening::of))
+        return Stream.concat(
+                        logins, policy.firewall().privateServices().stream().flatMap(Opening::of))
                 .filter(opening -> !opening.source.isLoopback())
                 .distinct()
                 .toList();
@@ -75,18 +38,25 @@ record Opening(String protocol, int first, int last, Cidr source) {
         List<String> ports = service.ports().isEmpty() ? List.of("0") : service.ports();
         return service.from().stream()
                 .flatMap(source -> ports.stream()
-                        .map(range -> new Opening(service.protocol(), PrivateService.first(range), PrivateService.last(range), source)));
+                        .map(range -> new Opening(
+                                service.protocol(), PrivateService.first(range), PrivateService.last(range), source)));
     }
 
     /** Returns what a rule opens, if a fix wrote it for the policy. */
     static Optional<Opening> writtenAs(Rule rule) {
         String ports = rule.parameter("dport").orElse("0");
-        if (!rule.text().strip().endsWith(MARK) || !rule.action().equals("ACCEPT") || !ports.matches("\\d{1,5}(:\\d{1,5})?")) {
+        if (!rule.text().strip().endsWith(MARK)
+                || !rule.action().equals("ACCEPT")
+                || !ports.matches("\\d{1,5}(:\\d{1,5})?")) {
             return Optional.empty();
         }
-        return rule.parameter("source").flatMap(Cidr::parse)
+        return rule.parameter("source")
+                .flatMap(Cidr::parse)
                 .map(source -> new Opening(
-                        PrivateService.canonical(rule.parameter("proto").orElse("")), PrivateService.first(ports), PrivateService.last(ports), source));
+                        PrivateService.canonical(rule.parameter("proto").orElse("")),
+                        PrivateService.first(ports),
+                        PrivateService.last(ports),
+                        source));
     }
 
     boolean isFor(String otherProtocol, int port) {
@@ -102,7 +72,8 @@ record Opening(String protocol, int first, int last, Cidr source) {
     }
 
     String rule() {
-        return "IN ACCEPT -source %s -p %s%s".formatted(source.shortest(), protocol, first == 0 ? "" : " -dport " + ports());
+        return "IN ACCEPT -source %s -p %s%s"
+                .formatted(source.shortest(), protocol, first == 0 ? "" : " -dport " + ports());
     }
 
     String service() {

@@ -57,7 +57,9 @@ record ReachModel(
             }
 
             boolean namesPort() {
-                return rule.filter(one -> one.macro().or(() -> one.parameter("dport")).isPresent()).isPresent();
+                return rule.filter(one ->
+                                one.macro().or(() -> one.parameter("dport")).isPresent())
+                        .isPresent();
             }
         }
 
@@ -265,8 +267,11 @@ record ReachModel(
 
     /** The macros GRE and OSPF have the names of their protocols. */
     private static Fit other(Rule rule, String protocol, int port) {
-        String named = rule.macro().or(() -> rule.parameter("proto")).orElse(protocol).toLowerCase(Locale.ROOT);
-        return PrivateService.canonical(named.replaceFirst("^ipsec(nat)?$", "esp").replace("ipsecah", "ah")).equals(protocol)
+        String named =
+                rule.macro().or(() -> rule.parameter("proto")).orElse(protocol).toLowerCase(Locale.ROOT);
+        return PrivateService.canonical(
+                                named.replaceFirst("^ipsec(nat)?$", "esp").replace("ipsecah", "ah"))
+                        .equals(protocol)
                 ? rule.parameter("dport").map(ports -> ports(ports, port)).orElse(Fit.FULLY)
                 : Fit.NOT;
     }
@@ -311,7 +316,9 @@ record ReachModel(
         return switch (rule.action()) {
             case "ACCEPT" -> fit == Fit.FULLY ? Optional.of(new Decision.Allowed()) : Optional.empty();
             case "DROP", "REJECT" ->
-                fit == Fit.NOT ? Optional.empty() : Optional.of(new Decision.Blocked(rule.where(), fit == Fit.FULLY, Optional.of(rule)));
+                fit == Fit.NOT
+                        ? Optional.empty()
+                        : Optional.of(new Decision.Blocked(rule.where(), fit == Fit.FULLY, Optional.of(rule)));
             // Proxmox VE skips a rule with an unknown action.
             default -> Optional.empty();
         };
@@ -391,17 +398,25 @@ record ReachModel(
         }
         String reference = rule.parameter("source").get();
         if (reference.startsWith("+")) {
-            return cluster.setName(reference).map(name -> cluster.sets().getOrDefault(name, List.of()))
+            return cluster.setName(reference)
+                    .map(name -> cluster.sets().getOrDefault(name, List.of()))
                     .map(entries -> addresses(entries, false, ipv6).minus(addresses(entries, true, ipv6)));
         }
-        List<Cidr> networks = cluster.alias(reference).map(List::of).orElseGet(() -> Stream.of(reference.split(","))
-                .flatMap(item -> networks(item).orElse(List.of()).stream())
-                .toList());
+        List<Cidr> networks = cluster.alias(reference)
+                .map(List::of)
+                .orElseGet(() -> Stream.of(reference.split(","))
+                        .flatMap(item -> networks(item).orElse(List.of()).stream())
+                        .toList());
         return networks.isEmpty() ? Optional.empty() : Optional.of(AddressSet.of(ipv6, networks));
     }
 
     private static AddressSet addresses(List<Entry> entries, boolean excluded, boolean ipv6) {
-        return AddressSet.of(ipv6, entries.stream().filter(entry -> entry.excluded() == excluded).flatMap(entry -> entry.network().stream()).toList());
+        return AddressSet.of(
+                ipv6,
+                entries.stream()
+                        .filter(entry -> entry.excluded() == excluded)
+                        .flatMap(entry -> entry.network().stream())
+                        .toList());
     }
 
     /** Whether a rule opens only TCP ports that the set 'management' also opens. */
@@ -423,7 +438,8 @@ record ReachModel(
                 .mapToInt(end -> Integer.parseInt(end.group()));
         IntStream spans = rule.macro().flatMap(Macros::tcp).orElse(List.of()).stream()
                 .flatMapToInt(ports -> IntStream.of(ports.first(), ports.last()));
-        return IntStream.concat(IntStream.concat(ends, spans), MANAGED_ENDS.stream().mapToInt(end -> end));
+        return IntStream.concat(
+                IntStream.concat(ends, spans), MANAGED_ENDS.stream().mapToInt(end -> end));
     }
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,5}");

@@ -1,50 +1,22 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
-import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.firewall.FirewallEdit.Entry;
-import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
-import holdfast.checks.firewall.ReachModel.Decision;
-import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.IncomingPaths;
-import holdfast.model.netfilter.ListeningSocket;
-import holdfast.model.netfilter.Loss;
-import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
-import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
-import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -74,13 +46,15 @@ record RequiredAccess(
 
     /** Returns the clients and the files as they are now. */
     static Reading<RequiredAccess> of(Enabled.Facts facts, Policy policy) {
-        return facts.environment().then(environment -> facts.membership().map(membership -> new RequiredAccess(
-                policy,
-                environment,
-                membership,
-                facts.cluster().orElse(FirewallFile.empty(Kind.CLUSTER)),
-                facts.host().orElse(FirewallFile.empty(Kind.HOST)),
-                facts.usesNftables())));
+        return facts.environment()
+                .then(environment -> facts.membership()
+                        .map(membership -> new RequiredAccess(
+                                policy,
+                                environment,
+                                membership,
+                                facts.cluster().orElse(FirewallFile.empty(Kind.CLUSTER)),
+                                facts.host().orElse(FirewallFile.empty(Kind.HOST)),
+                                facts.usesNftables())));
     }
 
     /** The node's name, for messages. */
@@ -91,7 +65,12 @@ record RequiredAccess(
     /** The same after these rules are appended. The lines keep their present numbers, which messages refer to. */
     RequiredAccess withRules(List<String> inCluster, List<String> inHost) {
         return new RequiredAccess(
-                policy, environment, membership, cluster.withRules(inCluster, false), host.withRules(inHost, false), nftables);
+                policy,
+                environment,
+                membership,
+                cluster.withRules(inCluster, false),
+                host.withRules(inHost, false),
+                nftables);
     }
 
     /** The same after these rules are inserted at the top of host.fw. */
@@ -170,14 +149,18 @@ record RequiredAccess(
                     .forEach((address, name) -> callers.add(new RequiredClient(address, "member " + name, nodes)));
         }
         if (nftables) {
-            approvedSubnet().ifPresent(network -> callers.add(new RequiredClient(network, "local network", adminPorts)));
+            approvedSubnet()
+                    .ifPresent(network -> callers.add(new RequiredClient(network, "local network", adminPorts)));
         }
         environment
                 .client()
-                // A source that the policy approves for SSH gets a rule for that alone, if administrators have other networks.
+                // A source that the policy approves for SSH gets a rule for that alone, if administrators have other
+                // networks.
                 .filter(client -> policy.firewall().adminNetworks().isEmpty()
                         || client.isWithin(policy.firewall().adminNetworks())
-                        || openings().stream().noneMatch(opening -> opening.covers(new Opening("tcp", environment.clientPort().orElse(SSH), client))))
+                        || openings().stream()
+                                .noneMatch(opening -> opening.covers(new Opening(
+                                        "tcp", environment.clientPort().orElse(SSH), client))))
                 .ifPresent(client -> callers.add(new RequiredClient(
                         client,
                         "holdfast controller",
@@ -188,17 +171,21 @@ record RequiredAccess(
     /** Returns what the policy approves, apart from SSH for the admin networks, which have their own rules. */
     List<Opening> openings() {
         return Opening.of(policy, environment.sshPorts()).stream()
-                .filter(opening -> !(isSsh(opening) && opening.source().isWithin(policy.firewall().adminNetworks())))
+                .filter(opening -> !(isSsh(opening)
+                        && opening.source().isWithin(policy.firewall().adminNetworks())))
                 .toList();
     }
 
     boolean isSsh(Opening opening) {
-        return opening.protocol().equals("tcp") && opening.first() == opening.last() && environment.sshPorts().contains(opening.first());
+        return opening.protocol().equals("tcp")
+                && opening.first() == opening.last()
+                && environment.sshPorts().contains(opening.first());
     }
 
     /** Returns the admin networks and the source of the present login. */
     List<Cidr> administrators() {
-        return Cidr.widest(Stream.concat(policy.firewall().adminNetworks().stream(), environment.client().stream()).toList());
+        return Cidr.widest(Stream.concat(policy.firewall().adminNetworks().stream(), environment.client().stream())
+                .toList());
     }
 
     /** Returns the addresses of all members; empty on a standalone node. */
@@ -208,9 +195,10 @@ record RequiredAccess(
 
     /** Returns the clients that a manual step must allow before it removes a rule. */
     List<Cidr> essentialClients() throws Refusal {
-        return Cidr.widest(Stream.of(administrators(), memberList(), environment.clusterNetworks(), environment.storageNetworks())
-                .flatMap(List::stream)
-                .toList());
+        return Cidr.widest(
+                Stream.of(administrators(), memberList(), environment.clusterNetworks(), environment.storageNetworks())
+                        .flatMap(List::stream)
+                        .toList());
     }
 
     /** Whether firewall.exposure accepts this source for any port. */
@@ -314,18 +302,24 @@ record RequiredAccess(
                 switch (reach.tcp(caller.network(), port)) {
                     case ReachModel.Decision.Allowed() -> {}
                     case ReachModel.Decision.Blocked block ->
-                        blocked.computeIfAbsent(block, first -> new ArrayList<>()).add(port);
+                        blocked.computeIfAbsent(block, first -> new ArrayList<>())
+                                .add(port);
                     // The other ports of sshd have their own rules.
                     case ReachModel.Decision.NoMatch() -> missing.putIfAbsent(caller.network(), caller.label());
                 }
             }
             blocked.forEach((block, ports) -> {
-                String list = ports.stream().map(Object::toString).collect(Collectors.joining(",")).replace("60000,", "60000:");
+                String list = ports.stream()
+                        .map(Object::toString)
+                        .collect(Collectors.joining(","))
+                        .replace("60000,", "60000:");
                 obstacles.blocked(
                         Harm.LOCKOUT,
                         block,
-                        "%s (%s) from port %s once the firewall is enabled".formatted(caller.network().shortest(), Clean.line(caller.label(), 80), list),
-                        "IN ACCEPT -source %s -p tcp -dport %s".formatted(caller.network().shortest(), list));
+                        "%s (%s) from port %s once the firewall is enabled"
+                                .formatted(caller.network().shortest(), Clean.line(caller.label(), 80), list),
+                        "IN ACCEPT -source %s -p tcp -dport %s"
+                                .formatted(caller.network().shortest(), list));
             });
             if ((!blocked.isEmpty() || missing.containsKey(caller.network())) && !isApproved(caller.network())) {
                 unapprovedController(obstacles);
@@ -351,8 +345,12 @@ record RequiredAccess(
     /** A rule for an address that the policy does not approve would fail the next scan. */
     void unapprovedController(Obstacles obstacles) {
         String address = environment.client().map(Cidr::shortest).orElse("");
-        obstacles.add(Harm.LOCKOUT, "this machine connects from %s, which is not in firewall.admin_networks".formatted(address))
-                .advising("add %s to firewall.admin_networks, or run holdfast from an admin network".formatted(address));
+        obstacles
+                .add(
+                        Harm.LOCKOUT,
+                        "this machine connects from %s, which is not in firewall.admin_networks".formatted(address))
+                .advising(
+                        "add %s to firewall.admin_networks, or run holdfast from an admin network".formatted(address));
     }
 
     static String rule(Cidr source, int port) {

@@ -1,16 +1,7 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
-import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
-import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
-import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Connection;
 import holdfast.model.netfilter.IncomingPaths;
@@ -19,35 +10,14 @@ import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.PacketKind;
 import holdfast.model.netfilter.PacketKind.Delivery;
-import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.netfilter.Transport;
-import holdfast.model.policy.InputPolicy;
-import holdfast.model.policy.Policy;
-import holdfast.model.policy.PrivateService;
-import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Remedy;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -196,11 +166,18 @@ record RequiredPath(
         }
         String link = connection.arrival();
         if (!forGuests) {
-            resolve(findings.obstacles().add(Harm.LOCKOUT, "the firewall would block %s on %s".formatted(service, node)), node);
+            resolve(
+                    findings.obstacles()
+                            .add(Harm.LOCKOUT, "the firewall would block %s on %s".formatted(service, node)),
+                    node);
         } else if (loss.isDeliberate()) {
             findings.ends("%s of %s for the hosts on %s".formatted(service, node, link));
         } else {
-            resolve(findings.obstacles().add(Harm.GUESTS, "guests on %s of %s would lose %s".formatted(link, node, service)).orDropping(rule), node);
+            resolve(
+                    findings.obstacles()
+                            .add(Harm.GUESTS, "guests on %s of %s would lose %s".formatted(link, node, service))
+                            .orDropping(rule),
+                    node);
         }
     }
 
@@ -209,7 +186,8 @@ record RequiredPath(
         if (rule.contains(" -source ")) {
             reason.allowing(rule);
         } else {
-            reason.advising("allow %s, whose packets have no fixed source: %s".formatted(service, Obstacles.command(node, rule)));
+            reason.advising("allow %s, whose packets have no fixed source: %s"
+                    .formatted(service, Obstacles.command(node, rule)));
         }
     }
 

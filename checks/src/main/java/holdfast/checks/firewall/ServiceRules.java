@@ -1,50 +1,18 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
-import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
-import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
-import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.IncomingPaths;
-import holdfast.model.netfilter.ListeningSocket;
-import holdfast.model.netfilter.Loss;
-import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
-import holdfast.model.netfilter.ProxmoxChains;
-import holdfast.model.policy.InputPolicy;
-import holdfast.model.policy.Policy;
-import holdfast.model.policy.PrivateService;
-import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Change.Precondition;
-import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -134,7 +102,10 @@ final class ServiceRules {
                 .distinct()
                 .sorted()
                 .map(rule -> rule + " # holdfast: the node's lease");
-        return Stream.concat(leases, grants.entrySet().stream().map(grant -> grant.getKey().rule() + " # holdfast: " + grant.getValue()))
+        return Stream.concat(
+                        leases,
+                        grants.entrySet().stream()
+                                .map(grant -> grant.getKey().rule() + " # holdfast: " + grant.getValue()))
                 .toList();
     }
 
@@ -167,7 +138,11 @@ final class ServiceRules {
         String protocol = client.protocol();
         int port = client.port();
         if (client.origin().equals("ACME")) {
-            obstacles.add(Harm.SERVICE, "the ACME service connects to TCP port %d of %s to renew a certificate, and the firewall would block it".formatted(port, node))
+            obstacles
+                    .add(
+                            Harm.SERVICE,
+                            "the ACME service connects to TCP port %d of %s to renew a certificate, and the firewall would block it"
+                                    .formatted(port, node))
                     .publishing(protocol, port)
                     .orDropping("IN DROP -p tcp -dport " + port);
             return;
@@ -177,14 +152,16 @@ final class ServiceRules {
                 port,
                 client.origin().equals("WireGuard"),
                 client.client().equals("any")
-                        ? "the firewall would block the clients of %s on %s, which may have any address".formatted(client.origin(), node)
+                        ? "the firewall would block the clients of %s on %s, which may have any address"
+                                .formatted(client.origin(), node)
                         : "the firewall would block '%s', which is allowed by %s on %s and is not a specific network"
                                 .formatted(client.client(), client.origin(), node));
     }
 
     /** A VPN authenticates its peers, and they can be anywhere. */
     private Obstacles.Reason unknownPeers(String protocol, int port, boolean isVpn, String why) {
-        Obstacles.Reason reason = obstacles.add(ServicesInUse.isEssential(protocol, port) ? Harm.CLUSTER : Harm.SERVICE, why)
+        Obstacles.Reason reason = obstacles
+                .add(ServicesInUse.isEssential(protocol, port) ? Harm.CLUSTER : Harm.SERVICE, why)
                 .about(protocol, port)
                 .orDropping("IN DROP -p %s -dport %d".formatted(protocol, port));
         return isVpn ? reason.publishing(protocol, port) : reason.approving(protocol, port, callers.neighbors());
@@ -203,7 +180,8 @@ final class ServiceRules {
             return;
         }
         grants.put(opening, origin);
-        Obstacles.Reason reason = obstacles.add(
+        Obstacles.Reason reason = obstacles
+                .add(
                         isStorage ? Harm.CLUSTER : Harm.SERVICE,
                         "%s is allowed by %s on %s, but not by the policy".formatted(source.shortest(), origin, node))
                 .approving(listener.protocol(), listener.port(), List.of(source));
@@ -219,7 +197,8 @@ final class ServiceRules {
                 && !callers.isApproved(opening.source())
                 && !callers.policy().firewall().publicPorts().contains(opening.first())
                 && callers.environment().guestServices().stream()
-                        .noneMatch(path -> path.connection().port() == opening.first() && path.sources().covers(opening.source()));
+                        .noneMatch(path -> path.connection().port() == opening.first()
+                                && path.sources().covers(opening.source()));
     }
 
     private boolean isGranted(Opening opening) {
@@ -254,7 +233,10 @@ final class ServiceRules {
         grants.put(opening, why);
         if (decision instanceof Decision.Blocked block) {
             obstacles.blocked(
-                    Harm.CLUSTER, block, "%s (%s) from %s on %s".formatted(source.shortest(), why, listener.describe(), node), opening.rule());
+                    Harm.CLUSTER,
+                    block,
+                    "%s (%s) from %s on %s".formatted(source.shortest(), why, listener.describe(), node),
+                    opening.rule());
         }
     }
 
@@ -264,7 +246,8 @@ final class ServiceRules {
                 .filter(KnownClient::needsRpc)
                 .filter(client -> listeners.stream()
                         .filter(listener -> client.origin().equals("showmount")
-                                ? listener.port() == PORTMAPPER || listener.program().equals("rpc.mountd")
+                                ? listener.port() == PORTMAPPER
+                                        || listener.program().equals("rpc.mountd")
                                 : isRpc(listener))
                         .anyMatch(listener -> !keeps(client, listener)))
                 .toList();
@@ -274,8 +257,11 @@ final class ServiceRules {
         Obstacles.Reason reason = obstacles.add(
                 Harm.CLUSTER,
                 Precondition.naming(
-                        "the firewall would block mountd, statd or lockd on %s, which these NFS clients need".formatted(node),
-                        blocked.stream().map(client -> client.client().replace("storage:", "storage ")).toList()));
+                        "the firewall would block mountd, statd or lockd on %s, which these NFS clients need"
+                                .formatted(node),
+                        blocked.stream()
+                                .map(client -> client.client().replace("storage:", "storage "))
+                                .toList()));
         List<Cidr> named = Cidr.widest(known.stream()
                 .filter(client -> client.origin().equals(EXPORTS) || blocked.contains(client))
                 .flatMap(client -> client.network().stream())
@@ -285,21 +271,30 @@ final class ServiceRules {
         for (Map.Entry<String, Integer> service : FIXED_PORTS) {
             boolean isKernel = service.getKey().equals("lockd");
             List<Integer> fixed = listeners.stream()
-                    .filter(listener -> listener.program().equals(isKernel ? "" : "rpc." + service.getKey()) && listener.port() != NFS)
-                    .filter(listener -> known.stream().anyMatch(client -> client.origin().equals(EXPORTS) && isFor(client, listener)))
+                    .filter(listener -> listener.program().equals(isKernel ? "" : "rpc." + service.getKey())
+                            && listener.port() != NFS)
+                    .filter(listener -> known.stream()
+                            .anyMatch(client -> client.origin().equals(EXPORTS) && isFor(client, listener)))
                     .map(Listener::port)
                     .toList();
             ports.addAll(fixed.isEmpty() ? List.of(service.getValue()) : fixed);
             if (fixed.isEmpty()) {
-                settings.append("[%s]\\nport=%d\\n%s".formatted(service.getKey(), service.getValue(), isKernel ? "udp-port=" + service.getValue() + "\\n" : ""));
+                settings.append("[%s]\\nport=%d\\n%s"
+                        .formatted(
+                                service.getKey(),
+                                service.getValue(),
+                                isKernel ? "udp-port=" + service.getValue() + "\\n" : ""));
             }
         }
         for (int port : ports) {
-            List.of("tcp", "udp").forEach(protocol -> reason.approving(protocol, port, named.isEmpty() ? callers.neighbors() : named));
+            List.of("tcp", "udp")
+                    .forEach(protocol ->
+                            reason.approving(protocol, port, named.isEmpty() ? callers.neighbors() : named));
         }
         if (!settings.isEmpty()) {
             reason.advising(
-                    "give these services fixed ports on %s, which pauses NFS briefly: printf '\\n%s' >>/etc/nfs.conf && systemctl restart rpc-statd nfs-server".formatted(node, settings));
+                    "give these services fixed ports on %s, which pauses NFS briefly: printf '\\n%s' >>/etc/nfs.conf && systemctl restart rpc-statd nfs-server"
+                            .formatted(node, settings));
         }
     }
 
@@ -323,8 +318,13 @@ final class ServiceRules {
         inUse.refuseClients(
                 known.stream()
                         .filter(client -> !client.allowed())
-                        .filter(client -> listeners.stream().anyMatch(listener -> isFor(client, listener) && isAdded(listener)))
-                        .flatMap(client -> client.network().map(address -> new Opening(client.protocol(), client.port(), address)).stream())
+                        .filter(client ->
+                                listeners.stream().anyMatch(listener -> isFor(client, listener) && isAdded(listener)))
+                        .flatMap(
+                                client -> client
+                                        .network()
+                                        .map(address -> new Opening(client.protocol(), client.port(), address))
+                                        .stream())
                         .filter(wanted -> !isGranted(wanted))
                         .toList(),
                 "recently used");
@@ -342,17 +342,24 @@ final class ServiceRules {
             }
             String why = "%s listens on UDP port %d of %s, and the firewall would block ".formatted(name, port, node);
             if (servesGuests(port)) {
-                Obstacles.Reason reason = obstacles.add(Harm.GUESTS, why + "the guests that use it").about("udp", port);
+                Obstacles.Reason reason = obstacles
+                        .add(Harm.GUESTS, why + "the guests that use it")
+                        .about("udp", port);
                 callers.environment().guestServices().stream()
                         .filter(path -> !reach.names("udp", path.connection().port()))
                         .forEach(path -> path.resolve(reason, node));
                 continue;
             }
-            Obstacles.Reason reason = unknownPeers("udp", port, Set.of(500, 1194, 51_820).contains(port), why + "its peers, which holdfast cannot determine");
+            Obstacles.Reason reason = unknownPeers(
+                    "udp",
+                    port,
+                    Set.of(500, 1194, 51_820).contains(port),
+                    why + "its peers, which holdfast cannot determine");
             switch (port) {
                 case DNS -> reason.approving("tcp", DNS, callers.neighbors());
                 // A client without a lease has no address.
-                case 67 -> reason.approving("udp", port, Cidr.parse("0.0.0.0").stream().toList());
+                case 67 ->
+                    reason.approving("udp", port, Cidr.parse("0.0.0.0").stream().toList());
                 case 500 -> reason.publishing("udp", 4500).publishing("50", 0);
                 default -> {}
             }

@@ -1,52 +1,18 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
-import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
-import holdfast.checks.firewall.Traffic.Client;
-import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.IncomingPaths;
-import holdfast.model.netfilter.ListeningSocket;
-import holdfast.model.netfilter.Loss;
-import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
-import holdfast.model.netfilter.ProxmoxChains;
-import holdfast.model.policy.InputPolicy;
-import holdfast.model.policy.Policy;
 import holdfast.model.policy.PrivateService;
-import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The services in use on a node that the firewall would block. Each one gets a new rule, or is a reason to refuse the
@@ -123,7 +89,8 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
     /** Whether guests or the cluster's quorum depend on a service. */
     static boolean isEssential(String protocol, int port) {
         return protocol.equals("tcp")
-                && (ESSENTIAL.contains(port) || Macros.tcp("Ceph").orElseThrow().stream().anyMatch(ports -> ports.contains(port)));
+                && (ESSENTIAL.contains(port)
+                        || Macros.tcp("Ceph").orElseThrow().stream().anyMatch(ports -> ports.contains(port)));
     }
 
     /** Whether a rule blocks a client on purpose. For storage and the QDevice, it must name that client. */
@@ -145,18 +112,30 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
     void refuseClients(List<Opening> clients, String use) throws Refusal {
         Map<String, List<Opening>> byService = new LinkedHashMap<>();
         for (Opening client : clients) {
-            if (!(reach.decide(client) instanceof Decision.Allowed) && !isUnwanted(client, isEssential(client.protocol(), client.first()))) {
-                byService.computeIfAbsent(client.service(), service -> new ArrayList<>()).add(client);
+            if (!(reach.decide(client) instanceof Decision.Allowed)
+                    && !isUnwanted(client, isEssential(client.protocol(), client.first()))) {
+                byService
+                        .computeIfAbsent(client.service(), service -> new ArrayList<>())
+                        .add(client);
             }
         }
         for (List<Opening> same : byService.values()) {
             String protocol = same.getFirst().protocol();
             int port = same.getFirst().first();
             List<Cidr> sources = same.stream().map(Opening::source).distinct().toList();
-            Obstacles.Reason reason = obstacles.add(
+            Obstacles.Reason reason = obstacles
+                    .add(
                             isEssential(protocol, port) ? Harm.CLUSTER : Harm.SERVICE,
                             "%s %s %s on %s, and the firewall would block it"
-                                    .formatted(Plural.list(sources.stream().map(Cidr::shortest).toList(), 5), use, service(protocol, port), callers.node()))
+                                    .formatted(
+                                            Plural.list(
+                                                    sources.stream()
+                                                            .map(Cidr::shortest)
+                                                            .toList(),
+                                                    5),
+                                            use,
+                                            service(protocol, port),
+                                            callers.node()))
                     .about(protocol, port)
                     .approving(protocol, port, sources);
             for (Opening client : same) {
@@ -197,7 +176,11 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
         for (String name : traffic.protocols()) {
             String protocol = PrivateService.canonical(name);
             if (!reach.namesProtocol(protocol)) {
-                obstacles.add(Harm.CLUSTER, "a daemon uses %s, and the firewall would block it".formatted(name.toUpperCase(Locale.ROOT)))
+                obstacles
+                        .add(
+                                Harm.CLUSTER,
+                                "a daemon uses %s, and the firewall would block it"
+                                        .formatted(name.toUpperCase(Locale.ROOT)))
                         .about(protocol, 0)
                         .approving(protocol, 0, callers.neighbors());
             }
@@ -208,7 +191,12 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
                         .options()
                         .getOrDefault("policy_forward", "ACCEPT")
                         .equalsIgnoreCase("ACCEPT")) {
-            obstacles.add(Harm.GUESTS, "this node routes traffic for guests, and policy_forward in cluster.fw would block all traffic that no FORWARD rule allows").advising(                    "set policy_forward: ACCEPT in cluster.fw for now, and restrict it once the firewall is enabled");
+            obstacles
+                    .add(
+                            Harm.GUESTS,
+                            "this node routes traffic for guests, and policy_forward in cluster.fw would block all traffic that no FORWARD rule allows")
+                    .advising(
+                            "set policy_forward: ACCEPT in cluster.fw for now, and restrict it once the firewall is enabled");
         }
     }
 

@@ -1,51 +1,19 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
-import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
-import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
-import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
-import holdfast.checks.firewall.ReachModel.Decision;
-import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.FirewallPreview;
 import holdfast.model.netfilter.IncomingPaths;
-import holdfast.model.netfilter.ListeningSocket;
-import holdfast.model.netfilter.Loss;
-import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
-import holdfast.model.netfilter.ProxmoxChains;
-import holdfast.model.policy.InputPolicy;
-import holdfast.model.policy.Policy;
-import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.MemberAddresses;
-import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -59,7 +27,12 @@ import java.util.stream.Stream;
  * @param startsGuests whether the guests' own firewalls start to filter
  */
 record TrafficComparison(
-        Remedy.Steps steps, RequiredAccess access, ReachModel reach, boolean startsGuests, MemberAddresses members, Obstacles earlier)
+        Remedy.Steps steps,
+        RequiredAccess access,
+        ReachModel reach,
+        boolean startsGuests,
+        MemberAddresses members,
+        Obstacles earlier)
         implements Function<List<String>, Remedy> {
 
     private static final String MANUALLY =
@@ -69,9 +42,12 @@ record TrafficComparison(
     Remedy.Steps planned(FirewallPreview.Edited cluster, FirewallPreview.Edited host) {
         return steps.given(new Change.Precondition(
                 Change.Precondition.Kind.UNUSED,
-                Sections.SHELL + sideEffects().stream()
-.map(query -> "section %s sh -c %s\n".formatted(Shell.quote(query.why()), Shell.quote(query.command())))
-.collect(Collectors.joining()) + "(%s) && %s".formatted(Tunnels.QUERY, FirewallPreview.query(cluster, host)),
+                Sections.SHELL
+                        + sideEffects().stream()
+                                .map(query -> "section %s sh -c %s\n"
+                                        .formatted(Shell.quote(query.why()), Shell.quote(query.command())))
+                                .collect(Collectors.joining())
+                        + "(%s) && %s".formatted(Tunnels.QUERY, FirewallPreview.query(cluster, host)),
                 "the firewall may block traffic of " + access.node(),
                 MANUALLY,
                 Optional.of(this)));
@@ -115,7 +91,8 @@ record TrafficComparison(
             }
         }
         NodeTraffic node = new NodeTraffic(access, reach, preview.filter(), paths, findings);
-        String standard = node.compare(sections, new Tunnels(access, reach, Tunnels.Routes.of(preview.filter()), findings.obstacles()));
+        String standard = node.compare(
+                sections, new Tunnels(access, reach, Tunnels.Routes.of(preview.filter()), findings.obstacles()));
         node.otherNetworks(members);
         for (RequiredPath path : RequiredPath.all(preview.filter())) {
             path.verify(paths, access.node(), findings);

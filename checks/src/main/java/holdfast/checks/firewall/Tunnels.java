@@ -1,49 +1,20 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
-import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
-import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.IncomingPaths;
-import holdfast.model.netfilter.ListeningSocket;
-import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
-import holdfast.model.netfilter.ProxmoxChains;
-import holdfast.model.policy.InputPolicy;
-import holdfast.model.policy.Policy;
-import holdfast.model.policy.PrivateService;
-import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Remedy;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -66,11 +37,14 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
     record Routes(Map<String, List<AddressSet>> links) {
         static Routes of(PacketFilter filter) {
             return new Routes(filter.links().stream()
-                    .collect(Collectors.toMap(link -> link, link -> List.of(filter.behind(link, false), filter.behind(link, true)))));
+                    .collect(Collectors.toMap(
+                            link -> link, link -> List.of(filter.behind(link, false), filter.behind(link, true)))));
         }
 
         AddressSet behind(String link, boolean ipv6) {
-            return Optional.ofNullable(links.get(link)).map(both -> both.get(ipv6 ? 1 : 0)).orElse(AddressSet.none(ipv6));
+            return Optional.ofNullable(links.get(link))
+                    .map(both -> both.get(ipv6 ? 1 : 0))
+                    .orElse(AddressSet.none(ipv6));
         }
 
         boolean isUplink(String link) {
@@ -82,7 +56,9 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
     void verify(Sections sections, Function<Listener, List<Sources>> compare) throws Refusal {
         for (String[] row : sections.rows("tunnels", ROW).toList()) {
             Listener socket = new Listener(row[2], Integer.parseInt(row[3]), row[4]);
-            List<Cidr> peers = Stream.of(row[5].split(" ")).flatMap(peer -> Cidr.parse(peer).stream()).toList();
+            List<Cidr> peers = Stream.of(row[5].split(" "))
+                    .flatMap(peer -> Cidr.parse(peer).stream())
+                    .toList();
             Optional<String> user = user(row[0]);
             if (row[1].equals("outward")) {
                 obstacles.withdraw(socket.protocol(), socket.port());
@@ -104,32 +80,60 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
             return Optional.of("this login arrives through a program on " + access.node());
         }
         String through = " arrives through the tunnel %s on %s".formatted(tunnel, access.node());
-        Predicate<Cidr> uses = network -> !inside(tunnel, network.isIpv6()).and(AddressSet.of(network)).isEmpty();
-        return access.environment().client().filter(uses).map(client -> "this login" + through)
-                .or(() -> access.administrators().stream().filter(uses).findFirst()
+        Predicate<Cidr> uses = network ->
+                !inside(tunnel, network.isIpv6()).and(AddressSet.of(network)).isEmpty();
+        return access.environment()
+                .client()
+                .filter(uses)
+                .map(client -> "this login" + through)
+                .or(() -> access.administrators().stream()
+                        .filter(uses)
+                        .findFirst()
                         .map(network -> "the admin network " + network.shortest() + through));
     }
 
     private AddressSet inside(String tunnel, boolean ipv6) {
-        return routes.behind(tunnel, ipv6).or(AddressSet.of(ipv6, Cidr.enclosing(tunnel).stream().toList()));
+        return routes.behind(tunnel, ipv6)
+                .or(AddressSet.of(ipv6, Cidr.enclosing(tunnel).stream().toList()));
     }
 
-    private void require(String user, String tunnel, Listener socket, List<Cidr> peers, List<Sources> results) throws Refusal {
+    private void require(String user, String tunnel, Listener socket, List<Cidr> peers, List<Sources> results)
+            throws Refusal {
         obstacles.withdraw(socket.protocol(), socket.port());
         List<Cidr> members = access.memberList();
-        boolean isKept = peers.stream().noneMatch(peer -> results.stream().anyMatch(one -> one.lost().contains(peer.address())))
+        boolean isKept = peers.stream()
+                        .noneMatch(peer ->
+                                results.stream().anyMatch(one -> one.lost().contains(peer.address())))
                 && (results.stream().allMatch(one -> one.lost().isEmpty())
                         || (socket.isStandard() && !peers.isEmpty())
                         // A rule for the tunnel's own network, or for the members, admits no handshake.
-                        || (hasRule(socket) && results.stream().map(Sources::kept).anyMatch(kept -> !kept
-                                .minus(routes.isUplink(tunnel) ? AddressSet.none(kept.isIpv6()) : inside(tunnel, kept.isIpv6()))
-                                .minus(AddressSet.of(kept.isIpv6(), members))
-                                .isEmpty())));
+                        || (hasRule(socket)
+                                && results.stream()
+                                        .map(Sources::kept)
+                                        .anyMatch(kept -> !kept.minus(
+                                                        routes.isUplink(tunnel)
+                                                                ? AddressSet.none(kept.isIpv6())
+                                                                : inside(tunnel, kept.isIpv6()))
+                                                .minus(AddressSet.of(kept.isIpv6(), members))
+                                                .isEmpty())));
         if (isKept) {
             return;
         }
-        Obstacles.Reason reason = obstacles.add(Harm.LOCKOUT, "%s, and the firewall would block a new handshake at %s%s"
-                .formatted(user, socket, peers.isEmpty() ? "" : " from " + Plural.list(peers.stream().map(Cidr::text).distinct().toList(), 3)));
+        Obstacles.Reason reason = obstacles.add(
+                Harm.LOCKOUT,
+                "%s, and the firewall would block a new handshake at %s%s"
+                        .formatted(
+                                user,
+                                socket,
+                                peers.isEmpty()
+                                        ? ""
+                                        : " from "
+                                                + Plural.list(
+                                                        peers.stream()
+                                                                .map(Cidr::text)
+                                                                .distinct()
+                                                                .toList(),
+                                                        3)));
         if (socket.isStandard()) {
             reason.approving(socket.protocol(), socket.port(), peers);
         } else {
@@ -138,7 +142,9 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
     }
 
     private boolean hasRule(Listener socket) {
-        return socket.port() == 0 ? after.namesProtocol(socket.protocol()) : after.opens(socket.protocol(), socket.port());
+        return socket.port() == 0
+                ? after.namesProtocol(socket.protocol())
+                : after.opens(socket.protocol(), socket.port());
     }
 
     private void decide(String user, Listener socket, Function<Listener, List<Sources>> compare) {
@@ -146,11 +152,17 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
                 && compare.apply(socket).stream().anyMatch(one -> !one.lost().isEmpty())) {
             // Any service can be among these ports, so the block must not open them to every address.
             String rule = "IN ACCEPT -p %s -dport %d".formatted(socket.protocol(), socket.port());
-            obstacles.add(Harm.LOCKOUT, "%s, which may need %s, and no rule decides on that port".formatted(user, socket))
-                    .advising("only if the tunnel uses %s, %s: %s".formatted(
-                            socket,
-                            ExposedPorts.examines(socket.protocol(), socket.port()) ? "add the port to firewall.public_ports, and open it" : "open it",
-                            Obstacles.command(access.node(), rule)))
+            obstacles
+                    .add(
+                            Harm.LOCKOUT,
+                            "%s, which may need %s, and no rule decides on that port".formatted(user, socket))
+                    .advising("only if the tunnel uses %s, %s: %s"
+                            .formatted(
+                                    socket,
+                                    ExposedPorts.examines(socket.protocol(), socket.port())
+                                            ? "add the port to firewall.public_ports, and open it"
+                                            : "open it",
+                                    Obstacles.command(access.node(), rule)))
                     .orDropping(rule);
         }
     }

@@ -1,51 +1,16 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
-import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
-import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
-import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.IncomingPaths;
 import holdfast.model.netfilter.ListeningSocket;
 import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.PacketKind;
-import holdfast.model.netfilter.ProxmoxChains;
-import holdfast.model.policy.InputPolicy;
-import holdfast.model.policy.Policy;
-import holdfast.model.policy.PrivateService;
-import holdfast.model.proxmox.Membership;
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Remedy;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Keeps a way to the web interface if pveproxy does not serve the administrators itself, as behind a reverse proxy. */
 record WebAccess(RequiredAccess access, PacketFilter filter, TrafficFindings findings) {
@@ -111,12 +76,20 @@ record WebAccess(RequiredAccess access, PacketFilter filter, TrafficFindings fin
         List<Loss> served = losses.stream()
                 .map(loss -> loss.from(clients(socket, loss.ends().isIpv6())))
                 .toList();
-        List<Cidr> lost = served.stream().flatMap(loss -> loss.lost().networks(5).stream()).distinct().toList();
+        List<Cidr> lost = served.stream()
+                .flatMap(loss -> loss.lost().networks(5).stream())
+                .distinct()
+                .toList();
         if (!lost.isEmpty() && served.stream().allMatch(loss -> loss.kept().isEmpty() && !loss.isDeliberate())) {
             findings.obstacles()
-                    .add(Harm.LOCKOUT, "pveproxy on %s does not accept connections from the admin networks, and the firewall would block the hosts that it serves: %s"
-                            .formatted(access.node(), Cidr.list(lost)))
-                    .approving("tcp", socket.port(), served.stream().anyMatch(loss -> loss.lost().isMajority()) ? List.of() : lost);
+                    .add(
+                            Harm.LOCKOUT,
+                            "pveproxy on %s does not accept connections from the admin networks, and the firewall would block the hosts that it serves: %s"
+                                    .formatted(access.node(), Cidr.list(lost)))
+                    .approving(
+                            "tcp",
+                            socket.port(),
+                            served.stream().anyMatch(loss -> loss.lost().isMajority()) ? List.of() : lost);
         }
     }
 
@@ -137,8 +110,10 @@ record WebAccess(RequiredAccess access, PacketFilter filter, TrafficFindings fin
 
     private void refuse(Listener listener, Cidr admin) {
         findings.obstacles()
-                .add(Harm.LOCKOUT, "pveproxy on %s does not accept connections from every admin network, and the firewall would block %s, which may lead to the web interface"
-                        .formatted(access.node(), listener.describe()))
+                .add(
+                        Harm.LOCKOUT,
+                        "pveproxy on %s does not accept connections from every admin network, and the firewall would block %s, which may lead to the web interface"
+                                .formatted(access.node(), listener.describe()))
                 .approving("tcp", listener.port(), List.of(admin))
                 .orDropping(RequiredAccess.rule(admin, listener.port()));
     }

@@ -10,6 +10,7 @@ import holdfast.model.netfilter.MemberAccess;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.Reachability;
 import holdfast.model.netfilter.Transport;
+import holdfast.model.policy.Policy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Determines what the rules allow guests to reach, for each node interface on which their frames arrive. */
 final class GuestAccess {
@@ -67,15 +69,17 @@ final class GuestAccess {
 
     private final MemberAccess members;
     private final PacketFilter filter;
+    private final Policy policy;
     private final List<Integer> publicPorts;
     private final List<Opening> openings = new ArrayList<>();
     private final List<String> uncertainties = new ArrayList<>();
     private final SortedSet<String> exceptions = new TreeSet<>();
 
-    GuestAccess(MemberAccess members, List<Integer> publicPorts, Set<String> links) {
+    GuestAccess(MemberAccess members, Policy policy, Set<String> links) {
         this.members = members;
         this.filter = members.filter();
-        this.publicPorts = publicPorts;
+        this.policy = policy;
+        this.publicPorts = policy.firewall().publicPorts();
         links.forEach(this::examine);
     }
 
@@ -102,7 +106,7 @@ final class GuestAccess {
                 .toList();
         for (ListeningSocket socket : sockets) {
             for (boolean ipv6 : List.of(false, true)) {
-                filter.callers(socket, ipv6, link).ifPresent(access -> examine(link, service(socket), access));
+                filter.callers(socket, ipv6, link).ifPresent(access -> examine(link, socket, access));
             }
         }
         for (Endpoint member : members.services()) {
@@ -121,15 +125,32 @@ final class GuestAccess {
         }
     }
 
-    private void examine(String link, Service service, Reachability access) {
-        Optional<Opening> opening = opening(link, service, access.in());
+    private void examine(String link, ListeningSocket socket, Reachability access) {
+        Service service = service(socket);
+        AddressSet approved = AddressSet.of(access.in().isIpv6(), approvedSources(socket));
+        Optional<Opening> opening = opening(link, service, access.in().minus(approved));
         opening.ifPresent(openings::add);
         addUncertainty(
-                link, service, access, opening(link, service, access.possible()).isPresent());
+                link,
+                service,
+                access,
+                opening(link, service, access.possible().minus(approved)).isPresent());
         access.possible()
                 .and(filter.behind(link, access.in().isIpv6()))
                 .networks(GuestSeparation.MAX_LISTED)
                 .forEach(network -> exceptions.add(network.shortest()));
+    }
+
+    private List<Cidr> approvedSources(ListeningSocket socket) {
+        return Stream.concat(
+                        policy.firewall().privateServices().stream()
+                                .filter(service ->
+                                        service.isFor(socket.transport().word(), socket.port()))
+                                .flatMap(service -> service.from().stream()),
+                        policy.sshd().exceptions().sources().stream()
+                                .filter(source ->
+                                        socket.port() == 22 || socket.program().equals("sshd")))
+                .toList();
     }
 
     /** A guest can assume any address that the node routes to this interface. */

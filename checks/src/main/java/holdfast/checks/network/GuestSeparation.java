@@ -91,8 +91,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
             }
         }
         PacketFilter filter = members.filter();
-        List<Integer> publicPorts = policy.firewall().publicPorts();
-        GuestAccess access = new GuestAccess(members, publicPorts, guests.keySet());
+        GuestAccess access = new GuestAccess(members, policy, guests.keySet());
         if (!access.openings().isEmpty()) {
             return failure(bridges, access.openings(), guests);
         }
@@ -100,7 +99,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         if (uncertainties.isEmpty() && !untraced.isEmpty()) {
             // The rules may block these guests on every interface, in which case it does not matter where their frames
             // arrive.
-            access = new GuestAccess(members, publicPorts, filter.links());
+            access = new GuestAccess(members, policy, filter.links());
             uncertainties =
                     access.openings().isEmpty() && access.uncertainties().isEmpty() ? List.of() : untraced;
         }

@@ -15,7 +15,6 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
-import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
 import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.checks.sshd.LoginKeys.State;
@@ -492,7 +491,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         /** Only for root: a person's key is removed because the policy has replaced it, and it may be stolen. */
         @Override
         public Optional<String> entry(RecentLogins.Login login) {
-            return Optional.of("sshd.authorized_keys: " + YamlWriter.line(List.of(login.key())))
+            return Optional.of("sshd.authorized_keys: " + Policy.yaml(List.of(login.key())))
                     .filter(entry -> login.user().equals("root"));
         }
 

@@ -116,7 +116,8 @@ record PasswordFix(PasswordSources sources, Policy policy) implements RecentLogi
             return steps;
         }
         LoginKeys keys = sources.sshd().keys();
-        String keyed = keys.files().keySet().stream().filter(user -> keys.personal(user).findAny().isPresent())
+        String keyed = keys.files().keySet().stream()
+                .filter(user -> keys.personal(user).findAny().isPresent())
                 .sorted()
                 .collect(Collectors.joining(" "));
         boolean root = open.stream().anyMatch(caller -> caller.user().equals("root"));
@@ -134,9 +135,11 @@ record PasswordFix(PasswordSources sources, Policy policy) implements RecentLogi
                                 .distinct()
                                 .toList()))
                 : steps.given(Change.Precondition.ends(
-                                "SSH password logins" + (sources.sources().isEmpty() ? "" : " other than those that the policy lists"),
-                                "keyed=%s root=%s\n%s"
-                                        .formatted(Shell.quote(keyed), root ? "1" : "", PASSWORD_USERS)))
+                                "SSH password logins"
+                                        + (sources.sources().isEmpty()
+                                                ? ""
+                                                : " other than those that the policy lists"),
+                                "keyed=%s root=%s\n%s".formatted(Shell.quote(keyed), root ? "1" : "", PASSWORD_USERS)))
                         .noting(
                                 "users who log in with a password will need an SSH key; 'pvecm add --use_ssh' and 'pvecm qdevice setup' also prompt once for a password");
         return RecentLogins.named(named, sources.sshd(), this);

@@ -78,7 +78,9 @@ record PasswordSources(Sshd sshd, LoginExceptions exceptions, Map<String, List<S
     /** Returns the listed logins that sshd blocks. */
     List<Sshd.Caller> blocked() {
         return Sshd.blockedEverywhere(
-                Stream.concat(aroundListed(), sshd.callers().stream()).filter(this::isListed).toList(),
+                Stream.concat(aroundListed(), sshd.callers().stream())
+                        .filter(this::isListed)
+                        .toList(),
                 caller -> !caller.allowsPassword() || !restrictions(caller).isEmpty());
     }
 

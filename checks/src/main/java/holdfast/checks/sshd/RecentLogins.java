@@ -2,8 +2,8 @@ package holdfast.checks.sshd;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
-import holdfast.base.yaml.YamlWriter;
 import holdfast.model.policy.LoginExceptions;
+import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
@@ -85,11 +85,11 @@ final class RecentLogins {
 
         /** Returns the policy key with the entry that keeps a login. */
         default Optional<String> entry(Login login) {
-            String from = YamlWriter.line(List.of(login.source().text()));
+            String from = Policy.yaml(List.of(login.source().text()));
             return Optional.of(
                     login.byPassword()
                             ? "%s: [{user: %s, from: %s}]"
-                                    .formatted(LoginExceptions.PASSWORD_KEY, YamlWriter.line(login.user()), from)
+                                    .formatted(LoginExceptions.PASSWORD_KEY, Policy.yaml(login.user()), from)
                             : LoginExceptions.ROOT_KEY + ": " + from);
         }
 

@@ -10,6 +10,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
+import holdfast.base.text.MatchCriteria;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
@@ -59,16 +60,16 @@ public final class RootLogin implements Check.OfNode<RootLogin.Facts> {
      *     empty on a standalone node
      * @param rootLoginFromPeers root's access from those addresses
      * @param overrulesLaterBlocks whether it overrides the root login setting of a Match block in a later file
-     * @param keySources the policy's sources from which root logs in with a key
-     * @param passwordSources those from which root logs in with the password
+     * @param keyLogins the Match criteria for the policy's sources from which root logs in with a key, if there are any
+     * @param passwordLogins the same for root's password
      */
     public record DropIn(
             holdfast.model.policy.RootLogin rootLogin,
             List<Cidr> peers,
             holdfast.model.policy.RootLogin rootLoginFromPeers,
             boolean overrulesLaterBlocks,
-            List<Cidr> keySources,
-            List<Cidr> passwordSources)
+            List<MatchCriteria> keyLogins,
+            List<MatchCriteria> passwordLogins)
             implements Change.Admitting {
         public DropIn {
             peers = List.copyOf(peers);
@@ -77,11 +78,13 @@ public final class RootLogin implements Check.OfNode<RootLogin.Facts> {
         @Override
         public List<String> notAdmittedBy(String text) {
             return Stream.concat(
-                            keySources.stream()
+                            keyLogins.stream()
+                                    .flatMap(login -> login.from().stream())
                                     .filter(source -> !ConfigLines.sets(
                                             text, "root", source, "permitrootlogin", "yes", "prohibit-password"))
                                     .map(source -> "root with a key from " + source.text()),
-                            passwordSources.stream()
+                            passwordLogins.stream()
+                                    .flatMap(login -> login.from().stream())
                                     .filter(source -> !ConfigLines.sets(text, "root", source, "permitrootlogin", "yes"))
                                     .map(source -> "root with the password from " + source.text()))
                     .toList();

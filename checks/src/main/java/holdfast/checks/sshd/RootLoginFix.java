@@ -7,8 +7,9 @@ import static holdfast.model.policy.RootLogin.YES;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.MatchCriteria;
 import holdfast.base.text.Plural;
-import holdfast.base.yaml.YamlWriter;
+import holdfast.base.text.UserName;
 import holdfast.checks.sshd.RecentLogins.Login;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
@@ -96,7 +97,9 @@ final class RootLoginFix {
 
     /** A block for these sources must not restrict what the policy allows for any address. */
     private List<Cidr> keySources() {
-        return policy.sshd().rootLogin() == YES && sources.blockedSources().isEmpty() ? List.of() : exceptions.rootFrom();
+        return policy.sshd().rootLogin() == YES && sources.blockedSources().isEmpty()
+                ? List.of()
+                : exceptions.rootFrom();
     }
 
     private RootLogin.DropIn dropIn(boolean override) {
@@ -105,8 +108,12 @@ final class RootLoginFix {
                 sources.members(),
                 policy.sshd().rootLoginFromPeers(),
                 override,
-                keySources(),
-                exceptions.passwordFrom("root"));
+                rootFrom(keySources()),
+                rootFrom(exceptions.passwordFrom("root")));
+    }
+
+    private static List<MatchCriteria> rootFrom(List<Cidr> sources) {
+        return sources.isEmpty() ? List.of() : List.of(new MatchCriteria(new UserName("root"), sources));
     }
 
     private static Remedy notOverridden(ConfigLines.Line line) {
@@ -131,13 +138,21 @@ final class RootLoginFix {
                 .forEach(source -> changes.add(new Change.Gain("SSH login as root with a key%s from %s"
                         .formatted(
                                 exceptions.allowsPassword("root", source) ? " or the password" : "", source.text()))));
-        if (sources.blockedSources().stream().anyMatch(caller -> caller.setting(KEYWORD).equals("forced-commands-only"))) {
-            changes.add(new Change.Gain("a root shell for keys without a forced command, from the listed sources where PermitRootLogin is forced-commands-only now"));
+        if (sources.blockedSources().stream()
+                .anyMatch(caller -> caller.setting(KEYWORD).equals("forced-commands-only"))) {
+            changes.add(
+                    new Change.Gain(
+                            "a root shell for keys without a forced command, from the listed sources where PermitRootLogin is forced-commands-only now"));
         }
         if (sources.queried().stream()
                 .filter(caller -> caller.kind() == Sshd.Kind.OUTSIDE)
-                .anyMatch(caller -> caller.with(KEYWORD, policy.sshd().rootLogin().label()).rootLogin().compareTo(caller.rootLogin()) > 0)) {
-            changes.add(new Change.Gain("SSH login as root from any address, because the policy has sshd.root_login: " + policy.sshd().rootLogin().label()));
+                .anyMatch(
+                        caller -> caller.with(KEYWORD, policy.sshd().rootLogin().label())
+                                        .rootLogin()
+                                        .compareTo(caller.rootLogin())
+                                > 0)) {
+            changes.add(new Change.Gain("SSH login as root from any address, because the policy has sshd.root_login: "
+                    + policy.sshd().rootLogin().label()));
         }
         for (Cidr network : sources.openings()) {
             changes.add(new Change.Gain(
@@ -287,7 +302,7 @@ final class RootLoginFix {
                                     .orElse("")),
                     "run the fix as another user who can become root: -e ansible_user=ops -b",
                     "or keep root's key login for this machine in the policy, and add a break-glass user: sshd: { root_login_from: %s, break_glass: [ops] }"
-                            .formatted(YamlWriter.line(Stream.concat(
+                            .formatted(Policy.yaml(Stream.concat(
                                             exceptions.rootFrom().stream().map(Cidr::text),
                                             Stream.of(facts.client()
                                                     .map(Sshd.Caller::address)

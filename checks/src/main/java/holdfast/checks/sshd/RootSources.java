@@ -175,9 +175,12 @@ final class RootSources {
     /** Returns the connections from the policy's sources that sshd blocks. The password settings are another check's. */
     List<Sshd.Caller> blockedSources() {
         return Sshd.blockedEverywhere(
-                all.stream().filter(caller -> caller.isFrom(exceptions.rootSources())).toList(),
+                all.stream()
+                        .filter(caller -> caller.isFrom(exceptions.rootSources()))
+                        .toList(),
                 caller -> !restrictions(caller).isEmpty()
-                        || !caller.setting("permitrootlogin").matches(usesPassword(caller) ? "yes" : "yes|\\w+-password"));
+                        || !caller.setting("permitrootlogin")
+                                .matches(usesPassword(caller) ? "yes" : "yes|\\w+-password"));
     }
 
     private boolean usesPassword(Sshd.Caller caller) {

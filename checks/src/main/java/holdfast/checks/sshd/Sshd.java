@@ -515,7 +515,9 @@ record Sshd(
                 .filter(isBlocked.negate())
                 .map(caller -> List.of(caller.user(), caller.address()))
                 .toList();
-        return callers.stream().filter(caller -> !admitted.contains(List.of(caller.user(), caller.address()))).toList();
+        return callers.stream()
+                .filter(caller -> !admitted.contains(List.of(caller.user(), caller.address())))
+                .toList();
     }
 
     /** Returns those of the sources that the connections come from. */

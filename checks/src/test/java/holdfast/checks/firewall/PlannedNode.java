@@ -153,7 +153,9 @@ final class PlannedNode {
                 + section("bridges", bridges)
                 + section("forwards", "no")
                 + section("vnet-firewalls", "")
-                + section("protocols", protocols) + section("tunnels", tunnels) + section("units", units)
+                + section("protocols", protocols)
+                + section("tunnels", tunnels)
+                + section("units", units)
                 + observations
                 + kernel();
         Remedy remedy = found.getFirst();

@@ -220,9 +220,12 @@ final class LoginExceptionsTest {
 
     @Test
     void listedUsersDoNotRepresentOthers() {
-        policy("password_logins: [{user: u1, from: [10.5.0.9]}, {user: u2, from: [10.5.0.9]}, {user: u3, from: [10.5.0.9]}]");
+        policy(
+                "password_logins: [{user: u1, from: [10.5.0.9]}, {user: u2, from: [10.5.0.9]}, {user: u3, from: [10.5.0.9]}]");
         fix(PASSWORD);
-        node.file("/etc/passwd", "root:x:0:0::/:/bin/sh\nu1:x:1:1::/:/false\nu2:x:2:1::/:/false\nu3:x:3:1::/:/false\nu4:x:4:1::/:/false\n")
+        node.file(
+                        "/etc/passwd",
+                        "root:x:0:0::/:/bin/sh\nu1:x:1:1::/:/false\nu2:x:2:1::/:/false\nu3:x:3:1::/:/false\nu4:x:4:1::/:/false\n")
                 .file(OWN, "Match User u? Address 10.5.0.9\nPasswordAuthentication yes\n");
 
         assertThat(scan(PASSWORD).because()).startsWith("u4 can log in");

@@ -54,7 +54,7 @@ public final class StepPrinter {
         }
         for (String line : advice.command().lines().toList()) {
             // The indentation of YAML must fit the file that it is pasted into.
-out.println(Advice.isBlock(step) && line.startsWith(" ") ? line : head + line);
+            out.println(Advice.isBlock(step) && line.startsWith(" ") ? line : head + line);
             head = " ".repeat(Text.width(prefix));
         }
     }

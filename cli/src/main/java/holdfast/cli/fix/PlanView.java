@@ -93,7 +93,8 @@ public final class PlanView {
         Map<String, PlanGroups> parts = new LinkedHashMap<>();
         for (TargetPlan target : plan.targets()) {
             PlanGroups groups = parts.computeIfAbsent(part(target), unused -> new PlanGroups());
-            List<PlanLine> lines = new ArrayList<>(exact ? PlanSteps.exact(target, diffs, confirm) : PlanSteps.brief(target));
+            List<PlanLine> lines =
+                    new ArrayList<>(exact ? PlanSteps.exact(target, diffs, confirm) : PlanSteps.brief(target));
             lines.removeIf(line -> isOne && line.label().equals("ends"));
             if (exact) {
                 groups.add(heading(target), lines);
@@ -240,7 +241,8 @@ public final class PlanView {
                 lead = "    ";
             }
             for (int i = 1; i < lines.size(); i++) {
-                Text.wrap("    %d. ".formatted(i), lines.get(i), terminal.columns()).forEach(out::println);
+                Text.wrap("    %d. ".formatted(i), lines.get(i), terminal.columns())
+                        .forEach(out::println);
             }
             group.lines().stream().skip(1).forEach(step -> steps.print(Clean.block(step.text())));
         }
@@ -248,7 +250,8 @@ public final class PlanView {
     }
 
     private static String reasons(Refusal refusal) {
-        List<String> lines = refusal.reasons().stream().map(why -> why.replace('\n', ' ')).toList();
+        List<String> lines =
+                refusal.reasons().stream().map(why -> why.replace('\n', ' ')).toList();
         return (lines.size() == 1 ? "" : lines.size() + " reasons:\n") + String.join("\n", lines);
     }
 

@@ -77,7 +77,7 @@ final class ExemptionTest {
                 .contains(
                         "The firewall is disabled",
                         "fixable by holdfast",
-                        "SSH password authentication is enabled</a></td><td>pve1")
+                        "SSH password authentication does not comply with the policy</a></td><td>pve1")
                 .doesNotContain("reachable from untrusted networks");
         assertThat(summary).containsSubsequence("What to do", "firewall", "clock", "State");
     }

@@ -192,7 +192,16 @@ public record Advice(String instruction, String command) {
             if (at < 0) {
                 all.add(next, step);
             } else {
-                all.set(at, isBlock(step) ? String.join("\n", (all.get(at) + "\n" + step).lines().distinct().toList()) : step);
+                all.set(
+                        at,
+                        isBlock(step)
+                                ? String.join(
+                                        "\n",
+                                        (all.get(at) + "\n" + step)
+                                                .lines()
+                                                .distinct()
+                                                .toList())
+                                : step);
                 next = Math.min(next, at);
             }
         }

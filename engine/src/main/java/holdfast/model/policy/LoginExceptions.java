@@ -1,7 +1,6 @@
 package holdfast.model.policy;
 
 import holdfast.base.text.Cidr;
-import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -147,8 +147,12 @@ public final class Policies {
         Setting services = merged.get(PrivateService.KEY);
         if (services != null) {
             for (PrivateService service : policy.firewall().privateServices()) {
-                service.problem().ifPresent(problem -> problems.add(
-                        services.where(), "%s: the entry for %s %s".formatted(PrivateService.KEY, PrivateService.name(service.protocol()), problem)));
+                service.problem()
+                        .ifPresent(problem -> problems.add(
+                                services.where(),
+                                "%s: the entry for %s %s"
+                                        .formatted(
+                                                PrivateService.KEY, PrivateService.name(service.protocol()), problem)));
             }
         }
         return policy;

@@ -4,6 +4,7 @@ import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Recipient;
+import holdfast.base.yaml.YamlWriter;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.Tenant;
 import holdfast.remote.probe.LoginUsed;
@@ -195,7 +196,11 @@ public record Policy(
      * @param publicPorts the ports that may be open to any address
      */
     public record Firewall(
-            boolean enabled, InputPolicy inputPolicy, List<Cidr> adminNetworks, List<Integer> publicPorts, List<PrivateService> privateServices) {
+            boolean enabled,
+            InputPolicy inputPolicy,
+            List<Cidr> adminNetworks,
+            List<Integer> publicPorts,
+            List<PrivateService> privateServices) {
         public Firewall {
             publicPorts = List.copyOf(publicPorts);
             adminNetworks = List.copyOf(adminNetworks);
@@ -453,5 +458,10 @@ public record Policy(
                     lists,
                     true);
         }
+    }
+
+    /** Returns a value as a policy file has it, for advice that proposes an entry. */
+    public static String yaml(Object value) {
+        return YamlWriter.line(value);
     }
 }

@@ -140,7 +140,10 @@ public final class PolicyKeys {
                 "backup key fingerprints as printed by proxmox-backup-client key show",
                 "^[0-9a-fA-F]{2}(:[0-9a-fA-F]{2}){7,31}$"),
         PORT("a port such as 443", "ports such as 443", "^[0-9]{1,5}$"),
-        PORT_RANGE("a port such as 443, or a range such as '6000:6010'", "ports and ranges such as 443, '6000:6010'", "^[1-9][0-9]{0,4}(:[1-9][0-9]{0,4})?$"),
+        PORT_RANGE(
+                "a port such as 443, or a range such as '6000:6010'",
+                "ports and ranges such as 443, '6000:6010'",
+                "^[1-9][0-9]{0,4}(:[1-9][0-9]{0,4})?$"),
         PROTOCOL(
                 "tcp, udp, sctp, icmp, ipv6-icmp, gre, esp, ah, ospf, vrrp, or a protocol number",
                 "IP protocols",
@@ -211,8 +214,10 @@ public final class PolicyKeys {
                 case SERVER -> Names.isHost(text);
                 case ADDRESS -> Cidr.address(text).isPresent();
                 case PORT -> text.matches("[1-9]\\d{0,4}") && Integer.parseInt(text) <= 65_535;
-                case PORT_RANGE -> text.matches(pattern) && PrivateService.last(text) <= 65_535
-                        && (!text.contains(":") || PrivateService.first(text) < PrivateService.last(text));
+                case PORT_RANGE ->
+                    text.matches(pattern)
+                            && PrivateService.last(text) <= 65_535
+                            && (!text.contains(":") || PrivateService.first(text) < PrivateService.last(text));
                 case NETWORK -> Cidr.parse(text).isPresent();
                 case SUBJECT -> Principal.parse(text).isPresent();
                 case USER_ID -> Principal.isUser(text);
@@ -224,7 +229,8 @@ public final class PolicyKeys {
                 case LINE -> !text.isBlank() && text.length() <= 500 && text.equals(Clean.line(text));
                 case BACKUP_TARGET -> text.isEmpty() || BackupTarget.parse(text).isPresent();
                 case RECIPIENT -> Recipient.parse(text).isPresent();
-                case NAME, PROTOCOL,
+                case NAME,
+                        PROTOCOL,
                         CHANNEL,
                         COLLECTOR,
                         COMMAND,
@@ -533,7 +539,13 @@ public final class PolicyKeys {
                     PrivateService.KEY,
                     PRIVATE_SERVICES,
                     p -> p.firewall().privateServices().stream()
-                            .map(entry -> new TreeMap<>(Map.of("protocol", PrivateService.name(entry.protocol()), "ports", entry.ports(), "from", texts(entry.from()))))
+                            .map(entry -> new TreeMap<>(Map.of(
+                                    "protocol",
+                                    PrivateService.name(entry.protocol()),
+                                    "ports",
+                                    entry.ports(),
+                                    "from",
+                                    texts(entry.from()))))
                             .toList(),
                     "Services that must be reachable from the listed sources, such as monitoring, storage or an API client. A fix writes their firewall rules, and removes those of a deleted entry."),
             new Key(

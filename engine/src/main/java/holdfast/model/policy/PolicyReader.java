@@ -412,8 +412,10 @@ final class PolicyReader {
                         texts(s, "firewall.public_ports").stream()
                                 .map(Integer::valueOf)
                                 .toList(),
-                        list(s, PrivateService.KEY).stream().map(Fields::of)
-                                .map(entry -> new PrivateService(entry.text("protocol"), entry.texts("ports"), networks(entry.texts("from"))))
+                        list(s, PrivateService.KEY).stream()
+                                .map(Fields::of)
+                                .map(entry -> new PrivateService(
+                                        entry.text("protocol"), entry.texts("ports"), networks(entry.texts("from"))))
                                 .toList()),
                 new Policy.Certificates(
                         number(s, "certificates.warn_days"),

@@ -59,6 +59,11 @@ public record PrivateService(String protocol, List<String> ports, List<Cidr> fro
         return Integer.parseInt(ports.replaceFirst(".*:", ""));
     }
 
+    public boolean isFor(String otherProtocol, int port) {
+        return protocol.equals(otherProtocol)
+                && ports.stream().anyMatch(range -> first(range) <= port && port <= last(range));
+    }
+
     Optional<String> problem() {
         if (hasPorts(protocol) == ports.isEmpty()) {
             return Optional.of(ports.isEmpty() ? "needs 'ports'" : "has no ports: remove 'ports'");

@@ -274,7 +274,7 @@ final class Drafts {
                 || (finding.status() == Finding.Status.FAIL
                         && finding.remedy().isPresent()
                         && finding.remedy().get() instanceof Remedy.Refused refused
- && refused.inquiry().filter(FixObstacles::isForCluster).isEmpty());
+                        && refused.inquiry().filter(FixObstacles::isForCluster).isEmpty());
     }
 
     private static Optional<Remedy.Steps> propose(String target, Finding finding, List<Refusal> refusals) {

@@ -118,8 +118,20 @@ record HealthItem(String what, List<String> call) {
         }
         Peers.Peer next = peers.others().getFirst();
         return List.of(
-                of("root login from %s through %s".formatted(peers.name(), network), THROUGH_NETWORK, network, next.name(), next.address()),
-                of("root login to %s through %s".formatted(peers.name(), network), THROUGH_NETWORK, network, next.name(), next.address(), peers.name(), peers.address().get()));
+                of(
+                        "root login from %s through %s".formatted(peers.name(), network),
+                        THROUGH_NETWORK,
+                        network,
+                        next.name(),
+                        next.address()),
+                of(
+                        "root login to %s through %s".formatted(peers.name(), network),
+                        THROUGH_NETWORK,
+                        network,
+                        next.name(),
+                        next.address(),
+                        peers.name(),
+                        peers.address().get()));
     }
 
     /** {@code pvecm qdevice setup} logs in to every member, including the one that it runs on. */

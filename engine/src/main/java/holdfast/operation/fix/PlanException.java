@@ -28,7 +28,9 @@ final class PlanException extends Exception {
         /** Combines the refusals of two members. */
         RefusalReason and(RefusalReason other) {
             return new RefusalReason(
-                    Stream.concat(reasons.stream(), other.reasons.stream()).distinct().toList(),
+                    Stream.concat(reasons.stream(), other.reasons.stream())
+                            .distinct()
+                            .toList(),
                     Advice.merged(instead, other.instead));
         }
 

@@ -19,7 +19,6 @@ import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -199,7 +199,8 @@ public sealed interface Remedy {
      * @param then the fix to apply afterwards; empty if it is part of {@code instead} or depends on it
      * @param inquiry the fix with a query that plans it again, if only that query finds all reasons
      */
-    record Refused(List<String> reasons, List<String> instead, Optional<Steps> then, Optional<Steps> inquiry) implements Remedy {
+    record Refused(List<String> reasons, List<String> instead, Optional<Steps> then, Optional<Steps> inquiry)
+            implements Remedy {
         public Refused {
             reasons = List.copyOf(reasons);
             instead = List.copyOf(instead);
