@@ -449,4 +449,9 @@ public final class CheckBench {
                         policy);
         };
     }
+
+    /** Returns the fix of a failure, or its refusal. */
+    public Remedy remedy() {
+        return ((Verdict.Fail) evaluated()).remedy().orElseThrow();
+    }
 }

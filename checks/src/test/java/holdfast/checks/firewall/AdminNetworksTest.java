@@ -41,7 +41,7 @@ final class AdminNetworksTest {
         planned.scan(new AdminNetworks()).fails("10.5.0.40").advising("-source 10.5.0.40 -p tcp -dport 22");
         planned.compiled = List.of("-s 10.5.0.40/32 -p tcp -m tcp --dport 22 -j RETURN");
         planned.scan(new AdminNetworks()).passes();
-        planned.scan(new Exposure()).passes("also approves SSH from 10.5.0.40");
+        planned.scan(new Exposure()).passes("also approves tcp 22 from 10.5.0.40");
         planned.compiled = List.of("-s 10.5.0.40/32 -p tcp -m tcp --dport 8006 -j RETURN");
         planned.scan(new Exposure()).fails("10.5.0.40 can reach tcp 8006");
     }

@@ -970,7 +970,7 @@ final class EnabledTest {
         context = context("", SSHD + "tcp LISTEN 0 64 *:9100 *:* users:((\"node_exporter\",pid=1,fd=2))\n")
                 + traffic("22 203.0.113.9\n9100 10.9.0.5", "");
         node().refusesToFix("10.9.0.5 is connected to tcp 9100 (node_exporter)")
-                .advising("IN ACCEPT -source 10.9.0.5 -p tcp -dport 9100");
+                .advising("{ protocol: tcp, ports: [9100], from: [\"10.9.0.5\"] }");
         cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -source 10.9.0.0/16 -p tcp -dport 9100\n");
         assertThat(keeping()).isInstanceOf(Remedy.Steps.class);
     }
@@ -992,7 +992,7 @@ final class EnabledTest {
         context = plain + traffic("", "ospf vrrp");
         node().refusesToFix("a daemon uses OSPF");
         cluster = section("cluster.fw", "[RULES]\nIN OSPF(ACCEPT)\n");
-        node().refusesToFix("a daemon uses VRRP").advising("-p 112");
+        node().refusesToFix("a daemon uses VRRP").advising("protocol: vrrp");
         cluster = section("cluster.fw", "[RULES]\nIN OSPF(ACCEPT)\nIN ACCEPT -source 10.1.0.0/24 -p 112\n");
         node().fixedBy(steps -> assertThat(steps.changes()).isNotEmpty());
         context = context("", SSHD + "udp UNCONN 0 0 10.10.10.1:53 0.0.0.0:*\n") + traffic("", "nat zone");
@@ -1015,7 +1015,8 @@ final class EnabledTest {
                 .keeping()
                 .orElseThrow()
                 .apply(List.of(clients))));
-        return found.getFirst();
+        Obstacles known = ((TrafficComparison) Queries.query((Remedy.Steps) found.getFirst(), "may block traffic").keeping().orElseThrow()).earlier();
+        return known.isEmpty() ? found.getFirst() : known.refusal();
     }
 
     private Remedy.Steps planned(String... clients) {
@@ -1058,7 +1059,7 @@ final class EnabledTest {
         assertThat(hostRules(planned(all, "seen udp 123 10.1.0.12 NTP")))
                 .hasSize(2)
                 .allMatch(rule -> rule.contains("member pve"));
-        assertThat(refusal(all, "seen udp 123 10.9.0.5 NTP")).endsWith("recent clients of pve1: 10.9.0.5 (udp 123)");
+        assertThat(refusal(all, "seen udp 123 10.9.0.5 NTP")).startsWith("10.9.0.5 recently used udp 123");
         cluster = section("cluster.fw", "[RULES]\nIN NTP(ACCEPT) -source 10.0.0.0/8\n");
         assertThat(hostRules(planned(all, "seen udp 123 10.9.0.5 NTP"))).isEmpty();
     }

@@ -129,7 +129,7 @@ final class ExposureTest {
                         .satisfies(change -> assertThat(
                                         ((Change.EditFile) change).edit().apply(java.util.Optional.of(clusterFw)))
                                 .isEqualTo(clusterFw.replace(
-                                        "IN ACCEPT -p tcp -dport 8006", "|IN ACCEPT -p tcp -dport 8006"))));
+                                        "IN ACCEPT", "|IN ACCEPT"))));
     }
 
     @Test
@@ -146,7 +146,7 @@ final class ExposureTest {
         grouped.scan(new Exposure())
                 .fails("line 6 of cluster.fw (IN ACCEPT -p tcp -dport 8006 -log nolog) in the security group 'gui'")
                 .advising(
-                        "add to [group gui] in cluster.fw: IN ACCEPT -p tcp -dport 8006 -log nolog -source 203.0.113.0/24");
+                        "--source 203.0.113.0/24 --proto tcp --dport 8006");
     }
 
     @Test
@@ -231,9 +231,10 @@ final class ExposureTest {
     void policyMayDeclarePublicPort() {
         sockets = SOCKETS + "tcp LISTEN 0 511 0.0.0.0:443 0.0.0.0:* users:((\"nginx\",pid=5,fd=6))\n";
         hostRule("-p tcp -m tcp --dport 443 -j RETURN");
+        clusterFw += "IN HTTPS(ACCEPT)\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
                 .fails("any address can reach tcp 443 (nginx)")
-                .refusesToFix("the IP set 'management' does not cover port 443");
+                .refusesToFix("the IP set 'management' does not cover");
         node().under("firewall: { public_ports: [443] }").passes();
     }
 
@@ -252,7 +253,7 @@ final class ExposureTest {
         clusterFw += "IN ACCEPT -p tcp -dport 20:9000\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
                 .fails("any address can reach")
-                .refusesToFix("opens more ports than the IP set 'management' does");
+                .refusesToFix("the ports that the IP set 'management' does not cover");
     }
 
     @Test
@@ -306,7 +307,7 @@ final class ExposureTest {
         clusterFw += "IN SSH(ACCEPT) -source 192.0.2.9 # the backup server\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
                 .advising("line 6 of cluster.fw (IN SSH(ACCEPT) -source 192.0.2.9")
-                .advising("add its source to firewall.admin_networks")
+                .advising("add its port and source to firewall.private_services")
                 .notAdvising("add a -source");
     }
 

@@ -32,6 +32,8 @@ final class PlannedNode {
             .collect(Collectors.joining("\n", "", "\n"));
 
     String policy = POLICY;
+    Optional<Check<?>> check = Optional.empty();
+    String links = "";
     String routes = "";
     String address = "10.1.0.11";
     String controller = "203.0.113.9";
@@ -92,8 +94,8 @@ final class PlannedNode {
                         listening("tcp", "0.0.0.0:22", "sshd") + listening("tcp", api + ":8006", "pveproxy") + sockets)
                 + section(
                         "addresses",
-                        "2: vmbr0    inet %s/24 scope global\n3: vmbr1    inet 10.10.10.1/24 scope global"
-                                .formatted(address))
+                        "2: vmbr0    inet %s/24 scope global\n3: vmbr1    inet 10.10.10.1/24 scope global%s"
+                                .formatted(address, links))
                 + section(
                         "routes",
                         "Iface\nvmbr0\t00%02X%02X%02X\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0"
@@ -144,8 +146,7 @@ final class PlannedNode {
 
     /** Returns the fix after all queries that plan it again. */
     Remedy plan() {
-        List<Remedy> found = new ArrayList<>();
-        scan(enabled ? new Exposure() : new Enabled()).fixedBy(found::add);
+        Remedy foreseen = scan(check.orElse(enabled ? new Exposure() : new Enabled())).remedy();
         String preview = section("planned-iptables", chains())
                 + section("planned-ip6tables", ":PVEFW-INPUT -\n:PVEFW-FORWARD -")
                 + section("planned-sets", sets())
@@ -158,7 +159,7 @@ final class PlannedNode {
                 + section("units", units)
                 + observations
                 + kernel();
-        Remedy remedy = found.getFirst();
+        Remedy remedy = foreseen instanceof Remedy.Refused refused && refused.inquiry().isPresent() ? refused.inquiry().get() : foreseen;
         while (remedy instanceof Remedy.Steps steps) {
             Optional<Change.Precondition> query = steps.changes().stream()
                     .flatMap(change -> change instanceof Change.Precondition one

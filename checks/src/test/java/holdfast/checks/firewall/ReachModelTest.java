@@ -151,7 +151,7 @@ final class ReachModelTest {
                 "IN DROP -dest 10.1.0.11               | false",
                 "IN DROP -source +nowhere              | false",
                 "IN NOSUCH(DROP)                       | false",
-                "IN DROP -p 50 -source 203.0.113.0/24  | false"
+                "IN DROP -p zz -source 203.0.113.0/24  | false"
             })
     void dropRuleThatMayMatchBlocks(String rule, boolean surely) {
         host = "[RULES]\n" + rule + "\n";

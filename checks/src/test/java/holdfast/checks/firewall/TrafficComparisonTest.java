@@ -29,9 +29,10 @@ final class TrafficComparisonTest {
         node.compiled = List.of(PING);
         assertThat(node.ends())
                 .containsExactly(
-                        "access to ping on pve1: every host except 203.0.113.0/24",
-                        "access to tcp 22 (sshd), tcp 8006 (pveproxy) on pve1: every host except 10.1.0.0/24, 203.0.113.0/24",
-                        "access to tcp 111 (rpcbind), ICMP timestamps on pve1: every remote host");
+                        "standard services on pve1: ping: only from 203.0.113.0/24;"
++ " tcp 22 (sshd), tcp 8006 (pveproxy): only from 10.1.0.0/24, 203.0.113.0/24;"
++ " tcp 111 (rpcbind), ICMP timestamps: closed;"
++ " every other port without a rule closes too, even if nothing listens there now");
         assertThat(node.steps().notes())
                 .contains("Proxmox VE lets the node's own subnet 10.1.0.0/24 reach SSH and the API")
                 .noneMatch(note -> note.contains("Providers"));
@@ -48,9 +49,9 @@ final class TrafficComparisonTest {
         node.compiled =
                 List.of("-p tcp -m tcp --dport 2049 -j RETURN", "-s 10.9.0.0/16 -p udp -m udp --dport 123 -j RETURN");
         assertThat(node.ends())
-                .contains("access to udp 123 (chronyd) on pve1: every host except 10.9.0.0/16")
+                .contains("udp 123 (chronyd) on pve1: only from 10.9.0.0/16")
                 .anyMatch(line ->
-                        line.matches(".*tcp 8007 \\(Proxmox Backup Server\\), udp 161 \\(SNMP\\).*: every remote host"))
+                        line.matches(".*tcp 8007 \\(Proxmox Backup Server\\), udp 161 \\(SNMP\\).*: closed"))
                 .noneMatch(line -> line.contains("2049"));
     }
 
@@ -62,12 +63,12 @@ final class TrafficComparisonTest {
         assertThat(node.ends())
                 .filteredOn(line -> line.contains("3300"))
                 .containsExactly(
-                        "access to tcp 3300 (ceph-mon), tcp 6801 (ceph-osd) on pve1: every host except 10.30.0.0/24");
+                        "tcp 3300 (ceph-mon), tcp 6801 (ceph-osd) on pve1: only from 10.30.0.0/24");
         assertThat(node.steps().notes())
                 .filteredOn(note -> note.contains("Ceph"))
                 .singleElement()
                 .asString()
-                .startsWith("new rules: IN Ceph(ACCEPT) -source 10.30.0.0/24");
+                .startsWith("new rule: IN Ceph(ACCEPT) -source 10.30.0.0/24");
     }
 
     @Test
@@ -96,7 +97,7 @@ final class TrafficComparisonTest {
         node.address = "198.51.100.10";
         node.compiled = List.of(PING);
         assertThat(node.steps().notes())
-                .anyMatch(note -> note.matches(".*Providers monitor.*host.fw: IN Ping\\(ACCEPT\\)"));
+                .anyMatch(note -> note.matches(".*Providers monitor.*rule: IN Ping\\(ACCEPT\\)"));
         node.compiled = List.of("-p icmp -m icmp --icmp-type 8 -j RETURN");
         assertThat(node.steps().notes()).noneMatch(note -> note.contains("Providers"));
         assertThat(node.ends()).noneMatch(line -> line.contains("ping"));
@@ -114,10 +115,10 @@ final class TrafficComparisonTest {
     @Test
     void dhcpForGuestsNeedsRuleForClientsWithoutAddress() {
         node.sockets = listening("udp", "0.0.0.0%vmbr1:67", "dnsmasq");
-        node.scan(new Enabled()).refusesToFix("the guests that use it").advising("IN DHCPfwd(ACCEPT) -i vmbr1");
+        node.scan(new Enabled()).refusesToFix("the guests that use it").advising("--macro DHCPfwd --iface vmbr1");
         node.clusterFw = "[RULES]\nIN ACCEPT -source 10.10.10.0/24 -p udp -dport 67\n";
         node.compiled = List.of("-s 10.10.10.0/24 -p udp -m udp --dport 67 -j RETURN");
-        assertThat(node.refusal()).contains("guests on vmbr1 of pve1 would lose DHCP", "IN DHCPfwd(ACCEPT) -i vmbr1");
+        assertThat(node.refusal()).contains("guests on vmbr1 of pve1 would lose DHCP", "--macro DHCPfwd --iface vmbr1");
         node.compiled = List.of("-i vmbr1 -p udp -m udp --sport 67:68 --dport 67:68 -j RETURN");
         assertThat(node.ends()).noneMatch(line -> line.contains("DHCP"));
         node.compiled = List.of("-i vmbr1 -p udp -m udp --sport 67:68 --dport 67:68 -j DROP");
@@ -130,10 +131,10 @@ final class TrafficComparisonTest {
         node.sockets = listening("tcp", "0.0.0.0:" + port, "nginx");
         assertThat(node.ends()).anyMatch(line -> line.contains("tcp %d (nginx)".formatted(port)));
         node.api = "127.0.0.1";
-        assertThat(node.refusal()).contains("IN ACCEPT -source 203.0.113.0/24 -p tcp -dport " + port);
+        assertThat(node.refusal()).contains("ports: [%d], from: [\"203.0.113.0/24\"]".formatted(port));
         node.compiled = List.of("-s 203.0.113.0/24 -p tcp -m tcp --dport %d -j RETURN".formatted(port));
         assertThat(node.ends())
-                .contains("access to tcp %d (nginx) on pve1: every host except 203.0.113.0/24".formatted(port));
+                .contains("tcp %d (nginx) on pve1: only from 203.0.113.0/24".formatted(port));
     }
 
     @ParameterizedTest
@@ -144,7 +145,7 @@ final class TrafficComparisonTest {
             node.proxies =
                     section("proxies", "ALLOW_FROM=\"%s\"\nDENY_FROM=\"all\"\nPOLICY=\"allow\"".formatted(allowed));
         }
-        assertThat(node.refusal()).contains("IN ACCEPT -source %s -p tcp -dport 8006".formatted(source));
+        assertThat(node.refusal()).contains("ports: [8006], from: [\"%s\"]".formatted(source));
         node.compiled = List.of("-s %s -p tcp -m tcp --dport 8006 -j RETURN".formatted(source));
         assertThat(node.ends()).isNotEmpty();
     }
@@ -200,7 +201,7 @@ final class TrafficComparisonTest {
                 -A INPUT -p tcp -m tcp --dport 9002 -m geoip --source-country DE -j ACCEPT""";
         assertThat(node.ends())
                 .filteredOn(line -> line.contains("tcp 900"))
-                .containsExactly("access to tcp 9002 (unknown) on pve1 may end: every remote host");
+                .containsExactly("tcp 9002 (unknown) on pve1: may end");
     }
 
     @Test
@@ -208,9 +209,9 @@ final class TrafficComparisonTest {
         node.protocols = "4 132 3868 any SCTP";
         assertThat(node.ends()).anyMatch(line -> line.contains("IP protocol 132 port 3868 (SCTP)"));
         node.protocols = "4 47 0 192.0.2.7 tunnel gre1";
-        assertThat(node.refusal()).contains("IN ACCEPT -source 192.0.2.7 -p 47");
+        assertThat(node.refusal()).contains("protocol: gre, from: [\"192.0.2.7\"]");
         node.compiled = List.of("-s 192.0.2.7 -p 47 -j RETURN");
-        assertThat(node.ends()).contains("access to IP protocol 47 (tunnel gre1) on pve1: every host except 192.0.2.7");
+        assertThat(node.ends()).contains("IP protocol 47 (GRE, tunnel gre1) on pve1: only from 192.0.2.7");
     }
 
     @ParameterizedTest
@@ -225,7 +226,7 @@ final class TrafficComparisonTest {
     @Test
     void tunnelOnAnyUdpPortRefuses() {
         node.protocols = "4 17 8472 192.0.2.7 tunnel vx1";
-        assertThat(node.refusal()).contains("udp 8472 (tunnel vx1)", "IN ACCEPT -source 192.0.2.7 -p udp -dport 8472");
+        assertThat(node.refusal()).contains("udp 8472 (tunnel vx1)", "udp, ports: [8472], from: [\"192.0.2.7\"]");
         node.compiled = List.of("-s 192.0.2.7 -p udp -m udp --dport 8472 -j RETURN");
         assertThat(node.ends()).isNotEmpty();
     }
@@ -238,7 +239,7 @@ final class TrafficComparisonTest {
         node.others = raw + "-p udp -m udp --sport 53 -j NOTRACK";
         assertThat(node.refusal()).contains("replies", "--sport 53").doesNotContain("IN ACCEPT");
         node.others = raw + "-s 192.0.2.77/32 -j CT --notrack";
-        assertThat(node.refusal()).endsWith("IN ACCEPT -source 192.0.2.77");
+        assertThat(node.refusal()).contains("192.0.2.77", "remove that NOTRACK rule");
         node.compiled = List.of("-s 192.0.2.77 -j RETURN");
         assertThat(node.ends()).isNotEmpty();
     }
@@ -284,7 +285,7 @@ final class TrafficComparisonTest {
         assertThat(node.ends()).anyMatch(line -> line.contains("tcp 9200"));
         node.policy = "firewall: { admin_networks: [203.0.113.0/24, 192.0.2.0/26] }";
         assertThat(node.refusal())
-                .contains("IN ACCEPT -source 192.0.2.0/26 -p tcp -dport 8443")
+                .contains("ports: [8443, 9200], from: [\"192.0.2.0/26\"]")
                 .doesNotContain("203.0.113");
     }
 

@@ -43,7 +43,7 @@ final class AffectedUsersTest {
                     .containsSubsequence(
                             "+IN ACCEPT -source 198.51.100.0/24 -p tcp -dport 25",
                             "Summary: ",
-                            "every host except 198.51.100.0/24");
+                            "only from 198.51.100.0/24");
 
             node.file("/etc/postfix/main.cf", "mynetworks = hash:/relays\n");
             assertThat(plan(cluster, "firewall.enabled"))

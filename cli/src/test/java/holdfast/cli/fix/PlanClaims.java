@@ -15,10 +15,9 @@ import java.util.stream.Stream;
  */
 record PlanClaims(String plan) {
 
-    private static final Pattern ACCESS =
-            Pattern.compile("(?m)^  ends +access to (.+?) on \\S+?(?: at (.+?))?( may end)?: (.+)$");
+    private static final Pattern ACCESS = Pattern.compile("(.+?)(?: on \\S+?)?(?: at (.+?))?: ((?:closed|only from|no longer from|may end).*)");
     private static final Pattern COMMAND = Pattern.compile("• run this on \\S+, and [^:]+:\\s+(.+)");
-    private static final Pattern RULE = Pattern.compile("• add this at the top of \\[RULES] in (\\S+):\\s+(.+)");
+    private static final Pattern RULE = Pattern.compile("pvesh create \\S+ --type in --action ACCEPT --enable 1(?: --macro (\\w+))?(.*)");
 
     /** Returns the paths whose outcome contradicts the plan. */
     List<String> faults(List<Path> before, List<Path> after) {
@@ -37,7 +36,7 @@ record PlanClaims(String plan) {
     private boolean isBehindGuestFirewall(Path path) {
         return path.to().endsWith("102")
                 && !path.protocol().equals("tcp")
-                && Pattern.compile("(?m)^  ends .*own firewall.*: guest 102$")
+                && Pattern.compile("(?m)^  ends .*own firewall.*: guest 102\\b")
                         .matcher(plan)
                         .find();
     }
@@ -49,43 +48,40 @@ record PlanClaims(String plan) {
             default -> path.protocol() + " " + path.port();
         };
         return path.endsAtNode()
-                && ACCESS.matcher(plan)
-                        .results()
+                && plan.lines().filter(line -> line.startsWith("  ends "))
+.flatMap(line -> Stream.of(line.replaceFirst("  ends +(standard services on \\S+ )?", "").split("; ")))
+.map(ACCESS::matcher).filter(Matcher::matches)
                         .anyMatch(line -> Pattern.compile("(^|, )" + service + "\\b")
                                         .matcher(line.group(1))
                                         .find()
                                 && (line.group(2) == null || lists(line.group(2), path.to()))
-                                && (line.group(3) == null || !surely)
-                                && Stream.of(line.group(4).split("; ")).anyMatch(who -> includes(who, path.source())));
+                                && (!line.group(3).startsWith("may") || !surely)
+                                && includes(line.group(3), path.source()));
     }
 
     private static boolean includes(String who, String source) {
-        Matcher every = Pattern.compile("every (remote |IPv[46] )?host(?: except (.*))?")
-                .matcher(who);
-        if (!every.matches()) {
-            return lists(who, source);
+        Matcher kept = Pattern.compile("(?:only from|may end, except for) (.+?)(?:, but not from (.+?))?(?:, and not over IPv6)?").matcher(who);
+        if (kept.matches()) {
+            return !lists(kept.group(1), source) || (kept.group(2) != null && lists(kept.group(2), source));
         }
-        return !(source.contains(":") ? "IPv4 " : "IPv6 ").equals(every.group(1))
-                && (every.group(2) == null || !lists(every.group(2), source));
+        return who.matches("closed|may end") || lists(who.replaceFirst("no longer from |may end for ", ""), source);
     }
 
     private static boolean lists(String networks, String address) {
-        return Stream.of(networks.split(", "))
-                .anyMatch(network -> Cidr.parse(network)
-                        .orElseThrow()
-                        .covers(Cidr.parse(address).orElseThrow()));
+        return Stream.of(networks.replace("IPv4 hosts", "0.0.0.0/0").replace("IPv6 hosts", "::/0").split(", "))
+                .anyMatch(network -> Cidr.parse(network).orElseThrow().covers(Cidr.parse(address).orElseThrow()));
     }
 
     /** Returns the rules that the fix adds. */
     List<String> newRules() {
-        return Pattern.compile("new rules: (.*)")
+        return Pattern.compile("new rule: (.*)")
                 .matcher(plan)
                 .results()
-                .flatMap(note -> Stream.of(note.group(1).split(", ")))
+                .map(note -> note.group(1))
                 .toList();
     }
 
-    /** Returns the shell commands that follow the advice of a refusal to the letter. */
+    /** Returns the shell commands that follow the advice of a refusal. The lab's pvesh cannot add a rule. */
     List<String> advice() {
         return Stream.concat(
                         COMMAND.matcher(plan).results().map(step -> step.group(1)),
@@ -93,7 +89,7 @@ record PlanClaims(String plan) {
                                 .results()
                                 .map(step ->
                                         "old=$(sed 1d %1$s 2>/dev/null); printf '[RULES]\\n%%s\\n%%s\\n' '%2$s' \"$old\" >%1$s"
-                                                .formatted(step.group(1), step.group(2))))
+                                                .formatted("/etc/pve/local/host.fw", (step.group(1) == null ? "IN ACCEPT" : "IN " + step.group(1) + "(ACCEPT)") + step.group(2).replace("--iface", "-i").replace("--proto", "-p").replace("--", "-"))))
                 .toList();
     }
 }

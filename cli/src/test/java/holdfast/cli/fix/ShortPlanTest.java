@@ -78,7 +78,7 @@ final class ShortPlanTest {
                             "host.admin-account",
                             "ansible_user: admin",
                             "pve1, pve2, pve3\n  fixes",
-                            "tcp 8006 (pveproxy) on pve1, pve2, pve3: every host except",
+                            "standard services on pve1, pve2, pve3: ping, tcp 22 (sshd), tcp 8006 (pveproxy): only from",
                             "/etc/pve/nodes/NODE/host.fw",
                             "are not encrypted")
                     .doesNotContain("checks passed");

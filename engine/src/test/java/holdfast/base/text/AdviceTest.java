@@ -2,6 +2,7 @@ package holdfast.base.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,5 +39,11 @@ final class AdviceTest {
     void commandWithEnvironmentVariableIsKeptOnOneLine() {
         String command = "useradd -m sam && echo 'a b' | EDITOR=tee visudo -f /etc/sudoers.d/sam";
         assertThat(Advice.of(command)).isEqualTo(new Advice("", command));
+    }
+
+    @Test
+    void mergedStepsKeepTheirOrderAndShareBlocks() {
+        assertThat(Advice.merged(List.of("paste:\na\nb", "remove"), List.of("paste:\na\nc", "allow", "remove")))
+                .containsExactly("paste:\na\nb\nc", "allow", "remove");
     }
 }

@@ -1,0 +1,110 @@
+package holdfast.checks.firewall;
+
+import static holdfast.checks.firewall.PlannedNode.listening;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.remedy.Remedy;
+import holdfast.testkit.ScriptNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import holdfast.remote.remedy.EditException;
+
+final class PrivateServicesTest {
+
+    private static final String RULE = "IN ACCEPT -source 10.9.0.5 -p tcp -dport 9100 # holdfast: policy";
+    private static final String COMPILED = "-s 10.9.0.5 -p tcp -m tcp --dport 9100 -j RETURN";
+    private static final String POLICY = "firewall:\n  admin_networks: [203.0.113.0/24]\n";
+
+    private final PlannedNode node = new PlannedNode();
+
+    @BeforeEach
+    void exporter() {
+        node.sockets = listening("tcp", "0.0.0.0:9100", "node_exporter");
+    }
+
+    @Test
+    void oneRefusalHasAllReasonsAndItsBlockEndsInACleanScan() throws EditException {
+        node.sockets += listening("tcp", "0.0.0.0:2049", "");
+        node.clients = List.of("seen tcp 9100 10.9.0.5 TCP", "allowed tcp 2049 10.20.0.0/24 the NFS exports");
+        node.protocols = "4 51 0 vmbr0 keepalived\n4 17 4789 10.20.0.7 tunnel vx0";
+        String refusal = node.refusal();
+        assertThat(refusal).containsSubsequence("NFS exports", "keepalived", "tunnel vx0", "tcp 9100", "private_services:");
+
+        node.policy = POLICY + refusal.lines().filter(line -> line.startsWith("  ")).collect(Collectors.joining("\n"));
+        node.compiled = List.of(COMPILED, "-s 10.20.0.0/24 -p tcp -m tcp --dport 2049 -j RETURN", "-s 10.1.0.0/24 -p 51 -j RETURN", "-s 10.20.0.7 -p udp -m udp --dport 4789 -j RETURN");
+        node.hostFw = node.edited("host.fw");
+        assertThat(node.hostFw).contains(RULE, "10.20.0.0/24 -p tcp -dport 2049", "10.1.0.0/24 -p 51", "10.20.0.7 -p udp -dport 4789");
+
+        node.enabled = true;
+        node.scan(new Exposure()).passes();
+        node.scan(new AdminNetworks()).passes();
+    }
+
+    @Test
+    void entryIsAddedAndRemovedWhileTheFirewallIsOn() throws EditException {
+        node.enabled = true;
+        node.policy = POLICY + "  private_services: [{ protocol: tcp, ports: [9100], from: [10.9.0.5] }]";
+        node.scan(new AdminNetworks()).fails("blocks tcp 9100 from 10.9.0.5");
+        node.check = Optional.of(new AdminNetworks());
+        node.hostFw = node.edited("host.fw");
+        assertThat(node.hostFw.lines()).contains(RULE);
+        node.compiled = List.of(COMPILED);
+        node.scan(new Exposure()).passes();
+
+        node.policy = POLICY;
+        node.sockets = "";
+        node.check = Optional.empty();
+        node.scan(new Exposure()).fails("9100");
+        assertThat(node.edited("host.fw").lines()).doesNotContain(RULE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"udp, 9100, 10.9.0.5", "tcp, 9101, 10.9.0.5", "tcp, 9100, 10.9.0.6"})
+    void entryApprovesNothingElse(String protocol, int port, String source) {
+        node.enabled = true;
+        node.compiled = List.of(COMPILED);
+        node.policy = POLICY + "  private_services: [{ protocol: %s, ports: [%d], from: [%s] }]".formatted(protocol, port, source);
+        node.scan(new Exposure()).fails("10.9.0.5");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9100, true", "3260, false"})
+    void dropIsADecisionExceptForStorage(int port, boolean proceeds) {
+        node.sockets = listening("tcp", "0.0.0.0:" + port, "server");
+        node.clients = List.of("seen tcp %d 10.9.0.5 TCP".formatted(port));
+        assertThat(node.refusal().contains("IN DROP")).isEqualTo(proceeds);
+        node.hostFw = "[RULES]\nIN DROP -p tcp -dport %d\n".formatted(port);
+        assertThat(node.plan() instanceof Remedy.Steps).isEqualTo(proceeds);
+    }
+
+    @Test
+    void socketUnitIsNamed() {
+        node.sockets = listening("tcp", "0.0.0.0:6556", "systemd");
+        node.units = "6556 check-mk-agent.socket";
+        assertThat(node.ends()).first().isEqualTo("tcp 6556 (check-mk-agent.socket) on pve1: closed");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /etc/letsencrypt/renewal/pve.conf | authenticator = standalone     | true
+            /etc/letsencrypt/renewal/pve.conf | authenticator = dns-cloudflare | false
+            /root/.acme.sh/pve/pve.conf       | Le_Webroot='no'                | true
+            /root/.acme.sh/pve/pve.conf       | Le_Webroot='dns_cf'            | false
+            """)
+    void acmeClientNeedsPort80UnlessItUsesDns(String file, String line, boolean needs, @TempDir Path root) {
+        String clients = new ScriptNode(root).file(file, line + "\n").program("ss", "true")
+                .run(new ProbeCommand("clients", KnownClient.QUERY, Duration.ofSeconds(60))).stdout();
+        assertThat(clients.contains("allowed tcp 80 any ACME")).isEqualTo(needs);
+    }
+}
