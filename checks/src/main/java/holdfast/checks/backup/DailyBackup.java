@@ -107,7 +107,7 @@ public final class DailyBackup {
                 .noting("undo removes the script and its timer, but retains the backups");
         if (target.isRemote()) {
             steps = steps.noting(
-                    "root on each node must trust the destination's host key and be able to log in there without a password: ssh-copy-id %s",
+                    "root on each node must trust the destination's host key and log in there without a password: ssh-copy-id %s",
                     target.text().substring(0, target.text().indexOf(':')));
         }
         return backup.recipients().isEmpty()

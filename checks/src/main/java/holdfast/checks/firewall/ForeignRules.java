@@ -3,6 +3,7 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Shell;
+import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.remote.probe.Reading;
@@ -26,8 +27,6 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
     static final String VPN_FIRST =
             "if administrators connect through a VPN on this node, first allow its port by a rule of its own, and list a TCP port in firewall.public_ports";
 
-    static final String TEST_LAST = "keep your session open, and test a new login";
-
     private static final Pattern PORTS = Pattern.compile("-p (tcp|udp) .*--dports? ([\\d:,]+)");
     private static final Pattern PROFILE = Pattern.compile("dapp_([\\w%-]+)");
 
@@ -44,7 +43,24 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
                 refuseOpen(rule);
             }
         }
+        if (!facts.isClusterEnabled() || facts.isHostDisabled()) {
+            for (Rule rule : access.reach(facts.configured())
+                    .activeRules()
+                    .filter(ForeignRules::acceptsAll)
+                    .toList()) {
+                refuseOpen(rule.where());
+            }
+        }
         narrow("a third-party rule accepts traffic from any address before the Proxmox VE rules apply", bypass);
+    }
+
+    private List<Cidr> clients() throws Refusal {
+        for (Cidr client : access.essentialClients()) {
+            if (!access.isApproved(client)) {
+                access.unapprovedController(obstacles);
+            }
+        }
+        return access.essentialClients();
     }
 
     private List<String> ports() {
@@ -53,22 +69,32 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
                 .toList();
     }
 
+    private static boolean acceptsAll(Rule rule) {
+        return ReachModel.accepts(rule, "tcp", 1)
+                && rule.macro().or(rule::group).isEmpty()
+                && Stream.of("source", "iface", "dest", "dport")
+                        .allMatch(key -> rule.parameter(key).isEmpty());
+    }
+
     private void refuseOpen(String rule) throws Refusal {
         Obstacles.Reason reason = obstacles.add(
                 Harm.EXPOSURE,
                 "a rule accepts traffic from any address, and holdfast cannot determine which clients need it: "
                         + rule);
-        for (Cidr client : access.essentialClients()) {
+        for (Cidr client : clients()) {
             // Members and storage use more ports than can be listed.
-            reason.allowing("IN ACCEPT -source " + client.shortest()
-                    + (access.administrators().contains(client) ? " -p tcp -dport " + String.join(",", ports()) : ""));
+            reason.allowing(
+                    "IN ACCEPT -source " + client.shortest()
+                            + (access.administrators().contains(client)
+                                    ? " -p tcp -dport " + String.join(",", ports())
+                                    : ""),
+                    access.membership().clustered());
         }
-        access.openings().forEach(opening -> reason.allowing(opening.rule()));
-        reason.advising(
+        access.openings().forEach(opening -> reason.allowing(opening.markedRule()));
+        reason.removing(
                 VPN_FIRST,
                 "find the rule: grep -rn 'IN ACCEPT' /etc/pve/firewall/cluster.fw /etc/pve/local/host.fw",
-                "then add a -source or -dport to the rule, or remove it, under Firewall for the datacenter or the node",
-                TEST_LAST);
+                "then add a -source or -dport to the rule, or remove it, under Firewall for the datacenter or the node");
     }
 
     /** Adds one reason for rules of other programs, as the kernel lists them. */
@@ -90,15 +116,14 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
         access.openings().stream()
                 .filter(opening -> opening.protocol().equals("tcp") && ports.contains(opening.ports()))
                 .forEach(opening -> clients.merge(opening.source(), opening.ports(), (one, more) -> one + "," + more));
-        access.essentialClients().forEach(client -> clients.put(client, String.join(",", ports)));
+        clients().forEach(client -> clients.put(client, String.join(",", ports)));
         if (access.administrators().isEmpty()) {
             reason.advising(
                     "list the administrators' networks in firewall.admin_networks, and scan again for the steps that keep their access");
         } else if (rules.stream().allMatch(rule -> rule.matches("-A ufw6?-user-.*"))) {
-            reason.advising(
-                    ufw(clients, rules), "delete a rule that remains by its number: ufw status numbered", TEST_LAST);
+            reason.removing(ufw(clients, rules), "delete a rule that remains by its number: ufw status numbered");
         } else {
-            reason.advising(
+            reason.removing(
                     "in the program that adds these rules, first allow TCP "
                             + clients.entrySet().stream()
                                     .map(client -> "%s from %s"
@@ -106,8 +131,7 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
                                                     client.getValue(),
                                                     client.getKey().shortest()))
                                     .collect(Collectors.joining(" and ")),
-                    "then remove these rules there, or limit them to those sources",
-                    TEST_LAST);
+                    "then remove these rules there, or limit them to those sources");
         }
         return Optional.of(reason);
     }
@@ -117,7 +141,7 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
         Stream<String> allow = clients.entrySet().stream()
                 .map(client -> "ufw allow from %s to any port %s proto tcp"
                         .formatted(client.getKey().shortest(), client.getValue()));
-        Stream<String> delete = rules.stream()
+        List<String> wide = rules.stream()
                 .filter(rule -> !rule.matches(".* -[sdi] .*"))
                 .flatMap(rule -> Stream.concat(
                                 PROFILE.matcher(rule)
@@ -125,7 +149,13 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
                                         .map(match -> Shell.word(match.group(1).replace("%20", " "))),
                                 PORTS.matcher(rule).results().map(match -> match.group(2) + "/" + match.group(1)))
                         .limit(1))
-                .map("ufw delete allow "::concat);
+                .toList();
+        // A rule without a protocol looks like two rules in the kernel. Deleting a rule that does not exist is no
+        // error.
+        Stream<String> both = wide.stream()
+                .filter(rule -> rule.matches("\\d+/udp") && wide.contains(rule.replace("udp", "tcp")))
+                .map(rule -> rule.replace("/udp", ""));
+        Stream<String> delete = Stream.concat(both, wide.stream()).map("ufw delete allow "::concat);
         return Advice.block(
                 "on %s, allow the required clients, and only then delete the wide rules".formatted(access.node()),
                 List.of(Stream.concat(allow, delete).distinct().collect(Collectors.joining(" &&\n"))));

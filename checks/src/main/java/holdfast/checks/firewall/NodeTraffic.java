@@ -98,9 +98,7 @@ record NodeTraffic(
         new WebAccess(access, filter, findings).verify(tcp);
         tunnels.verify(sections, this::sources);
         return standard.inOneLine(access.node())
-                + (reach.policy() == InputPolicy.ACCEPT
-                        ? ""
-                        : "; every other port without a rule closes too, even if nothing listens there now");
+                + (reach.policy() == InputPolicy.ACCEPT ? "" : "; every other port without a rule closes too");
     }
 
     private List<Tunnels.Sources> sources(Listener socket) {
@@ -207,7 +205,7 @@ record NodeTraffic(
                 .filter(loss -> !Cidr.of(loss.to()).isPrivate() && !loss.lost().isEmpty())
                 .findFirst()
                 .ifPresent(loss -> findings.note(
-                        "the address of %s is public. Providers monitor servers by ping, and may restart one that does not reply. To reply to any address, add this rule: IN Ping(ACCEPT)"
+                        "the address of %s is public. Providers may restart a server that ignores ping. To reply, add this rule: IN Ping(ACCEPT)"
                                 .formatted(access.node())));
     }
 

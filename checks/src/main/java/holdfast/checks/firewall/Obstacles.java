@@ -43,10 +43,12 @@ final class Obstacles {
         private final String why;
         private final List<Opening> approvals = new ArrayList<>();
         private final List<String> rules = new ArrayList<>();
+        private final List<String> sharedRules = new ArrayList<>();
         private final List<Integer> publicPorts = new ArrayList<>();
         private final List<String> steps = new ArrayList<>();
         private final List<String> drops = new ArrayList<>();
         private String subject = "";
+        private boolean removes;
 
         private Reason(Harm harm, String why) {
             this.harm = harm;
@@ -78,6 +80,12 @@ final class Obstacles {
             return this;
         }
 
+        /** Replaces a line that every member uses, if {@code isShared}. */
+        Reason allowing(String rule, boolean isShared) {
+            (isShared ? sharedRules : rules).add(rule);
+            return this;
+        }
+
         /** Proposes to open a port to any address. */
         Reason publishing(String protocol, int port) {
             if (ExposedPorts.examines(protocol, port)) {
@@ -90,6 +98,12 @@ final class Obstacles {
         Reason orDropping(String rule) {
             drops.add(rule.replace("ACCEPT", "DROP"));
             return this;
+        }
+
+        /** Adds steps that remove a rule, after which the login must be tested. */
+        Reason removing(String... advice) {
+            removes = true;
+            return advising(advice);
         }
 
         Reason advising(String... advice) {
@@ -127,7 +141,10 @@ final class Obstacles {
                 harm,
                 "%s %s %s, and holdfast does not reorder rules"
                         .formatted(block.by(), block.definite() ? "blocks" : "may block", client));
-        return block.rule().isPresent() ? reason.allowing(rule) : reason.advising("narrow or remove " + block.by());
+        // An ACCEPT at the top would lift the ban of single hosts in the network.
+        return block.rule().isPresent() && (block.definite() || !block.namesSource())
+                ? reason.allowing(rule)
+                : reason.advising("narrow or remove " + block.by());
     }
 
     void withdraw(String protocol, int port) {
@@ -157,13 +174,18 @@ final class Obstacles {
             advice.add(Advice.block(
                     "set this under 'firewall:' in the policy", List.of("  public_ports: " + Policy.yaml(ports))));
         }
-        List<String> rules = all(reason -> reason.rules);
+        List<String> rules = Stream.concat(
+                        all(reason -> reason.sharedRules).stream().map(rule -> create("/cluster", rule)),
+                        all(reason -> reason.rules).stream().map(rule -> command(node, rule)))
+                .toList();
         if (!rules.isEmpty()) {
-            advice.add(Advice.block(
-                    "add these rules, as root on the node",
-                    rules.stream().map(rule -> command(node, rule)).toList()));
+            advice.add(Advice.block("add these rules, as root on the node", rules));
         }
         advice.addAll(all(reason -> reason.steps));
+        if (reasons.stream().anyMatch(reason -> reason.removes)) {
+            advice.add(
+                    "keep your session open, and test a new login to each node; with a VPN, use a client that connects anew");
+        }
         List<String> drops = all(reason -> reason.drops);
         if (!drops.isEmpty()) {
             advice.add(Advice.block(
@@ -203,6 +225,10 @@ final class Obstacles {
 
     /** Returns the command that inserts a rule at the top of host.fw, where it precedes all others. It creates the file. */
     static String command(String node, String text) {
+        return create("/nodes/" + node, text);
+    }
+
+    private static String create(String owner, String text) {
         Rule rule = FirewallFile.parse(Kind.HOST, "[RULES]\n" + text).rules().getFirst();
         return Stream.of("iface", "source", "dest", "proto", "sport", "dport")
                 .flatMap(name ->
@@ -211,9 +237,9 @@ final class Obstacles {
                         "",
                         "pvesh create %s --type in --action %s --enable 1%s"
                                 .formatted(
-                                        Shell.word("/nodes/%s/firewall/rules".formatted(node)),
+                                        Shell.word(owner + "/firewall/rules"),
                                         rule.action(),
                                         rule.macro().map(" --macro "::concat).orElse("")),
-                        ""));
+                        text.endsWith(Opening.MARK) ? " --comment " + Shell.word(Opening.MARK.substring(2)) : ""));
     }
 }

@@ -6,6 +6,7 @@ import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
@@ -13,7 +14,6 @@ import holdfast.model.netfilter.PacketFilter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -205,43 +205,93 @@ final class OpenRules {
         if (rules.stream().anyMatch(rule -> rule.group().isPresent())) {
             first.advising("if guests need the present rules of a security group, first give them a copy of the group");
         }
-        first.advising(removals.toArray(String[]::new)).advising(ForeignRules.TEST_LAST);
+        first.removing(removals.toArray(String[]::new));
     }
 
     /** Allows the approved clients whatever they would lose with these lines, also ports that are no finding. */
     private void keepClients(Obstacles.Reason reason, Obstacles obstacles) throws Refusal {
         ReachModel after = without().reach(facts.configured());
         for (Cidr client : access.essentialClients()) {
-            Map<String, String> lost = access.environment().listeners().stream()
+            List<Opening> closed = access.environment().listeners().stream()
                     .filter(listener ->
                             listener.port() != 111 || !access.administrators().contains(client))
                     .map(listener -> new Opening(listener.protocol(), listener.port(), client))
-                    .filter(opening -> loses(opening, after))
-                    .distinct()
-                    .sorted(Comparator.comparingInt(Opening::first))
-                    .collect(Collectors.groupingBy(
-                            Opening::protocol, Collectors.mapping(Opening::ports, Collectors.joining(","))));
-            // iptables takes 15 ports in a rule.
-            lost.forEach((protocol, list) -> reason.allowing("IN ACCEPT -source %s -p %s%s"
-                    .formatted(client.shortest(), protocol, list.split(",").length > 15 ? "" : " -dport " + list)));
-            if (!lost.isEmpty() && !access.isApproved(client)) {
+                    .filter(opening -> !(after.decide(opening) instanceof Decision.Allowed))
+                    .toList();
+            rules.stream()
+                    .filter(rule -> closed.stream().anyMatch(opening -> allows(rule, opening)))
+                    .forEach(rule -> reason.allowing(narrowed(rule, client), isShared(rule)));
+            if (closed.stream().anyMatch(this::isInEntry)) {
+                reason.allowing(
+                        "IN ACCEPT -source %s -p tcp -dport 22,3128,5900:5999,8006,60000:60050"
+                                .formatted(client.shortest()),
+                        access.membership().clustered());
+            }
+            if (closed.stream().anyMatch(this::isAllowed) && !access.isApproved(client)) {
                 access.unapprovedController(obstacles);
             }
         }
         access.openings().stream()
-                .filter(opening -> loses(opening, after))
-                .forEach(opening -> reason.allowing(opening.rule()));
+                .filter(opening -> isAllowed(opening) && !(after.decide(opening) instanceof Decision.Allowed))
+                .forEach(opening -> reason.allowing(opening.markedRule()));
+        rules.forEach(rule -> keepPublicPorts(rule, reason));
     }
 
-    private boolean loses(Opening opening, ReachModel after) {
-        Cidr client = opening.source();
-        boolean byRule = rules.stream()
-                .filter(rule -> ReachModel.accepts(rule, opening.protocol(), opening.first()))
-                .anyMatch(rule -> before.sources(rule, client.isIpv6())
-                        .filter(named -> named.and(AddressSet.of(client)).isEmpty())
-                        .isEmpty());
-        boolean byEntry = before.managed(opening.first())
-                && entries.stream().flatMap(entry -> entry.network().stream()).anyMatch(client::overlaps);
-        return (byRule || byEntry) && !(after.decide(opening) instanceof Decision.Allowed);
+    /** The handshake of a VPN comes from outside the admin networks, and its port is no finding. */
+    private void keepPublicPorts(Rule rule, Obstacles.Reason reason) {
+        for (Listener listener : access.environment().listeners()) {
+            if (!ReachModel.accepts(rule, listener.protocol(), listener.port())
+                    || Opening.writtenAs(rule).isPresent()) {
+                continue;
+            }
+            String kept = "IN ACCEPT%s -p %s -dport %d"
+                    .formatted(conditions(rule, "iface", "source"), listener.protocol(), listener.port());
+            if (access.policy().firewall().publicPorts().contains(listener.port())) {
+                reason.allowing(kept, isShared(rule));
+            } else if (!listener.isStandard() && !ExposedPorts.examines(listener.protocol(), listener.port())) {
+                reason.advising("if a VPN uses %s, first keep that port: %s"
+                        .formatted(listener, Obstacles.command(access.node(), kept)));
+            }
+        }
+    }
+
+    /** The copy has the rule's ports, because a service such as Ceph can listen on others of them later. */
+    private static String narrowed(Rule rule, Cidr client) {
+        return "IN %s -source %s%s"
+                .formatted(
+                        rule.macro().map("%s(ACCEPT)"::formatted).orElse("ACCEPT"),
+                        client.shortest(),
+                        conditions(rule, "iface", "proto", "sport", "dport"));
+    }
+
+    private static String conditions(Rule rule, String... names) {
+        return Stream.of(names)
+                .flatMap(name ->
+                        rule
+                                .parameter(name)
+                                .map(value -> " -%s %s".formatted(name.replace("iface", "i"), value))
+                                .stream())
+                .collect(Collectors.joining());
+    }
+
+    private boolean isShared(Rule rule) {
+        return access.membership().clustered() && rule.file().equals(Kind.CLUSTER.file);
+    }
+
+    private boolean isAllowed(Opening opening) {
+        return isInEntry(opening) || rules.stream().anyMatch(rule -> allows(rule, opening));
+    }
+
+    private boolean allows(Rule rule, Opening opening) {
+        return ReachModel.accepts(rule, opening.protocol(), opening.first())
+                && before.sources(rule, opening.source().isIpv6())
+                        .filter(named ->
+                                named.and(AddressSet.of(opening.source())).isEmpty())
+                        .isEmpty();
+    }
+
+    private boolean isInEntry(Opening opening) {
+        return before.managed(opening.first())
+                && entries.stream().flatMap(entry -> entry.network().stream()).anyMatch(opening.source()::overlaps);
     }
 }

@@ -76,6 +76,10 @@ record Opening(String protocol, int first, int last, Cidr source) {
                 .formatted(source.shortest(), protocol, first == 0 ? "" : " -dport " + ports());
     }
 
+    String markedRule() {
+        return rule() + " " + MARK;
+    }
+
     String service() {
         return first == 0 ? "IP protocol " + PrivateService.name(protocol) : protocol + " " + ports();
     }

@@ -5,6 +5,7 @@ import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Keeps the rules for the policy's private services and logins. They are in host.fw, because members can have different policies. */
 final class PolicyRules {
@@ -16,12 +17,17 @@ final class PolicyRules {
         List<String> rules = new ArrayList<>();
         for (Opening opening : access.openings()) {
             Decision decision = reach.decide(opening);
-            if (decision instanceof Decision.Blocked block && block.namesSource()) {
+            Optional<String> ban = !(decision instanceof Decision.Blocked block)
+                    ? Optional.empty()
+                    : block.namesSource()
+                            ? Optional.of(block.by())
+                            : reach.ban(opening).map(Rule::where);
+            if (ban.isPresent()) {
                 obstacles
-                        .add(Harm.SERVICE, "%s blocks %s, which the policy approves".formatted(block.by(), opening))
-                        .advising("narrow the policy's entry, or remove " + block.by());
+                        .add(Harm.SERVICE, "%s blocks %s, which the policy approves".formatted(ban.get(), opening))
+                        .advising("narrow the policy's entry, or remove " + ban.get());
             } else if (!(decision instanceof Decision.Allowed)) {
-                rules.add(opening.rule() + " " + Opening.MARK);
+                rules.add(opening.markedRule());
             }
         }
         return rules;

@@ -190,6 +190,25 @@ record ReachModel(
                         && (rule.macro().isPresent() || rule.parameter("dport").isPresent()));
     }
 
+    /** Returns the rules that name this port for certain, which a name from /etc/services does not. */
+    Stream<Rule> naming(String protocol, int port) {
+        return activeRules()
+                .filter(rule -> rule.type().equals("in")
+                        && !rule.broken()
+                        && traffic(rule, protocol, port) == Fit.FULLY
+                        && (rule.macro().isPresent() || rule.parameter("dport").isPresent()));
+    }
+
+    /** Returns a rule that blocks some of the opening's sources by their address, even if another rule precedes it. */
+    Optional<Rule> ban(Opening opening) {
+        return blocking("in")
+                .filter(rule -> rule.parameter("source").isPresent() && conditions(rule, opening.source()) != Fit.NOT)
+                .filter(rule -> IntStream.concat(IntStream.of(opening.first()), ends(rule))
+                        .anyMatch(port -> opening.isFor(opening.protocol(), port)
+                                && traffic(rule, opening.protocol(), port) != Fit.NOT))
+                .findFirst();
+    }
+
     /** Whether a rule of any action names this IP protocol. */
     boolean namesProtocol(String protocol) {
         return anyRule(rule -> rule.type().equals("in")

@@ -65,11 +65,11 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
             } else if (user.isPresent() && row[1].equals("needed")) {
                 require(user.get(), row[0], socket, peers, compare.apply(socket));
             } else if (user.isPresent() && row[1].equals("possible")) {
-                decide(user.get(), socket, compare);
+                decide(user.get(), socket, peers, compare.apply(socket));
             } else if (user.isPresent() && !routes.isUplink(row[0])) {
                 access.environment().listeners().stream()
                         .filter(listener -> !listener.isStandard())
-                        .forEach(listener -> decide(user.get(), listener, compare));
+                        .forEach(listener -> decide(user.get(), listener, List.of(), compare.apply(listener)));
             }
         }
     }
@@ -101,9 +101,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
             throws Refusal {
         obstacles.withdraw(socket.protocol(), socket.port());
         List<Cidr> members = access.memberList();
-        boolean isKept = peers.stream()
-                        .noneMatch(peer ->
-                                results.stream().anyMatch(one -> one.lost().contains(peer.address())))
+        boolean isKept = !loses(peers, results)
                 && (results.stream().allMatch(one -> one.lost().isEmpty())
                         || (socket.isStandard() && !peers.isEmpty())
                         // A rule for the tunnel's own network, or for the members, admits no handshake.
@@ -147,9 +145,16 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
                 : after.opens(socket.protocol(), socket.port());
     }
 
-    private void decide(String user, Listener socket, Function<Listener, List<Sources>> compare) {
-        if (!after.names(socket.protocol(), socket.port())
-                && compare.apply(socket).stream().anyMatch(one -> !one.lost().isEmpty())) {
+    private static boolean loses(List<Cidr> peers, List<Sources> results) {
+        return peers.stream()
+                .anyMatch(peer -> results.stream().anyMatch(one -> one.lost().contains(peer.address())));
+    }
+
+    private void decide(String user, Listener socket, List<Cidr> peers, List<Sources> results) {
+        // An ACCEPT for other sources is no decision on a present peer.
+        boolean isDecided = after.naming(socket.protocol(), socket.port())
+                .anyMatch(rule -> !rule.action().equals("ACCEPT") || !loses(peers, results));
+        if (!isDecided && results.stream().anyMatch(one -> !one.lost().isEmpty())) {
             // Any service can be among these ports, so the block must not open them to every address.
             String rule = "IN ACCEPT -p %s -dport %d".formatted(socket.protocol(), socket.port());
             obstacles

@@ -63,7 +63,8 @@ sub wireguard {
     my ($link) = @_;
     my ($port) = (output("wg", "show", $link, "listen-port"))[0] =~ /^(\d+)$/ or return unknown($link);
     my ($interface, @peers) = split /^\s*\[Peer\]/mi, (slurp("/etc/wireguard/$link.conf") // "") =~ s/#.*//gr;
-    my $dials = @peers && !grep { !/^\s*Endpoint\s*=/mi } @peers;
+    # SaveConfig writes the last address of a roaming client as its Endpoint.
+    my $dials = @peers && $interface !~ /^\s*SaveConfig\s*=\s*true/mi && !grep { !/^\s*Endpoint\s*=/mi } @peers;
     my $reconnects = $dials && ($interface !~ /^\s*ListenPort/mi || !grep { !/^\s*PersistentKeepalive\s*=\s*[1-9]/mi } @peers);
     return row($link, $reconnects ? "outward" : "needed", "udp", $port, "WireGuard");
 }

@@ -136,7 +136,7 @@ final class RecentLogins {
             return steps.noting(
                     "%s%s",
                     all.isEmpty() || !since.matches("\\d{1,11}")
-                            ? "the journal shows no SSH login, so it is unknown which logins are in use"
+                            ? "the journal shows no SSH login, so the users are unknown"
                             : "the log of SSH logins reaches back to " + day(since),
                     ending.hint());
         }

@@ -174,7 +174,7 @@ final class RootLoginFix {
         }
         if (policy.sshd().rootLogin() == NO) {
             steps = steps.noting(
-                    "a node that joins the cluster later, or a new migration network, has no root login here, which breaks migration, replication and shells: run this fix on all members after such a change");
+                    "after a node joins or the migration network changes, run this fix on all members, or migration, replication and shells fail");
         }
         if (leftToController() == NO
                 && facts.client()

@@ -128,8 +128,7 @@ final class ExposureTest {
                         .last()
                         .satisfies(change -> assertThat(
                                         ((Change.EditFile) change).edit().apply(java.util.Optional.of(clusterFw)))
-                                .isEqualTo(clusterFw.replace(
-                                        "IN ACCEPT", "|IN ACCEPT"))));
+                                .isEqualTo(clusterFw.replace("IN ACCEPT", "|IN ACCEPT"))));
     }
 
     @Test
@@ -145,8 +144,7 @@ final class ExposureTest {
                 "-m mark --mark 0x80000000/0x80000000 -j RETURN");
         grouped.scan(new Exposure())
                 .fails("line 6 of cluster.fw (IN ACCEPT -p tcp -dport 8006 -log nolog) in the security group 'gui'")
-                .advising(
-                        "--source 203.0.113.0/24 --proto tcp --dport 8006");
+                .advising("--source 203.0.113.0/24 --proto tcp --dport 8006");
     }
 
     @Test

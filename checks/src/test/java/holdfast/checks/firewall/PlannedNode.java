@@ -12,7 +12,6 @@ import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Transcripts;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -146,7 +145,8 @@ final class PlannedNode {
 
     /** Returns the fix after all queries that plan it again. */
     Remedy plan() {
-        Remedy foreseen = scan(check.orElse(enabled ? new Exposure() : new Enabled())).remedy();
+        Remedy foreseen =
+                scan(check.orElse(enabled ? new Exposure() : new Enabled())).remedy();
         String preview = section("planned-iptables", chains())
                 + section("planned-ip6tables", ":PVEFW-INPUT -\n:PVEFW-FORWARD -")
                 + section("planned-sets", sets())
@@ -159,7 +159,10 @@ final class PlannedNode {
                 + section("units", units)
                 + observations
                 + kernel();
-        Remedy remedy = foreseen instanceof Remedy.Refused refused && refused.inquiry().isPresent() ? refused.inquiry().get() : foreseen;
+        Remedy remedy =
+                foreseen instanceof Remedy.Refused refused && refused.inquiry().isPresent()
+                        ? refused.inquiry().get()
+                        : foreseen;
         while (remedy instanceof Remedy.Steps steps) {
             Optional<Change.Precondition> query = steps.changes().stream()
                     .flatMap(change -> change instanceof Change.Precondition one

@@ -4,11 +4,10 @@ import static holdfast.checks.firewall.PlannedNode.listening;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.ScriptNode;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import holdfast.remote.remedy.EditException;
 
 final class PrivateServicesTest {
 
@@ -39,12 +37,19 @@ final class PrivateServicesTest {
         node.clients = List.of("seen tcp 9100 10.9.0.5 TCP", "allowed tcp 2049 10.20.0.0/24 the NFS exports");
         node.protocols = "4 51 0 vmbr0 keepalived\n4 17 4789 10.20.0.7 tunnel vx0";
         String refusal = node.refusal();
-        assertThat(refusal).containsSubsequence("NFS exports", "keepalived", "tunnel vx0", "tcp 9100", "private_services:");
+        assertThat(refusal)
+                .containsSubsequence("NFS exports", "keepalived", "tunnel vx0", "tcp 9100", "private_services:");
 
-        node.policy = POLICY + refusal.lines().filter(line -> line.startsWith("  ")).collect(Collectors.joining("\n"));
-        node.compiled = List.of(COMPILED, "-s 10.20.0.0/24 -p tcp -m tcp --dport 2049 -j RETURN", "-s 10.1.0.0/24 -p 51 -j RETURN", "-s 10.20.0.7 -p udp -m udp --dport 4789 -j RETURN");
+        node.policy =
+                POLICY + refusal.lines().filter(line -> line.startsWith("  ")).collect(Collectors.joining("\n"));
+        node.compiled = List.of(
+                COMPILED,
+                "-s 10.20.0.0/24 -p tcp -m tcp --dport 2049 -j RETURN",
+                "-s 10.1.0.0/24 -p 51 -j RETURN",
+                "-s 10.20.0.7 -p udp -m udp --dport 4789 -j RETURN");
         node.hostFw = node.edited("host.fw");
-        assertThat(node.hostFw).contains(RULE, "10.20.0.0/24 -p tcp -dport 2049", "10.1.0.0/24 -p 51", "10.20.0.7 -p udp -dport 4789");
+        assertThat(node.hostFw)
+                .contains(RULE, "10.20.0.0/24 -p tcp -dport 2049", "10.1.0.0/24 -p 51", "10.20.0.7 -p udp -dport 4789");
 
         node.enabled = true;
         node.scan(new Exposure()).passes();
@@ -74,7 +79,8 @@ final class PrivateServicesTest {
     void entryApprovesNothingElse(String protocol, int port, String source) {
         node.enabled = true;
         node.compiled = List.of(COMPILED);
-        node.policy = POLICY + "  private_services: [{ protocol: %s, ports: [%d], from: [%s] }]".formatted(protocol, port, source);
+        node.policy = POLICY
+                + "  private_services: [{ protocol: %s, ports: [%d], from: [%s] }]".formatted(protocol, port, source);
         node.scan(new Exposure()).fails("10.9.0.5");
     }
 
@@ -103,8 +109,11 @@ final class PrivateServicesTest {
             /root/.acme.sh/pve/pve.conf       | Le_Webroot='dns_cf'            | false
             """)
     void acmeClientNeedsPort80UnlessItUsesDns(String file, String line, boolean needs, @TempDir Path root) {
-        String clients = new ScriptNode(root).file(file, line + "\n").program("ss", "true")
-                .run(new ProbeCommand("clients", KnownClient.QUERY, Duration.ofSeconds(60))).stdout();
+        String clients = new ScriptNode(root)
+                .file(file, line + "\n")
+                .program("ss", "true")
+                .run(new ProbeCommand("clients", KnownClient.QUERY, Duration.ofSeconds(60)))
+                .stdout();
         assertThat(clients.contains("allowed tcp 80 any ACME")).isEqualTo(needs);
     }
 }

@@ -28,11 +28,10 @@ final class TrafficComparisonTest {
         node.sockets = listening("tcp", "0.0.0.0:111", "rpcbind") + listening("tcp", "127.0.0.1:85", "pvedaemon");
         node.compiled = List.of(PING);
         assertThat(node.ends())
-                .containsExactly(
-                        "standard services on pve1: ping: only from 203.0.113.0/24;"
-+ " tcp 22 (sshd), tcp 8006 (pveproxy): only from 10.1.0.0/24, 203.0.113.0/24;"
-+ " tcp 111 (rpcbind), ICMP timestamps: closed;"
-+ " every other port without a rule closes too, even if nothing listens there now");
+                .containsExactly("standard services on pve1: ping: only from 203.0.113.0/24;"
+                        + " tcp 22 (sshd), tcp 8006 (pveproxy): only from 10.1.0.0/24, 203.0.113.0/24;"
+                        + " tcp 111 (rpcbind), ICMP timestamps: closed;"
+                        + " every other port without a rule closes too");
         assertThat(node.steps().notes())
                 .contains("Proxmox VE lets the node's own subnet 10.1.0.0/24 reach SSH and the API")
                 .noneMatch(note -> note.contains("Providers"));
@@ -50,8 +49,7 @@ final class TrafficComparisonTest {
                 List.of("-p tcp -m tcp --dport 2049 -j RETURN", "-s 10.9.0.0/16 -p udp -m udp --dport 123 -j RETURN");
         assertThat(node.ends())
                 .contains("udp 123 (chronyd) on pve1: only from 10.9.0.0/16")
-                .anyMatch(line ->
-                        line.matches(".*tcp 8007 \\(Proxmox Backup Server\\), udp 161 \\(SNMP\\).*: closed"))
+                .anyMatch(line -> line.matches(".*tcp 8007 \\(Proxmox Backup Server\\), udp 161 \\(SNMP\\).*: closed"))
                 .noneMatch(line -> line.contains("2049"));
     }
 
@@ -62,8 +60,7 @@ final class TrafficComparisonTest {
         node.compiled = List.of("-s 10.30.0.0/24 -p tcp -m multiport --dports 3300,6789,6800:7300 -j RETURN");
         assertThat(node.ends())
                 .filteredOn(line -> line.contains("3300"))
-                .containsExactly(
-                        "tcp 3300 (ceph-mon), tcp 6801 (ceph-osd) on pve1: only from 10.30.0.0/24");
+                .containsExactly("tcp 3300 (ceph-mon), tcp 6801 (ceph-osd) on pve1: only from 10.30.0.0/24");
         assertThat(node.steps().notes())
                 .filteredOn(note -> note.contains("Ceph"))
                 .singleElement()
@@ -96,8 +93,7 @@ final class TrafficComparisonTest {
     void publicAddressGetsRuleForProviderMonitoring() {
         node.address = "198.51.100.10";
         node.compiled = List.of(PING);
-        assertThat(node.steps().notes())
-                .anyMatch(note -> note.matches(".*Providers monitor.*rule: IN Ping\\(ACCEPT\\)"));
+        assertThat(node.steps().notes()).anyMatch(note -> note.matches(".*Providers may.*rule: IN Ping\\(ACCEPT\\)"));
         node.compiled = List.of("-p icmp -m icmp --icmp-type 8 -j RETURN");
         assertThat(node.steps().notes()).noneMatch(note -> note.contains("Providers"));
         assertThat(node.ends()).noneMatch(line -> line.contains("ping"));
@@ -133,8 +129,7 @@ final class TrafficComparisonTest {
         node.api = "127.0.0.1";
         assertThat(node.refusal()).contains("ports: [%d], from: [\"203.0.113.0/24\"]".formatted(port));
         node.compiled = List.of("-s 203.0.113.0/24 -p tcp -m tcp --dport %d -j RETURN".formatted(port));
-        assertThat(node.ends())
-                .contains("tcp %d (nginx) on pve1: only from 203.0.113.0/24".formatted(port));
+        assertThat(node.ends()).contains("tcp %d (nginx) on pve1: only from 203.0.113.0/24".formatted(port));
     }
 
     @ParameterizedTest

@@ -6,19 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.ScriptNode;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import holdfast.remote.remedy.EditException;
 
 final class TunnelsTest {
 
@@ -34,12 +31,15 @@ final class TunnelsTest {
 
     private void rule(String action, String source) {
         node.hostFw = "[RULES]\nIN %s -source %s -p udp -dport 41940\n".formatted(action, source);
-        node.compiled = List.of("-s %s -p udp -m udp --dport 41940 -j %s".formatted(source, action.replace("ACCEPT", "RETURN")));
+        node.compiled = List.of(
+                "-s %s -p udp -m udp --dport 41940 -j %s".formatted(source, action.replace("ACCEPT", "RETURN")));
     }
 
     @Test
     void handshakeNeedsRuleThatAdmitsThePresentPeer() {
-        assertThat(node.refusal()).startsWith("this login arrives through the tunnel tun0").endsWith("--action ACCEPT --enable 1 --proto udp --dport 41940");
+        assertThat(node.refusal())
+                .startsWith("this login arrives through the tunnel tun0")
+                .endsWith("--action ACCEPT --enable 1 --proto udp --dport 41940");
         rule("ACCEPT", "192.0.2.0/24");
         assertThat(node.ends()).contains("udp 41940 (openvpn) on pve1: only from 192.0.2.0/24");
     }
@@ -88,17 +88,48 @@ final class TunnelsTest {
             openvpn | local 127.0.0.1   | tcp LISTEN 0 0 127.0.0.1:1194 *:*  | unknown - 0
             tincd   | ''                | tcp LISTEN 0 0 [::]:655 *:*        | needed tcp 655
             """)
-    void socketIsFoundThroughTheProcessThatHoldsTheDevice(String program, String setting, String socket, String expected, @TempDir Path root) throws IOException {
-        ScriptNode machine = new ScriptNode(root).moving("sys|proc")
+    void socketIsFoundThroughTheProcessThatHoldsTheDevice(
+            String program, String setting, String socket, String expected, @TempDir Path root) throws IOException {
+        ScriptNode machine = new ScriptNode(root)
+                .moving("sys|proc")
                 .file("/sys/class/net/vpn/tun_flags", "0x1001\n")
                 .file("/proc/7/comm", program + "\n")
                 .file("/proc/7/cmdline", program + "\0--config\0vpn.conf\0")
                 .file("/proc/7/cwd/vpn.conf", setting + "\n")
                 .file("/proc/7/fdinfo/4", "iff:\tvpn\n")
                 .program("ss", "echo '%s users:((\"x\",pid=7,fd=5))'".formatted(socket));
-        Files.createSymbolicLink(Files.createDirectory(root.resolve("proc/7/fd")).resolve("4"), root.resolve("tun"));
+        Files.createSymbolicLink(
+                Files.createDirectory(root.resolve("proc/7/fd")).resolve("4"), root.resolve("tun"));
 
-        assertThat(machine.run(new ProbeCommand("tunnels", Tunnels.QUERY, Duration.ofSeconds(60))).stdout())
+        assertThat(machine.run(new ProbeCommand("tunnels", Tunnels.QUERY, Duration.ofSeconds(60)))
+                        .stdout())
                 .contains(("vpn " + expected).replace(' ', '\t'));
+    }
+
+    @Test
+    void ruleForOtherPeersOrANamedServiceDecidesNothing() {
+        node.tunnels = node.tunnels.replace("needed", "possible");
+        rule("ACCEPT", "10.1.0.0/24");
+        node.hostFw += "IN DROP -p udp -dport ntp\n";
+        assertThat(node.refusal()).contains("may need udp 41940");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', Endpoint = vpn:1, outward",
+        "ListenPort = 41940, '', needed",
+        "SaveConfig = true, Endpoint = 192.0.2.5:7, needed"
+    })
+    void wireGuardIsOutwardOnlyWithConfiguredEndpoints(String own, String peer, String need, @TempDir Path root) {
+        ScriptNode machine = new ScriptNode(root)
+                .moving("sys|proc")
+                .file("/sys/class/net/wg0/uevent", "DEVTYPE=wireguard\n")
+                .file(
+                        "/etc/wireguard/wg0.conf",
+                        "[Interface]\n%s\n[Peer]\n%s\nPersistentKeepalive = 25\n".formatted(own, peer))
+                .program("wg", "echo 41940");
+        assertThat(machine.run(new ProbeCommand("tunnels", Tunnels.QUERY, Duration.ofSeconds(60)))
+                        .stdout())
+                .contains("wg0\t%s\tudp\t41940".formatted(need));
     }
 }

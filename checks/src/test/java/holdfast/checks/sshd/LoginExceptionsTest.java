@@ -328,7 +328,7 @@ final class LoginExceptionsTest {
         assertThat(fix(ROOT).evidence().getLast()).contains("refused within 7 days: 10.5.0.40 (");
 
         node.program("journalctl", "exit 1");
-        assertThat(described(PASSWORD).notes().getFirst()).contains("unknown which logins are in use");
+        assertThat(described(PASSWORD).notes().getFirst()).contains("the users are unknown");
     }
 
     private Remedy.Steps described(Check.OfNode<?> check) {

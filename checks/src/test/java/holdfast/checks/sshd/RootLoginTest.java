@@ -118,7 +118,7 @@ final class RootLoginTest {
     void planWarnsAboutLaterJoinsAndInventory() {
         bench(new RootLogin(), installed().clustered().source().loginBy("ops", "SHA256:ops"))
                 .fixedBy(steps -> assertThat(steps.notes())
-                        .anyMatch(note -> note.contains("a node that joins the cluster later"))
+                        .anyMatch(note -> note.contains("after a node joins"))
                         .anyMatch(note -> note.contains("'ansible_user: ops' and 'ansible_become: true'")));
     }
 

@@ -43,9 +43,9 @@ final class FirewallMatrixRealTest {
     }
 
     /**
-     * Follows the advice of each refusal, and then compares the plan with the packets.
+     * Follows the advice of the refusal, and then compares the plan with the packets.
      *
-     * @param advice how many steps the refusals must advise
+     * @param advice how many steps the refusal must advise
      */
     private void compare(Release release, String recording, String setup, int advice) {
         try (RealCluster cluster = RealCluster.standalone(1, release)) {
@@ -58,18 +58,26 @@ final class FirewallMatrixRealTest {
             load(node, "ip6tables-legacy-restore", recorded.required("other-ip6tables"));
             node.sh("mkdir -p /etc/perl/PVE");
             node.writeFile("/etc/perl/PVE/Firewall.pm", TrafficMatrix.resource("Firewall.pm"));
-            node.writeFile("/root/compiled", recorded.required("compiled"));
+            // The matrix has a raw socket, which needs a decision. The recorded rules for vnet0 came from the advice.
+            String compiled = "ipv4 PVEFW-HOST-IN -A PVEFW-HOST-IN -p 253 -j DROP\n" + recorded.required("compiled");
+            node.writeFile("/root/compiled", compiled.replaceAll(".*HOST-IN.* -i vnet0 .*\n", ""));
             List<TrafficMatrix.Path> before = matrix.working(TrafficMatrix.paths(setup), 1);
             assertThat(before)
                     .map(Object::toString)
                     .containsAll(recorded.required("working").lines().toList());
 
-            PlanClaims plan = plan(cluster);
+            // The routed node's own subnet does not include the controller.
+            String policy = !setup.equals("routed")
+                    ? TrafficMatrix.POLICY
+                    : TrafficMatrix.POLICY.replace(
+                            "]", ", %s]".formatted(cluster.subnet().replace("0/24", "1")));
+            PlanClaims plan = plan(cluster, policy);
             int followed = 0;
-            while (!plan.advice().isEmpty() && followed <= advice) {
+            if (!plan.advice().isEmpty()) {
                 plan.advice().forEach(node::sh);
                 followed += plan.advice().size();
-                plan = plan(cluster);
+                node.writeFile("/root/compiled", compiled);
+                plan = plan(cluster, policy);
             }
             assertThat(followed).as(plan.plan()).isEqualTo(advice);
             load(node, "ipset restore", recorded.required("ipset"));
@@ -87,19 +95,12 @@ final class FirewallMatrixRealTest {
         }
     }
 
-    private PlanClaims plan(RealCluster cluster) {
+    private PlanClaims plan(RealCluster cluster, String policy) {
         RealFix fix = new RealFix(cluster, directory);
         Invocation run = Program.in(fix.state())
                 .runWithColumns(
                         4000,
-                        fix.arguments(
-                                        "ops",
-                                        TrafficMatrix.POLICY,
-                                        "--check",
-                                        "--checks",
-                                        "firewall.enabled",
-                                        "--time-factor",
-                                        "3")
+                        fix.arguments("ops", policy, "--check", "--checks", "firewall.enabled", "--time-factor", "3")
                                 .toArray(String[]::new));
         return new PlanClaims(run.out() + run.err());
     }

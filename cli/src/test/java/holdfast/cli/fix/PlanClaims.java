@@ -15,9 +15,11 @@ import java.util.stream.Stream;
  */
 record PlanClaims(String plan) {
 
-    private static final Pattern ACCESS = Pattern.compile("(.+?)(?: on \\S+?)?(?: at (.+?))?: ((?:closed|only from|no longer from|may end).*)");
+    private static final Pattern ACCESS =
+            Pattern.compile("(.+?)(?: on \\S+?)?(?: at (.+?))?: ((?:closed|only from|no longer from|may end).*)");
     private static final Pattern COMMAND = Pattern.compile("• run this on \\S+, and [^:]+:\\s+(.+)");
-    private static final Pattern RULE = Pattern.compile("pvesh create \\S+ --type in --action ACCEPT --enable 1(?: --macro (\\w+))?(.*)");
+    private static final Pattern RULE =
+            Pattern.compile("pvesh create \\S+ --type in --action ACCEPT --enable 1(?: --macro (\\w+))?(.*)");
 
     /** Returns the paths whose outcome contradicts the plan. */
     List<String> faults(List<Path> before, List<Path> after) {
@@ -48,9 +50,12 @@ record PlanClaims(String plan) {
             default -> path.protocol() + " " + path.port();
         };
         return path.endsAtNode()
-                && plan.lines().filter(line -> line.startsWith("  ends "))
-.flatMap(line -> Stream.of(line.replaceFirst("  ends +(standard services on \\S+ )?", "").split("; ")))
-.map(ACCESS::matcher).filter(Matcher::matches)
+                && plan.lines()
+                        .filter(line -> line.startsWith("  ends "))
+                        .flatMap(line -> Stream.of(line.replaceFirst("  ends +(standard services on \\S+ )?", "")
+                                .split("; ")))
+                        .map(ACCESS::matcher)
+                        .filter(Matcher::matches)
                         .anyMatch(line -> Pattern.compile("(^|, )" + service + "\\b")
                                         .matcher(line.group(1))
                                         .find()
@@ -60,7 +65,9 @@ record PlanClaims(String plan) {
     }
 
     private static boolean includes(String who, String source) {
-        Matcher kept = Pattern.compile("(?:only from|may end, except for) (.+?)(?:, but not from (.+?))?(?:, and not over IPv6)?").matcher(who);
+        Matcher kept = Pattern.compile(
+                        "(?:only from|may end, except for) (.+?)(?:, but not from (.+?))?(?:, and not over IPv6)?")
+                .matcher(who);
         if (kept.matches()) {
             return !lists(kept.group(1), source) || (kept.group(2) != null && lists(kept.group(2), source));
         }
@@ -68,8 +75,12 @@ record PlanClaims(String plan) {
     }
 
     private static boolean lists(String networks, String address) {
-        return Stream.of(networks.replace("IPv4 hosts", "0.0.0.0/0").replace("IPv6 hosts", "::/0").split(", "))
-                .anyMatch(network -> Cidr.parse(network).orElseThrow().covers(Cidr.parse(address).orElseThrow()));
+        return Stream.of(networks.replace("IPv4 hosts", "0.0.0.0/0")
+                        .replace("IPv6 hosts", "::/0")
+                        .split(", "))
+                .anyMatch(network -> Cidr.parse(network)
+                        .orElseThrow()
+                        .covers(Cidr.parse(address).orElseThrow()));
     }
 
     /** Returns the rules that the fix adds. */
@@ -89,7 +100,15 @@ record PlanClaims(String plan) {
                                 .results()
                                 .map(step ->
                                         "old=$(sed 1d %1$s 2>/dev/null); printf '[RULES]\\n%%s\\n%%s\\n' '%2$s' \"$old\" >%1$s"
-                                                .formatted("/etc/pve/local/host.fw", (step.group(1) == null ? "IN ACCEPT" : "IN " + step.group(1) + "(ACCEPT)") + step.group(2).replace("--iface", "-i").replace("--proto", "-p").replace("--", "-"))))
+                                                .formatted(
+                                                        "/etc/pve/local/host.fw",
+                                                        (step.group(1) == null
+                                                                        ? "IN ACCEPT"
+                                                                        : "IN " + step.group(1) + "(ACCEPT)")
+                                                                + step.group(2)
+                                                                        .replace("--iface", "-i")
+                                                                        .replace("--proto", "-p")
+                                                                        .replace("--", "-"))))
                 .toList();
     }
 }

@@ -24,7 +24,10 @@ final class PrivateServiceTest {
     void entryIsValidated(String entry, String expected) {
         Problems problems = new Problems();
 
-        Policies.of(Yaml.read("policy", "firewall: { private_services: [{ %s }] }".formatted(entry), problems).orElseThrow(), problems);
+        Policies.of(
+                Yaml.read("policy", "firewall: { private_services: [{ %s }] }".formatted(entry), problems)
+                        .orElseThrow(),
+                problems);
 
         assertThat(problems.list().toString()).contains(expected);
     }
