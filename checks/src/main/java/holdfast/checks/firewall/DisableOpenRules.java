@@ -189,6 +189,11 @@ final class DisableOpenRules {
         }
     }
 
+    private static String withExceptions(Opening outdated, RequiredAccess callers) {
+        List<Opening> kept = callers.openings().stream().filter(outdated::covers).toList();
+        return outdated + (kept.isEmpty() ? "" : " (except %s)".formatted(Plural.list(kept.stream().map(Opening::toString).toList(), 5)));
+    }
+
     private static Remedy.Steps described(
             Remedy.Steps plain,
             Enabled.Facts facts,
@@ -200,16 +205,16 @@ final class DisableOpenRules {
         List<Opening> outdated =
                 rules.stream().flatMap(rule -> Opening.writtenAs(rule).stream()).toList();
         Stream<String> others = openPorts.stream()
-                .filter(port -> outdated.stream()
-                        .noneMatch(one -> one.isFor(port.transport().word(), port.port())
-                                && port.untrusted().equals(AddressSet.of(one.source()))))
+                .filter(port -> !port.untrusted().minus(AddressSet.of(port.untrusted().isIpv6(), outdated.stream()
+                        .filter(one -> one.isFor(port.transport().word(), port.port())).map(Opening::source).toList())).isEmpty())
                 .map(port -> port.service() + " from " + port.sources());
         Remedy.Steps steps = plain.given(Change.Precondition.ends(
                         "access to %s from outside the approved networks".formatted(callers.node()),
-                        Stream.concat(others, outdated.stream().map(Opening::toString))
+                        Stream.concat(others, outdated.stream().map(one -> withExceptions(one, callers)))
                                 .distinct()
                                 .toList()))
-                .given(ManagementClients.ending(callers, callers.reach(facts.configured())));
+                .given(ManagementClients.ending(callers, callers.reach(facts.configured())))
+.noting("a connection that is open stays open until its client or service restarts");
         if (outdated.isEmpty() || outdated.size() < rules.size()) {
             steps = steps.noting(
                     "ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management'%s",

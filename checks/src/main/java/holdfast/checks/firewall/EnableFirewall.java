@@ -196,8 +196,9 @@ final class EnableFirewall {
         steps = subnet.isPresent() ? subnet.get().described(steps) : withSubnet(steps);
         steps = guests(steps, inUse.endangersNat(traffic)).given(ManagementClients.ending(planned, inUse.reach()));
         if (filters) {
-            return steps;
+            return steps.part(Stream.concat(steps.changes().stream(), PolicyRules.gains(restricted, first).stream()).toList(), steps.needs());
         }
+        steps = steps.noting("existing connections survive only if the kernel tracks them; to keep a service, first list it in firewall.private_services in the policy");
         return clients.isPresent()
                 ? new TrafficComparison(steps, planned, present.reach(), startsGuests(), facts.members(), obstacles)
                         .planned(clusterText, hostText)
@@ -369,8 +370,7 @@ final class EnableFirewall {
     }
 
     private Remedy.Steps notes(Remedy.Steps steps, List<String> rules, List<Entry> additions) {
-        Remedy.Steps noted = steps.noting(
-                "existing connections survive only if the kernel tracks them; to keep a service, first list it in firewall.private_services in the policy");
+        Remedy.Steps noted = steps;
         String out = cluster.options().getOrDefault("policy_out", "ACCEPT");
         if (!out.equalsIgnoreCase("ACCEPT")) {
             noted = noted.noting(

@@ -161,7 +161,7 @@ final class ServiceRules {
     /** A VPN authenticates its peers, and they can be anywhere. */
     private Obstacles.Reason unknownPeers(String protocol, int port, boolean isVpn, String why) {
         Obstacles.Reason reason = obstacles
-                .add(ServicesInUse.isEssential(protocol, port) ? Harm.CLUSTER : Harm.SERVICE, why)
+                .add(inUse.isEssential(protocol, port) ? Harm.CLUSTER : Harm.SERVICE, why)
                 .about(protocol, port)
                 .orDropping("IN DROP -p %s -dport %d".formatted(protocol, port));
         return isVpn ? reason.publishing(protocol, port) : reason.approving(protocol, port, callers.neighbors());
@@ -327,7 +327,7 @@ final class ServiceRules {
                                         .stream())
                         .filter(wanted -> !isGranted(wanted))
                         .toList(),
-                "recently used");
+                "recently used", "recently used");
     }
 
     private void refuseUnknownPeers() {

@@ -87,10 +87,10 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
     }
 
     /** Whether guests or the cluster's quorum depend on a service. */
-    static boolean isEssential(String protocol, int port) {
+    boolean isEssential(String protocol, int port) {
         return protocol.equals("tcp")
                 && (ESSENTIAL.contains(port)
-                        || Macros.tcp("Ceph").orElseThrow().stream().anyMatch(ports -> ports.contains(port)));
+                        || callers.environment().listeners().stream().anyMatch(listener -> listener.port() == port && listener.program().startsWith("ceph-")));
     }
 
     /** Whether a rule blocks a client on purpose. For storage and the QDevice, it must name that client. */
@@ -109,7 +109,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
      *
      * @param use what the clients do, with the service as its object
      */
-    void refuseClients(List<Opening> clients, String use) throws Refusal {
+    void refuseClients(List<Opening> clients, String singular, String plural) throws Refusal {
         Map<String, List<Opening>> byService = new LinkedHashMap<>();
         for (Opening client : clients) {
             if (!(reach.decide(client) instanceof Decision.Allowed)
@@ -133,7 +133,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
                                                             .map(Cidr::shortest)
                                                             .toList(),
                                                     5),
-                                            use,
+sources.size() > 1 ? plural : singular,
                                             service(protocol, port),
                                             callers.node()))
                     .about(protocol, port)
@@ -172,7 +172,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
                         .filter(client -> !isManagement(client.port()) && !undecided.contains(client.port()))
                         .map(client -> new Opening("tcp", client.port(), client.address()))
                         .toList(),
-                "is connected to");
+                "is connected to", "are connected to");
         for (String name : traffic.protocols()) {
             String protocol = PrivateService.canonical(name);
             if (!reach.namesProtocol(protocol)) {

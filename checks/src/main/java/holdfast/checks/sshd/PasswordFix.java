@@ -100,6 +100,11 @@ record PasswordFix(PasswordSources sources, Policy policy) implements RecentLogi
         List<Change> changes = new ArrayList<>(steps.changes());
         sources.entriesOf(blocked).forEach(entry -> changes.add(new Change.Gain("SSH password login for " + entry)));
         steps = steps.part(changes, steps.needs());
+        for (String user : sources.exceptions().passwordUsers()) {
+            if (!sources.groups().containsKey(user)) {
+                steps = steps.noting("sshd.password_logins lists %s, but the node has no such account", user);
+            }
+        }
         for (String warning : sources.sshd().sharedSources(sources.sources())) {
             steps = steps.noting("%s", warning);
         }

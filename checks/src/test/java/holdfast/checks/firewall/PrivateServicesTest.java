@@ -4,6 +4,7 @@ import static holdfast.checks.firewall.PlannedNode.listening;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.ScriptNode;
@@ -62,6 +63,7 @@ final class PrivateServicesTest {
         node.policy = POLICY + "  private_services: [{ protocol: tcp, ports: [9100], from: [10.9.0.5] }]";
         node.scan(new AdminNetworks()).fails("blocks tcp 9100 from 10.9.0.5");
         node.check = Optional.of(new AdminNetworks());
+        assertThat(node.steps().changes()).contains(new Change.Gain("tcp 9100 from 10.9.0.5"));
         node.hostFw = node.edited("host.fw");
         assertThat(node.hostFw.lines()).contains(RULE);
         node.compiled = List.of(COMPILED);
@@ -85,7 +87,7 @@ final class PrivateServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"9100, true", "3260, false"})
+    @CsvSource({"9100, true", "7000, true", "3260, false"})
     void dropIsADecisionExceptForStorage(int port, boolean proceeds) {
         node.sockets = listening("tcp", "0.0.0.0:" + port, "server");
         node.clients = List.of("seen tcp %d 10.9.0.5 TCP".formatted(port));

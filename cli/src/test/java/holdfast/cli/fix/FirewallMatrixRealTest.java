@@ -60,7 +60,7 @@ final class FirewallMatrixRealTest {
             node.writeFile("/etc/perl/PVE/Firewall.pm", TrafficMatrix.resource("Firewall.pm"));
             // The matrix has a raw socket, which needs a decision. The recorded rules for vnet0 came from the advice.
             String compiled = "ipv4 PVEFW-HOST-IN -A PVEFW-HOST-IN -p 253 -j DROP\n" + recorded.required("compiled");
-            node.writeFile("/root/compiled", compiled.replaceAll(".*HOST-IN.* -i vnet0 .*\n", ""));
+            node.writeFile("/root/compiled", compiled.replaceAll(".*HOST-IN (-i vnet0|-s 10.20.0.0).*\n", ""));
             List<TrafficMatrix.Path> before = matrix.working(TrafficMatrix.paths(setup), 1);
             assertThat(before)
                     .map(Object::toString)
