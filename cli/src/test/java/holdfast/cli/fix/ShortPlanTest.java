@@ -79,7 +79,7 @@ final class ShortPlanTest {
                             "ansible_user: admin",
                             "pve1, pve2, pve3\n  fixes",
                             "standard services on pve1, pve2, pve3: ping, tcp 22 (sshd), tcp 8006 (pveproxy): only from",
-                            "/etc/pve/nodes/NODE/host.fw",
+                            "the address of pve1, pve2, pve3 is public",
                             "are not encrypted")
                     .doesNotContain("checks passed");
             assertThat(run(cluster, 400, "fix", "--check", "-v").out())

@@ -187,7 +187,7 @@ final class PoliciesTest {
                 "`pveproxy: {port: 65536}` | `p:1:18: pveproxy.port must be an integer from 1 to 65535, not \"65536\"`",
                 "`pveproxy: {addresses: [pve1]}` | `p:1:24: pveproxy.addresses: \"pve1\" is not an IP address`",
                 "`firewall: {enabled: 2}` | `p:1:21: firewall.enabled must be true | false, not \"2\"`",
-                "`firewall: {admin_networks: [10.0.0.1/24]}` | `p:1:29: firewall.admin_networks: 10.0.0.1/24 has host bits set: use 10.0.0.0/24`",
+                "`firewall: {admin_networks: [10.0.0.1/24]}` | `p:1:29: firewall.admin_networks: 10.0.0.1/24 has host bits set: use 10.0.0.0/24 for that entire network, or correct the prefix length`",
                 "`firewall: {admin_networks: [10.0.0.0/33]}` | `p:1:29: firewall.admin_networks: \"10.0.0.0/33\" is not a network such as 10.0.0.0/24`",
                 "`certificates: {fail_days: 31}` | `p:1:27: certificates.fail_days (31) must not exceed certificates.warn_days (30)`",
                 "`host: {admin_user: root}` | `p:1:20: host.admin_user must be a Linux user name other than root, such as ops, or an empty string, not \"root\"`",
