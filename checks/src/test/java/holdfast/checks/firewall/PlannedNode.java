@@ -137,7 +137,7 @@ final class PlannedNode {
                                                 + section("networks", datacenter)
                                                 + section("storage", storage)
                                                 + section("names", "")
-                                                + section("back-end", "", 1)
+                                                + section("back-end", "", hostFw.contains("nftables: 1") ? 0 : 1)
                                                 + section("finished", ""))
                                 .outputs("firewall.rules", kernel()))
                 .under(policy);

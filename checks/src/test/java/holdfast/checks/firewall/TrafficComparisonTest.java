@@ -90,6 +90,16 @@ final class TrafficComparisonTest {
     }
 
     @Test
+    void nftablesClusterGetsItsMembersButNoPublicSubnet() {
+        node.hostFw = "[OPTIONS]\nnftables: 1\n";
+        node.members = MEMBERS;
+        node.scan(new Enabled()).advising("10.1.0.0/24 (local network)");
+        node.address = "198.51.100.10";
+        node.members = MEMBERS.replace("10.1.0.11", node.address);
+        node.scan(new Enabled()).advising("198.51.100.10 (member pve1)").notAdvising("(local network)");
+    }
+
+    @Test
     void publicAddressGetsRuleForProviderMonitoring() {
         node.address = "198.51.100.10";
         node.compiled = List.of(PING);

@@ -173,13 +173,13 @@ final class Overview {
                         "%s (%s)".formatted(group.headline(), group.everywhere().names(3)));
     }
 
-    /** An account that the policy requests is no fault of the node. */
+    /** An account that the policy requests is no fault of the node, nor is one that lacks only holdfast's sudo rule. */
     private static boolean isPending(Finding finding) {
         List<String> faults = finding.basis().subjects();
         return finding.check().equals("host.admin-account")
                 && finding.fixable()
                 && !faults.isEmpty()
-                && faults.stream().allMatch(fault -> fault.startsWith("no-account "));
+                && faults.stream().allMatch(fault -> fault.startsWith("no-account ") || fault.startsWith("incomplete-account "));
     }
 
     private void pending(FindingGroup group) {
@@ -188,8 +188,9 @@ final class Overview {
                 .toList();
         Text.wrap(
                         "  " + StepPrinter.bullet(terminal),
-                        Clean.line("pending: 'holdfast fix' creates the administrator %s %s on %s (%s)"
+                        Clean.line("pending: 'holdfast fix' %s the administrator %s %s on %s (%s)"
                                 .formatted(
+group.finding().basis().subjects().stream().allMatch(fault -> fault.startsWith("no-account ")) ? "creates" : "adds its own sudo rule, which offboarding needs, for",
                                         Plural.of(users.size(), "account", "accounts"),
                                         Plural.list(users, NAMES),
                                         group.names(NAMES),

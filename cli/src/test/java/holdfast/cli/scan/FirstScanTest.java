@@ -13,6 +13,8 @@ import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 
 final class FirstScanTest {
@@ -64,14 +66,16 @@ final class FirstScanTest {
                 .contains("not covered by the waiver");
     }
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"ann, creates", "ops, 'adds its own sudo rule, which offboarding needs, for'"})
     @Tag("integration")
-    void requestedAccountIsAPendingStep() throws IOException {
+    void requestedAccountIsAPendingStep(String user, String step) throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            cluster.node(1).file("/etc/sudoers.d/ops", "ops ALL=(ALL) NOPASSWD: ALL\n");
             Path policy = Files.writeString(
                     directory.resolve("policy.yml"),
-                    "host: {admin_user: ann, admin_keys: ['%s']}"
-                            .formatted(PublicKeyEntry.toString(cluster.node(1).hostKey())));
+                    "host: {admins: [{name: %s, keys: ['%s']}]}"
+                            .formatted(user, cluster.node(1).read("/home/ops/.ssh/authorized_keys").strip()));
 
             Invocation scan = Invocation.of(
                     "scan",
@@ -85,8 +89,8 @@ final class FirstScanTest {
                     cluster.sshConfig().toString());
 
             assertThat(scan.code()).as(scan.err()).isEqualTo(1);
-            assertThat(scan.out())
-                    .contains("pending: 'holdfast fix' creates the administrator account ann")
+            assertThat(scan.out().replaceAll("\\s+", " "))
+                    .contains("pending: 'holdfast fix' %s the administrator account %s".formatted(step, user))
                     .doesNotContain("✗", "worst:");
         }
     }
