@@ -102,9 +102,16 @@ final class VaultedSudoTest {
                 "\"{{ in_file }}\\nmore\""
             })
     void plainOrUnusablePasswordIsNeitherSentNorShown(String value) throws IOException, InterruptedException {
-        assertThat(login(target("ansible_become_password: " + value)).orElseThrow())
+        assertThat(login(target("ansible_become: true\nansible_become_password: " + value)).orElseThrow())
                 .doesNotContain("s3cret", "incorrect");
         assertThat(receivers).isEmpty();
+    }
+
+    @Test
+    void passwordImpliesBecomeUnlessTheInventoryDisablesIt() throws IOException {
+        assertThat(target(INLINE).become()).isTrue();
+        assertThat(target("ansible_become: false\n" + INLINE).become()).isFalse();
+        assertThat(target("ansible_user: ops").become()).isFalse();
     }
 
     @Test
@@ -175,7 +182,7 @@ final class VaultedSudoTest {
         Files.writeString(
                 Files.createDirectories(dir.resolve("host_vars")).resolve("pve1.yml"),
                 variables.replace("VAULTED", "!vault |\n" + WORD.indent(4)));
-        Path hosts = Files.writeString(dir.resolve("hosts.yml"), "all: {hosts: {pve1: {ansible_become: true}}}");
+        Path hosts = Files.writeString(dir.resolve("hosts.yml"), "all: {hosts: {pve1: {}}}");
         return Inventory.load(
                 List.of(hosts.toString()),
                 List.of(),
