@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 /** Collects the reasons against a fix, so that one refusal lists them all and one round of edits resolves them. */
 final class Obstacles {
 
+    static final String LOCAL_NODE = "localhost";
+
     private static final int MAX_LINE = 4000;
 
     /** The worst comes first. */
@@ -118,7 +120,7 @@ final class Obstacles {
     private final List<Reason> reasons = new ArrayList<>();
 
     Obstacles(RequiredAccess access) {
-        this.node = access.node();
+        this.node = access.apiNode();
         this.policy = access.policy().firewall();
     }
 
@@ -174,13 +176,11 @@ final class Obstacles {
             advice.add(Advice.block(
                     "set this under 'firewall:' in the policy", List.of("  public_ports: " + Policy.yaml(ports))));
         }
-        List<String> rules = Stream.concat(
-                        all(reason -> reason.sharedRules).stream().map(rule -> create("/cluster", rule)),
-                        all(reason -> reason.rules).stream().map(rule -> command(node, rule)))
-                .toList();
-        if (!rules.isEmpty()) {
-            advice.add(Advice.block("add these rules, as root on the node", rules));
-        }
+        Map<String, List<String>> commands = Stream.concat(
+                        all(reason -> reason.sharedRules).stream().map(rule -> Map.entry("one member", create("/cluster", rule))),
+                        all(reason -> reason.rules).stream().map(rule -> Map.entry(node.equals(LOCAL_NODE) ? "each affected node" : "one member", command(node, rule))))
+                .collect(Collectors.groupingBy(Map.Entry::getKey, LinkedHashMap::new, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
+        commands.forEach((where, lines) -> advice.add(Advice.block("add these rules, as root on " + where, lines)));
         advice.addAll(all(reason -> reason.steps));
         if (reasons.stream().anyMatch(reason -> reason.removes)) {
             advice.add(

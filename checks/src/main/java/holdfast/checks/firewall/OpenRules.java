@@ -250,7 +250,7 @@ final class OpenRules {
                 reason.allowing(kept, isShared(rule));
             } else if (!listener.isStandard() && !ExposedPorts.examines(listener.protocol(), listener.port())) {
                 reason.advising("if a VPN uses %s, first keep that port: %s"
-                        .formatted(listener, Obstacles.command(access.node(), kept)));
+                        .formatted(listener, Obstacles.command(access.apiNode(), kept)));
             }
         }
     }

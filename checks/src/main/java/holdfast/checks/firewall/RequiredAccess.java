@@ -201,6 +201,14 @@ record RequiredAccess(
                         .toList());
     }
 
+    /**
+     * Returns the node's name in the paths of pvesh. The members' advice is merged when their firewall is to be enabled.
+     * Other advice is printed once for all nodes with the same finding, so it must work on each.
+     */
+    String apiNode() {
+        return membership.clustered() && !"1".equals(cluster.options().get("enable")) ? node() : Obstacles.LOCAL_NODE;
+    }
+
     /** Whether firewall.exposure accepts this source for any port. */
     boolean isApproved(Cidr source) throws Refusal {
         return policy.firewall().adminNetworks().isEmpty()

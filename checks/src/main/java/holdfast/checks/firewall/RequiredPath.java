@@ -186,8 +186,8 @@ record RequiredPath(
         if (rule.contains(" -source ")) {
             reason.allowing(rule);
         } else {
-            reason.advising("allow %s, whose packets have no fixed source: %s"
-                    .formatted(service, Obstacles.command(node, rule)));
+            reason.advising("on %s, allow %s, whose packets have no fixed source: %s"
+                    .formatted(node, service, Obstacles.command(Obstacles.LOCAL_NODE, rule)));
         }
     }
 

@@ -167,7 +167,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
                                     ExposedPorts.examines(socket.protocol(), socket.port())
                                             ? "add the port to firewall.public_ports, and open it"
                                             : "open it",
-                                    Obstacles.command(access.node(), rule)))
+                                    Obstacles.command(access.apiNode(), rule)))
                     .orDropping(rule);
         }
     }

@@ -70,7 +70,7 @@ final class ManualStepsTest {
                         create + "--macro Ceph --source 10.20.0.0/24\n",
                         create + "--iface vmbr0 --source 203.0.113.0/24 --proto tcp --dport 22,443\n",
                         create + "--iface vmbr0 --proto tcp --dport 443\n",
-                        "--source 10.9.0.5 --proto tcp --dport 22 --comment 'holdfast: policy'");
+                        "each affected node:\npvesh create /nodes/localhost/firewall/rules --type in --action ACCEPT --enable 1 --source 10.9.0.5 --proto tcp --dport 22 --comment 'holdfast: policy'");
     }
 
     @Test
