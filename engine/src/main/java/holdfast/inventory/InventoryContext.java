@@ -1,6 +1,7 @@
 package holdfast.inventory;
 
 import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.inventory.ansible.UnreadableValueException;
 import holdfast.inventory.ansible.Vault;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,7 +47,9 @@ public record InventoryContext(
                 home,
                 name -> Optional.empty(),
                 AnsibleConfig.NONE,
-                new Vault(List.of()),
+                new Vault(() -> {
+                    throw new UnreadableValueException("is encrypted with ansible-vault, and the inventory is named by an untrusted settings file: review the inventory, and name it with -i");
+                }),
                 Optional.empty(),
                 List.of(),
                 false);
