@@ -13,6 +13,7 @@ import holdfast.operation.fix.TargetPlan;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
+import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.session.TimeFactor;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +29,13 @@ public final class ChangeOperation {
      * The result of carrying out a plan.
      *
      * @param declined whether the operator declined
+     * @param configChanges the changes that {@code config.drift} is to expect
      */
-    public record Result(Plan plan, List<Outcome> outcomes, boolean declined) {
+    public record Result(Plan plan, List<Outcome> outcomes, boolean declined, List<ConfigChange> configChanges) {
+
+        public Result(Plan plan, List<Outcome> outcomes, boolean declined) {
+            this(plan, outcomes, declined, List.of());
+        }
 
         /** Whether the plan contained changes. */
         boolean planned() {
@@ -115,7 +121,8 @@ public final class ChangeOperation {
                 this::stop,
                 ROLLBACK_GRACE_PERIOD,
                 "timed out waiting for the rollback; the nodes will roll back when their timers expire");
-        return new Result(plan, fleet.withProgress(plan.changing().size(), () -> apply(plan, scope)), false);
+        List<Outcome> outcomes = fleet.withProgress(plan.changing().size(), () -> apply(plan, scope));
+        return new Result(plan, outcomes, false, rollout.configChanges());
     }
 
     private List<Outcome> apply(Plan plan, JournaledRun.Scope scope) {

@@ -246,6 +246,7 @@ public final class FixCommand implements Callable<Integer> {
                 /* restartsNothing= */ false);
         ChangeOperation.Result done = new ChangeOperation(run, fixing.confirmation(), settings, editor)
                 .execute(plan, scope(fleet, in), unreachable);
+        archive.saveConfigChanges(done.configChanges());
         Scan.Result after =
                 done.touched() ? fleet.withProgress(size, () -> scan.run(switched(in.nodes(), done))) : before;
         Run result = run.result(

@@ -223,6 +223,7 @@ public final class UndoCommand implements Callable<Integer> {
                         new JournaledRun.Scope(
                                 List.copyOf(selected), List.of(), Optional.of(undone), List.of(), in.directory()),
                         List.of());
+        archive.saveConfigChanges(done.configChanges());
         Run result = run.result(
                 options.context(inventory, fleet.hosts(), registry, ""),
                 List.of(),

@@ -14,6 +14,7 @@ import holdfast.operation.journal.JournalException;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
 import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.remote.cached.ConfigChange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -172,6 +173,17 @@ public final class Archive implements AutoCloseable {
      */
     public StoredScanCache past(boolean deep) {
         return new StoredScanCache(store, notices, deep);
+    }
+
+    /** Stores what a fix or an undo changed, so that later scans do not report it as drift. */
+    public void saveConfigChanges(List<ConfigChange> changes) {
+        try {
+            if (store.isPresent() && !changes.isEmpty()) {
+                store.get().configurations().addChanges(changes);
+            }
+        } catch (StoreException e) {
+            notices.error("cannot store the changed configuration, so config.drift will report it: " + e.why());
+        }
     }
 
     /** Stores each cluster's API usage for later scans. */

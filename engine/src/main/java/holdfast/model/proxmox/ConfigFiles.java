@@ -89,6 +89,15 @@ public record ConfigFiles(
         return files;
     }
 
+    /** Returns the text of a firewall file as the probe reports it. */
+    public static String firewall(String text) {
+        return Stream.of(text.replaceAll("#[^\n]*", "").split("\n", -1))
+                .map(line -> line.replaceAll("\\s+", " ").strip())
+                .filter(line -> !line.isEmpty())
+                .map(line -> Clean.line(line) + "\n")
+                .collect(Collectors.joining());
+    }
+
     /** Combines the views of at least one member. The shared files come from a member with quorum, if there is one. */
     public static ConfigSnapshot snapshot(Collection<ConfigFiles> members) {
         ConfigFiles current =

@@ -10,6 +10,7 @@ import holdfast.operation.access.AccessRecord;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
+import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.probe.Source;
@@ -21,8 +22,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -55,6 +58,7 @@ final class Applier {
     private final RunSettings settings;
     private final Recorder journal;
     private final RolloutListener watcher;
+    private final Queue<ConfigChange> configChanges = new ConcurrentLinkedQueue<>();
 
     /**
      * Settings for the entire run.
@@ -86,6 +90,10 @@ final class Applier {
         this.settings = settings;
         this.journal = journal;
         this.watcher = watcher;
+    }
+
+    List<ConfigChange> configChanges() {
+        return List.copyOf(configChanges);
     }
 
     static Outcome notTouched(TargetPlan plan) {
@@ -153,11 +161,15 @@ final class Applier {
                     ? health.before(attempt, session, note -> watcher.note(plan.target(), note))
                     : List.of();
             Optional<AccessRecord.Start> access = readAccess(attempt, session);
+            Optional<ConfigWatch> config =
+                    plan.isUndo() || "fix".equals(settings.holder().get("command"))
+                            ? ConfigWatch.start(plan, session)
+                            : Optional.empty();
             prepare(attempt, session);
             validate(attempt, session);
             activate(attempt, session);
             verifier.verify(attempt, healthy);
-            return confirm(attempt, access);
+            return confirm(attempt, access, config);
         } catch (StepFailedException e) {
             if (e.refused) {
                 return new Outcome(plan, State.REFUSED, "%s: %s".formatted(attempt.step, e.why()));
@@ -477,13 +489,14 @@ final class Applier {
     // ------------------------------------------------------------------ confirmation and rollback
 
     /** Confirms over a new login: the session that made the change does not show that access still works. */
-    private Outcome confirm(Attempt attempt, Optional<AccessRecord.Start> access)
+    private Outcome confirm(Attempt attempt, Optional<AccessRecord.Start> access, Optional<ConfigWatch> config)
             throws NodeException, StepFailedException, InterruptedException {
         attempt.step("confirm");
         try (RootSession session = logins.open(attempt.target, attempt.connectDeadline)) {
             attempt.call(session, attempt.script().call("confirm"), STEP_LIMIT);
             // After the confirmation, so that a slow home directory cannot cause a rollback.
             access.ifPresent(start -> start.finish(session, NodeScript.BASE + "/" + attempt.state()));
+            config.ifPresent(watch -> configChanges.addAll(watch.finish(settings.run(), session)));
         }
         return new Outcome(attempt.plan, State.APPLIED, "changed, verified and confirmed");
     }

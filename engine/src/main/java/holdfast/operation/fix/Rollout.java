@@ -6,6 +6,7 @@ import holdfast.model.record.NodeRecord;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
+import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.session.Lanes;
 import holdfast.remote.session.RootSession;
@@ -52,6 +53,8 @@ public final class Rollout {
 
     /** What the run has not completed, for the records on the nodes. */
     private final Set<String> missed = new LinkedHashSet<>();
+
+    private List<ConfigChange> configChanges = List.of();
 
     /**
      * The settings of a rollout.
@@ -155,11 +158,17 @@ public final class Rollout {
                 collect(outcomes, lanes(applier, rest, allowed));
             }
         }
+        configChanges = applier.configChanges();
         closeIncomplete(plan, List.copyOf(outcomes.values()));
         return plan.changing().stream()
                 .map(target ->
                         Optional.ofNullable(outcomes.get(target.target())).orElseThrow())
                 .toList();
+    }
+
+    /** Returns what the confirmed targets changed in the files of {@code config.drift}, in order. */
+    public List<ConfigChange> configChanges() {
+        return configChanges;
     }
 
     /** Whether every node only gets or loses a preparation, as in the redo of a grant. That restarts nothing. */

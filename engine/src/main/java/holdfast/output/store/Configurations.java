@@ -2,6 +2,7 @@ package holdfast.output.store;
 
 import holdfast.output.report.json.JsonParts;
 import holdfast.output.report.json.JsonReader;
+import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,6 +16,9 @@ import java.util.Optional;
 
 /** Stores the versions of each cluster's configuration, so that a scan can compare it with that of any approved run. */
 public final class Configurations {
+
+    /** Precedes the cluster's key in the rows of changes. A new table would lock older versions out of a shared history. */
+    private static final String CHANGES = "changes ";
 
     private final Transactions transactions;
     private final Connection connection;
@@ -45,8 +49,8 @@ public final class Configurations {
             } catch (JsonReader.InvalidReportException e) {
                 throw new StoreException("run %s is damaged: check the history with holdfast history verify", run);
             }
-            return Optional.of(
-                    new ConfigSnapshot.Approved(run, Instant.ofEpochMilli(entry.at()), items(cluster, entry.seq())));
+            return Optional.of(new ConfigSnapshot.Approved(
+                    run, Instant.ofEpochMilli(entry.at()), items(cluster, entry.seq()), changes(cluster, entry.seq())));
         });
     }
 
@@ -76,6 +80,54 @@ public final class Configurations {
         });
     }
 
+    /**
+     * Stores the changes of the fix or undo that is added next, in order.
+     *
+     * @throws StoreException if the database cannot be written
+     */
+    public void addChanges(List<ConfigChange> changes) throws StoreException {
+        transactions.writing("written", () -> {
+            long next = Sql.number(connection, "SELECT MAX(seq) FROM entry") + 1;
+            for (int i = 0; i < changes.size(); i++) {
+                ConfigChange change = changes.get(i);
+                Sql.update(
+                        connection,
+                        "INSERT INTO configuration VALUES (?, ?, ?, ?, ?)",
+                        CHANGES + change.cluster(),
+                        "%s %09d %s %s %s"
+                                .formatted(
+                                        change.run(),
+                                        i,
+                                        change.isUndo() ? "undo" : "fix",
+                                        change.before(),
+                                        change.item()),
+                        next,
+                        change.after().isPresent() ? 1 : 0,
+                        change.after().orElse(""));
+            }
+            return next;
+        });
+    }
+
+    private List<ConfigChange> changes(String cluster, long after) throws SQLException, StoreException {
+        List<ConfigChange> changes = new ArrayList<>();
+        Sql.query(
+                connection,
+                "SELECT item, present, content FROM configuration WHERE cluster = ? AND since > ? ORDER BY since, item",
+                List.of(CHANGES + cluster, after),
+                row -> {
+                    String[] key = row.getString(1).split(" ", 5);
+                    changes.add(new ConfigChange(
+                            cluster,
+                            key[0],
+                            key[2].equals("undo"),
+                            key[4],
+                            key[3],
+                            row.getInt(2) == 1 ? Optional.of(row.getString(3)) : Optional.empty()));
+                });
+        return changes;
+    }
+
     private Map<String, String> items(String cluster, long seq) throws SQLException, StoreException {
         Map<String, String> items = new HashMap<>();
         Sql.query(
@@ -87,8 +139,12 @@ public final class Configurations {
         return items;
     }
 
-    /** Removes the replaced versions that no remaining run has seen. */
+    /** Removes the replaced versions that no remaining run has seen, and the changes that precede all runs. */
     static void prune(Connection connection) throws SQLException {
+        Database.run(
+                connection,
+                "DELETE FROM configuration WHERE cluster LIKE '" + CHANGES
+                        + "%' AND since < (SELECT MIN(seq) FROM entry WHERE kind = 'run')");
         Database.run(
                 connection,
                 "DELETE FROM configuration WHERE EXISTS (SELECT 1 FROM configuration n WHERE n.cluster = configuration.cluster "

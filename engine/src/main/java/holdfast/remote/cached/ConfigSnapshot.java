@@ -2,6 +2,7 @@ package holdfast.remote.cached;
 
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,8 +29,13 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
      * The configuration at the time of an approved run.
      *
      * @param items empty if none was stored by then
+     * @param changes what confirmed fixes and undos have changed since, in order
      */
-    public record Approved(String run, Instant at, Map<String, String> items) {}
+    public record Approved(String run, Instant at, Map<String, String> items, List<ConfigChange> changes) {
+        public Approved(String run, Instant at, Map<String, String> items) {
+            this(run, at, items, List.of());
+        }
+    }
 
     private static final Pattern GUEST = Pattern.compile("(?:vm:|ct:|/etc/pve/firewall/)(\\d+)(?:\\.fw)?");
 

@@ -18,6 +18,7 @@ import holdfast.operation.journal.JournalException;
 import holdfast.output.report.json.JsonReport;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.CachedProbeResult;
+import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -303,8 +304,12 @@ abstract class StoreContract {
     void eachRunKeepsTheConfigurationThatItSawAlsoAfterPruning() throws StoreException {
         List<Map<String, String>> days =
                 List.of(Map.of("/a", "1", "/b", "1"), Map.of("/a", "2"), Map.of("/a", "3", "/c", "1"));
+        List<ConfigChange> fixed = List.of(
+                new ConfigChange("one", "run", false, "/b c", "absent", Optional.of("2")),
+                new ConfigChange("one", "run", true, "/a", "digest", Optional.empty()));
         try (Store store = open()) {
             for (int day = 1; day <= days.size(); day++) {
+                store.configurations().addChanges(day == 2 ? fixed : List.of());
                 store.configurations()
                         .add(Map.of("one", new ConfigSnapshot(new TreeMap<>(days.get(day - 1)), Set.of())));
                 Run run = SampleRuns.empty(day, "scan", "fleet");
@@ -338,6 +343,21 @@ abstract class StoreContract {
                             .at(SampleRuns.id(3), "other")
                             .orElseThrow()
                             .items())
+                    .isEmpty();
+            assertThat(store.configurations()
+                            .at(SampleRuns.id(1), "one")
+                            .orElseThrow()
+                            .changes())
+                    .isEqualTo(fixed);
+            assertThat(store.configurations()
+                            .at(SampleRuns.id(1), "other")
+                            .orElseThrow()
+                            .changes())
+                    .isEmpty();
+            assertThat(store.configurations()
+                            .at(SampleRuns.id(3), "one")
+                            .orElseThrow()
+                            .changes())
                     .isEmpty();
             assertThat(store.configurations().at(SampleRuns.id(4), "one")).isEmpty();
         }
