@@ -95,10 +95,11 @@ final class TutorialTest {
             assertThat(home.resolve("notifications")).content().contains("holdfast.notice/1");
             assertThat(home.resolve("fleet/fleet.html"))
                     .content()
-                    .contains("3 failures on 1 of 1 node", "hardware keys are on order");
+                    .contains("2 failures on 1 of 1 node", "hardware keys are on order");
             // The simulated release is past its end of life, and the test creates no named administrator.
             assertThat(Objects.requireNonNull(runs.get("scan")).output())
-                    .contains("updates.possible", "access.named-administrators", "config.drift");
+                    .contains("updates.possible", "access.named-administrators")
+                    .doesNotContain("config.drift");
         }
     }
 

@@ -22,6 +22,7 @@ import holdfast.remote.probe.Source;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the configuration with the one that was stored by the approved run. */
+/** Compares the configuration with the one that was stored by the approved run, and changed by fixes since. */
 @CheckInfo(
         id = "config.drift",
         since = 2,
@@ -92,7 +93,8 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                 .collect(Collectors.partitioningBy(files -> approved.items().containsKey(files.node() + ":/")));
         ConfigSnapshot now =
                 ConfigFiles.snapshot(read.stream().map(Facts::files).toList());
-        Set<String> changed = now.changedSince(approved.items());
+        ExpectedConfig expected = ExpectedConfig.of(approved);
+        Set<String> changed = now.changedSince(expected.items());
         List<ConfigFiles> unapproved = wasRead.getOrDefault(false, List.of());
         unapproved.forEach(files -> changed.removeIf(
                 item -> files.own().containsKey(item) && !approved.items().containsKey(item)));
@@ -100,6 +102,7 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
             return failure(
                     changed,
                     approved,
+                    expected,
                     now,
                     new OwnRuns(read.stream()
                             .collect(Collectors.toMap(
@@ -116,26 +119,28 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                     Plural.list(unapproved.stream().map(ConfigFiles::node).toList(), SHOWN_FILES));
         }
         return Member.unread(members)
-                .orElseGet(() -> Verdict.pass("unchanged since run %s", approved.run())
+                .orElseGet(() -> Verdict.pass("unchanged since run %s%s", approved.run(), expected.exception())
                         .evidence(
-                                "the digests of the configuration files equal those of the approved run",
+                                "the digests of the configuration files equal those of the approved run"
+                                        + expected.exception(),
                                 "holdfast history " + approved.run()));
     }
 
     private static Verdict failure(
             Set<String> changed,
             ConfigSnapshot.Approved approved,
+            ExpectedConfig expected,
             ConfigSnapshot now,
             OwnRuns own,
             List<ApiChange> calls) {
-        List<String> messages = new ArrayList<>();
+        Map<String, List<String>> byAuthor = new LinkedHashMap<>();
         List<String> evidence = new ArrayList<>();
         List<FaultId> ids = new ArrayList<>();
         for (String item : changed) {
-            String before = approved.items().get(item);
+            String before = expected.items().get(item);
             String after = now.items().get(item);
             ids.add(FaultId.of("changed", item, after == null ? "removed" : Digests.sha256(after)));
-            if (messages.size() >= SHOWN_FILES && evidence.size() > SHOWN_LINES) {
+            if (ids.size() > SHOWN_FILES && evidence.size() > SHOWN_LINES) {
                 continue;
             }
             List<ApiChange> possible = ApiChange.pathsOf(item)
@@ -154,13 +159,13 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                                         .toList(),
                                 SHOWN_CALLS));
             }
-            String message = "%s %s (%s)"
-                    .formatted(
-                            name(item),
-                            before == null ? "added" : after == null ? "removed" : "changed",
-                            authors.isEmpty() ? "author unknown" : String.join("; ", authors));
-            messages.add(message);
-            evidence.add(message);
+            String message =
+                    "%s %s".formatted(name(item), before == null ? "added" : after == null ? "removed" : "changed");
+            String author = " (%s)".formatted(authors.isEmpty() ? "author unknown" : String.join("; ", authors));
+            if (ids.size() <= SHOWN_FILES) {
+                byAuthor.computeIfAbsent(author, first -> new ArrayList<>()).add(message);
+            }
+            evidence.add(message + author);
             possible.stream().limit(SHOWN_CALLS).map(ApiChange::describe).forEach(evidence::add);
             evidence.addAll(diff(lines(before), lines(after)));
         }
@@ -171,10 +176,12 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
         return FaultId.addTo(
                         Verdict.fail(
                                 "%s%s",
-                                String.join("; ", messages.subList(0, Math.min(SHOWN_FILES, messages.size()))),
+                                byAuthor.entrySet().stream()
+                                        .map(group -> String.join(", ", group.getValue()) + group.getKey())
+                                        .collect(Collectors.joining("; ")),
                                 Plural.moreClauses(changed.size(), SHOWN_FILES)),
                         ids.stream())
-                .expected("the configuration of run " + approved.run())
+                .expected("the configuration of run " + approved.run() + expected.exception())
                 .actual(Plural.count(changed.size(), "difference"))
                 .evidence(evidence)
                 .advice(

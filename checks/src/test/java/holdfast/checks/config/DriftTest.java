@@ -8,6 +8,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policies;
 import holdfast.model.proxmox.ConfigFiles;
 import holdfast.model.record.NodeRecord;
+import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
 import holdfast.remote.probe.Reading;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 final class DriftTest {
 
     private List<NodeRecord> runs = List.of();
+    private List<ConfigChange> changes = List.of();
 
     private static final Map<String, String> APPROVED =
             Map.of("pve1:/", "", "pve2:/", "", "vm:100", "net0: bridge=vmbr0\n", "pve2:/etc/sudoers", "root ALL=ALL\n");
@@ -39,7 +41,7 @@ final class DriftTest {
     }
 
     private Verdict evaluate(List<ApiChange> calls, ConfigFiles... members) {
-        var approved = Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, APPROVED));
+        var approved = Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, APPROVED, changes));
         return new Drift()
                 .evaluate(
                         Stream.of(members)
@@ -55,7 +57,7 @@ final class DriftTest {
                 .isInstanceOf(Verdict.Pass.class);
         assertThat(evaluate(List.of(), member("pve1", Map.of(), "pve1")).because())
                 .isEqualTo(
-                        "member pve2 removed (author unknown); pve2:/etc/sudoers removed (author unknown); network devices of vm:100 removed (author unknown)");
+                        "member pve2 removed, pve2:/etc/sudoers removed, network devices of vm:100 removed (author unknown)");
     }
 
     @Test
@@ -96,6 +98,44 @@ final class DriftTest {
         CheckBench.bench(new Drift(), node)
                 .passesThoughUnread("unchanged since run first")
                 .detectsMutations();
+    }
+
+    private static ConfigChange change(String run, String before, String after) {
+        return new ConfigChange(
+                "one", run, run.equals("undo"), "pve2:/etc/sudoers", ConfigChange.digest(before), Optional.of(after));
+    }
+
+    private Verdict withSudoers(String text) {
+        return evaluate(List.of(), member("pve2", Map.of("pve2:/etc/sudoers", text), "pve1", "pve2", "100"));
+    }
+
+    @Test
+    void onlyTheResultOfTheFixesPasses() {
+        changes = List.of(change("A", "root ALL=ALL\n", "a\n"), change("B", "a\n", "b\n"));
+
+        assertThat(withSudoers("b\n"))
+                .isInstanceOfSatisfying(
+                        Verdict.Pass.class, pass -> assertThat(pass.because()).contains("holdfast runs", "A", "B"));
+        assertThat(withSudoers("b\neve\n"))
+                .isInstanceOfSatisfying(
+                        Verdict.Fail.class,
+                        fail -> assertThat(fail.evidence()).contains("+eve").doesNotContain("+b"));
+        assertThat(withSudoers("root ALL=ALL\n")).isInstanceOf(Verdict.Fail.class);
+    }
+
+    @Test
+    void aFixDoesNotAcceptAnEarlierEditOfTheSameFile() {
+        changes = List.of(change("A", "eve\n", "eve\na\n"));
+        assertThat(withSudoers("eve\na\n")).isInstanceOf(Verdict.Fail.class);
+    }
+
+    @Test
+    void anUndoMayOnlyRestoreAnExpectedText() {
+        ConfigChange fix = change("A", "root ALL=ALL\n", "a\n");
+        changes = List.of(fix, change("undo", "a\n", "root ALL=ALL\n"));
+        assertThat(withSudoers("root ALL=ALL\n").because()).isEqualTo("unchanged since run first");
+        changes = List.of(fix, change("undo", "a\n", "eve\n"));
+        assertThat(withSudoers("eve\n")).isInstanceOf(Verdict.Fail.class);
     }
 
     private static NodeRecord run(Instant ended, List<String> files, List<String> lastChanged) {

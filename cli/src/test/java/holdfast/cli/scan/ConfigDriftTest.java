@@ -105,6 +105,64 @@ final class ConfigDriftTest {
         assertThat(drift().get("status").asString()).isEqualTo("fail");
     }
 
+    /** Fixes a check that writes a cron job, and then runs a command that stands for a colleague at work. */
+    private Invocation fix(String meanwhile) throws IOException {
+        Path checks = Files.createDirectories(directory.resolve("own"));
+        Files.writeString(checks.resolve("job.yml"), """
+                id: site.job
+                title: The job exists
+                severity: low
+                require: [{file: /etc/cron.d/job, contains: daily}]
+                fix: [{line: '@daily root true', in: /etc/cron.d/job}, {run: '%s', undo: 'true'}]
+                """.formatted(meanwhile));
+        return run(Stream.concat(
+                        Stream.of(
+                                "fix",
+                                "--yes",
+                                "--checks",
+                                "site.job",
+                                "--checks-dir",
+                                checks.toString(),
+                                "-l",
+                                cluster.node(1).name()),
+                        TokenNodes.with(cluster).stream())
+                .toArray(String[]::new));
+    }
+
+    private void approveThreeMembers() throws IOException {
+        cluster.close();
+        cluster = TokenNodes.start(3);
+        cluster.node(1).file("/etc/cron.d/job", "# jobs\n");
+        scan("config.drift");
+        approve("last");
+    }
+
+    @Test
+    void aConfirmedFixAndItsUndoAreNotDrift() throws IOException {
+        approveThreeMembers();
+        Invocation fixed = fix("true");
+        assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
+        assertThat(drift().get("status").asString()).isEqualTo("pass");
+        assertThat(run("undo", "last", "--yes").code()).isZero();
+        assertThat(drift().get("status").asString()).isEqualTo("pass");
+    }
+
+    @Test
+    void changesDuringAFixAreDrift() throws IOException {
+        approveThreeMembers();
+        assertThat(fix("echo other | tee -a /etc/cron.d/job /etc/cron.d/other").code())
+                .isZero();
+        assertThat(drift().get("message").asString()).contains("/etc/cron.d/job", "/etc/cron.d/other");
+    }
+
+    @Test
+    void theTextOfARolledBackFixIsDrift() throws IOException {
+        approveThreeMembers();
+        assertThat(fix("exit 7").code()).isEqualTo(4);
+        cluster.node(1).file("/etc/cron.d/job", "# jobs\n@daily root true\n");
+        assertThat(drift().get("status").asString()).isEqualTo("fail");
+    }
+
     @Test
     void aCommentDoesNotHideTheNextSudoRule() {
         SimulatedNode node = cluster.node(1).file("/etc/sudoers.d/ops", "# note\n");
