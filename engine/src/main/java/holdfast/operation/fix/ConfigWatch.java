@@ -38,12 +38,11 @@ record ConfigWatch(TargetPlan plan, String cluster, Map<String, String> before) 
     /** A command writes this file, so the plan lacks its text. */
     private static final String RULE = """
             # Written by holdfast for the check host.admin-account.
-            %s ALL=(ALL:ALL) NOPASSWD: ALL
+            $user ALL=(ALL:ALL) NOPASSWD: ALL
             """;
 
     /** Tests whether a file is an unmodified configuration file of these packages or their dependencies. */
     private static final String PACKAGED = """
-            file=%s packages=%s
             needed=$(apt-cache depends --recurse --important --installed $packages | grep '^[a-z0-9]')
             dpkg-query -W -f '${Conffiles}\\n' $packages $needed | grep -qxF " $file $(md5sum <"$file" | cut -c 1-32)"
             """;
@@ -120,14 +119,17 @@ record ConfigWatch(TargetPlan plan, String cluster, Map<String, String> before) 
                             .map(PlannedCommand::command)
                             .anyMatch(command ->
                                     command.startsWith("user=" + Shell.quote(user)) && command.contains(RULE_FILE))
-                    && hasText(session, path, RULE.formatted(user));
+                    && hasText(session, path, RULE.replace("$user", user));
         }
         String packages = plan.commands().stream()
                 .filter(command -> command.command().contains("apt-get"))
                 .flatMap(command -> INSTALLATION.matcher(command.purpose()).results())
                 .map(name -> name.group(1))
                 .collect(Collectors.joining(" "));
-        return !packages.isEmpty() && succeeds(session, PACKAGED.formatted(Shell.quote(path), Shell.quote(packages)));
+        return !packages.isEmpty()
+                && succeeds(
+                        session,
+                        "file=%s packages=%s\n%s".formatted(Shell.quote(path), Shell.quote(packages), PACKAGED));
     }
 
     private static String commands(TargetPlan plan) {
