@@ -59,7 +59,8 @@ public record Host(
                 access.sshArguments(),
                 Variables.SSH_ARGUMENTS.stream().anyMatch(access::isSecret),
                 unusable(),
-                access.sudoPassword());
+                access.sudoPassword(),
+                false);
     }
 
     /** Returns the corosync addresses that discovery recorded, which show that the host was a cluster member. */

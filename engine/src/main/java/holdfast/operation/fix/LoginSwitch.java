@@ -50,13 +50,16 @@ public final class LoginSwitch {
 
     /** Root logs in without sudo, which an undo may remove. */
     private static Target as(Target target, String user) {
+        if (!user.equals("root")) {
+            return target.as(user);
+        }
         return new Target(
                 target.name(),
                 target.host(),
                 target.port(),
                 Optional.of(user),
                 target.privateKey(),
-                !user.equals("root"),
+                false,
                 target.local(),
                 target.sshArguments(),
                 target.secretArguments(),

@@ -134,6 +134,8 @@ final class Preconditions {
         try {
             if (target.local()
                     || login(seen).user().equals(user)
+                    // After a password login, the key's passphrase has not been entered yet.
+                    || login(seen).refusedKeys().stream().anyMatch(keys::contains)
                     || sessions.connector()
                             .keyLogin(target.as(user), new LoginTest(user, keys, Set.of(), Set.of(), true))
                             .isPresent()) {

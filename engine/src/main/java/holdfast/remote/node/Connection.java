@@ -1,5 +1,6 @@
 package holdfast.remote.node;
 
+import holdfast.base.text.PublicKeyLine;
 import holdfast.remote.probe.OfferedAlgorithms;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,11 @@ public interface Connection extends AutoCloseable {
 
     /** The fingerprints of this machine's keys that the server refused before it accepted a password. */
     default List<String> refusedKeys() {
+        return List.of();
+    }
+
+    /** The {@link #refusedKeys} without certificates, each with its file's name or the agent's comment. */
+    default List<PublicKeyLine> refusedPublicKeys() {
         return List.of();
     }
 

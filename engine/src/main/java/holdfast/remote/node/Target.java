@@ -22,6 +22,7 @@ import java.util.OptionalInt;
  * @param unusable why the inventory's connection settings cannot be used, with the location; such a node is never
  *     contacted
  * @param sudoPassword the inventory's sudo password for the login user
+ * @param keysOnly whether the login must not use a password, even with {@code -k}
  */
 public record Target(
         String name,
@@ -34,7 +35,8 @@ public record Target(
         List<String> sshArguments,
         boolean secretArguments,
         Optional<String> unusable,
-        Optional<SudoPassword> sudoPassword) {
+        Optional<SudoPassword> sudoPassword,
+        boolean keysOnly) {
 
     public Target {
         sshArguments = List.copyOf(sshArguments);
@@ -63,7 +65,8 @@ public record Target(
                 sshArguments,
                 secretArguments,
                 unusable,
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     /** Creates a target without SSH arguments. */
@@ -78,10 +81,21 @@ public record Target(
         this(name, host, port, user, privateKey, become, local, List.of(), false, Optional.empty());
     }
 
-    /** Returns a copy that logs in as another user and becomes root with sudo, without the sudo password. */
+    /** Returns a copy that logs in as another user with a key and becomes root with sudo, without the sudo password. */
     public Target as(String other) {
         return new Target(
-                name, host, port, Optional.of(other), privateKey, true, local, sshArguments, secretArguments, unusable);
+                name,
+                host,
+                port,
+                Optional.of(other),
+                privateKey,
+                true,
+                local,
+                sshArguments,
+                secretArguments,
+                unusable,
+                Optional.empty(),
+                true);
     }
 
     public Target onPort(int other) {
@@ -96,17 +110,40 @@ public record Target(
                 sshArguments,
                 secretArguments,
                 unusable,
-                sudoPassword);
+                sudoPassword,
+                keysOnly);
     }
 
     public Target withPrivateKey(Optional<Path> other) {
         return new Target(
-                name, host, port, user, other, become, local, sshArguments, secretArguments, unusable, sudoPassword);
+                name,
+                host,
+                port,
+                user,
+                other,
+                become,
+                local,
+                sshArguments,
+                secretArguments,
+                unusable,
+                sudoPassword,
+                keysOnly);
     }
 
     public Target withSudoPassword(Optional<SudoPassword> other) {
         return new Target(
-                name, host, port, user, privateKey, become, local, sshArguments, secretArguments, unusable, other);
+                name,
+                host,
+                port,
+                user,
+                privateKey,
+                become,
+                local,
+                sshArguments,
+                secretArguments,
+                unusable,
+                other,
+                keysOnly);
     }
 
     /** Omits the connection settings, which may contain values that are encrypted in the inventory. */

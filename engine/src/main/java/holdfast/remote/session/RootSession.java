@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.PublicKeyLine;
 import holdfast.remote.node.Command;
 import holdfast.remote.node.Connection;
 import holdfast.remote.node.Execution;
@@ -240,6 +241,11 @@ public final class RootSession implements AutoCloseable {
                 connection.refusedKeys(),
                 connection.isTunneled(),
                 connection.usesJumpHost());
+    }
+
+    /** See {@link Connection#refusedPublicKeys}. */
+    public List<PublicKeyLine> refusedPublicKeys() {
+        return connection.refusedPublicKeys();
     }
 
     /** See {@link Connection#publicKey}. */

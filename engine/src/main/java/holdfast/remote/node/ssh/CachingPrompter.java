@@ -44,6 +44,15 @@ final class CachingPrompter {
         }
     }
 
+    boolean trusts(HostSettings host, byte[] key) {
+        terminal.lock();
+        try {
+            return prompter.trusts(host.knownHostsName(), Blobs.typeOf(key), Blobs.fingerprint(key));
+        } finally {
+            terminal.unlock();
+        }
+    }
+
     Secret passphrase(java.nio.file.Path file, int attempt) throws IOException {
         terminal.lock();
         try {

@@ -30,6 +30,7 @@ final class HostKeyVerifier {
     private final Optional<Path> project;
     private final Map<Path, KnownHosts> files = new ConcurrentHashMap<>();
     private final Map<Path, RevokedKeys> revoked = new ConcurrentHashMap<>();
+    private final Map<String, byte[]> unknownKeys = new ConcurrentHashMap<>();
     private final ReentrantLock adding = new ReentrantLock();
 
     HostKeyVerifier(HostKeys mode, Optional<Path> project) {
@@ -102,9 +103,23 @@ final class HostKeyVerifier {
         // The stricter of the command line and the SSH configuration applies.
         if (mode == HostKeys.STRICT
                 || host.hostKeys().filter(HostKeys.STRICT::equals).isPresent()) {
+            unknownKeys.put(name, blob);
             throw unknown(host, blob);
         }
         add(host, name, blob);
+    }
+
+    /** Whether a host has no known key, and its SSH configuration lets the user add one at a prompt. */
+    boolean needsConfirmation(HostSettings host) throws UntrustedKeyException {
+        return mode == HostKeys.STRICT
+                && !host.hostKeys().equals(Optional.of(HostKeys.STRICT))
+                && host.userKnownHosts().stream().limit(1).anyMatch(file -> !file.equals(HostSettings.DEV_NULL))
+                && knownTypes(host).isEmpty();
+    }
+
+    /** Returns the key that was rejected only because it is unknown: never a changed or a revoked one. */
+    Optional<byte[]> unknownKey(HostSettings host) {
+        return Optional.ofNullable(unknownKeys.get(host.knownHostsName()));
     }
 
     /**
@@ -133,7 +148,7 @@ final class HostKeyVerifier {
         }
     }
 
-    private void add(HostSettings host, String name, byte[] blob) throws UntrustedKeyException {
+    void add(HostSettings host, String name, byte[] blob) throws UntrustedKeyException {
         adding.lock();
         try {
             // Another connection to the same host may have added the key already.

@@ -22,6 +22,16 @@ public interface Prompter {
      */
     Secret passphrase(Path keyFile, int attempt) throws IOException;
 
+    /** Whether the user can be asked about an unknown host key. */
+    default boolean confirmsHostKeys() {
+        return false;
+    }
+
+    /** Asks whether to trust the key of a host that has no known key. */
+    default boolean trusts(String host, String type, String fingerprint) {
+        return false;
+    }
+
     /** Returns a prompter that always fails. */
     static Prompter none() {
         return new Prompter() {

@@ -1,5 +1,6 @@
 package holdfast.remote.node.ssh;
 
+import holdfast.base.text.PublicKeyLine;
 import holdfast.remote.node.Command;
 import holdfast.remote.node.Connection;
 import holdfast.remote.node.Execution;
@@ -205,6 +206,19 @@ final class SshConnection implements Connection {
     }
 
     @Override
+    public List<PublicKeyLine> refusedPublicKeys() {
+        return context.identities.stream()
+                .filter(identity -> !byKey())
+                .flatMap(identity ->
+                        PublicKeyLine.in(line(Blobs.of(identity.offered())) + " " + identity.name()).stream())
+                .toList();
+    }
+
+    private static String line(byte[] blob) {
+        return Blobs.typeOf(blob) + " " + Base64.getEncoder().encodeToString(blob);
+    }
+
+    @Override
     public Optional<String> publicKey() {
         // A certificate is offered before its key and has the same fingerprint.
         return key().flatMap(used -> context.identities.stream()
@@ -213,7 +227,7 @@ final class SshConnection implements Connection {
                         .findFirst())
                 .filter(offered -> Blobs.plain(offered).equals(offered))
                 .map(Blobs::of)
-                .map(blob -> Blobs.typeOf(blob) + " " + Base64.getEncoder().encodeToString(blob));
+                .map(SshConnection::line);
     }
 
     @Override

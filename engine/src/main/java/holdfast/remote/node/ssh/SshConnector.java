@@ -76,7 +76,8 @@ public final class SshConnector implements Connector, HostKeyScanner {
         this.trust = new HostKeyVerifier(options.hostKeys(), options.projectKnownHosts());
         this.prompter = new CachingPrompter(options.prompter());
         this.identities = new Identities(prompter, notices);
-        this.jumps = new JumpHosts((host, via) -> connect(host, Optional.empty(), via, phase -> {}));
+        this.jumps =
+                new JumpHosts((host, via) -> logIn(host, Optional.empty(), options.askPassword(), via, phase -> {}));
     }
 
     /**
@@ -146,7 +147,8 @@ public final class SshConnector implements Connector, HostKeyScanner {
         return configured(target, () -> {
             HostSettings host = configs.resolve(target);
             return through(host, isUrgent, progress, (via, release, sink) -> {
-                JumpHosts.Opened opened = connect(host, target.privateKey(), via, sink);
+                JumpHosts.Opened opened =
+                        logIn(host, target.privateKey(), options.askPassword() && !target.keysOnly(), via, sink);
                 return connection(opened, release);
             });
         });
@@ -349,18 +351,19 @@ public final class SshConnector implements Connector, HostKeyScanner {
     }
 
     /** Connects, verifies and logs in, directly or through a jump host. */
-    private JumpHosts.Opened connect(
+    private JumpHosts.Opened logIn(
             HostSettings host,
             Optional<java.nio.file.Path> privateKey,
+            boolean askPassword,
             JumpHosts.@Nullable Jump via,
             Consumer<Phase> progress)
             throws NodeException {
         try {
+            if (options.prompter().confirmsHostKeys() && trust.needsConfirmation(host)) {
+                confirmHostKey(host, via, progress);
+            }
             // An administrator account has no password, so -k must not prompt for one while a key works.
-            if (options.askPassword()
-                    && host.publicKeys()
-                    && !host.user().equals("root")
-                    && !prompter.has(host.user())) {
+            if (askPassword && host.publicKeys() && !host.user().equals("root") && !prompter.has(host.user())) {
                 List<Identity> keys = identities.of(host, privateKey, Identities.OFFER_LIMIT);
                 try {
                     if (!keys.isEmpty()) {
@@ -373,13 +376,29 @@ public final class SshConnector implements Connector, HostKeyScanner {
                 }
             }
             // Prompt and read files first, before the server's login timer starts.
-            Optional<Secret> password = options.askPassword() ? Optional.of(password(host)) : Optional.empty();
+            Optional<Secret> password = askPassword ? Optional.of(password(host)) : Optional.empty();
             List<Identity> keys = host.publicKeys()
                     ? identities.of(host, privateKey, password.isPresent() ? 3 : Identities.OFFER_LIMIT)
                     : List.of();
             return connect(host, keys, password, via, progress);
         } catch (KeyFile.Unusable e) {
             throw new NodeException(e, Phase.AUTHENTICATE, "%s", e.why());
+        } catch (HostKeyVerifier.UntrustedKeyException e) {
+            throw new NodeException(e, Phase.HOST_KEY, "%s", e.why());
+        }
+    }
+
+    /** Reads the key over a connection without credentials, so that no login timer runs during the prompt. */
+    private void confirmHostKey(HostSettings host, JumpHosts.@Nullable Jump via, Consumer<Phase> progress)
+            throws NodeException, HostKeyVerifier.UntrustedKeyException {
+        try {
+            connect(host, List.of(), Optional.empty(), via, progress).session().close(true);
+        } catch (NodeException e) {
+            byte[] key = trust.unknownKey(host).orElseThrow(() -> e);
+            if (!prompter.trusts(host, key)) {
+                throw new NodeException(e, Phase.HOST_KEY, "not confirmed; verify the fingerprint, then try again");
+            }
+            trust.add(host, host.knownHostsName(), key);
         }
     }
 
@@ -588,6 +607,8 @@ public final class SshConnector implements Connector, HostKeyScanner {
                             + (accepted.contains("password") || accepted.contains("keyboard-interactive")
                                     ? ", or use -k to log in with a password; for a new or reinstalled node: holdfast fix -k"
                                     : "");
+        } else if (options.askPassword() && context.password.isEmpty()) {
+            advice = "this login requires a key; to see why sshd refused it, run on the node: journalctl -u ssh";
         } else if (accepted.contains("password") || accepted.contains("keyboard-interactive")) {
             advice = options.askPassword()
                     ? "check the password, or install your public key: ssh-copy-id " + host.login()

@@ -3,7 +3,9 @@ package holdfast.remote.node.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import holdfast.base.text.PublicKeyLine;
 import holdfast.remote.node.Connection;
+import holdfast.remote.node.HostKeyScanner;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Secret;
@@ -58,6 +60,8 @@ class EmbeddedServerTest {
     private final SshServer server = SshServer.setUpDefaultServer();
     private final List<String> attempts = new CopyOnWriteArrayList<>();
     private final AtomicInteger prompts = new AtomicInteger();
+    private final List<String> shownKeys = new CopyOnWriteArrayList<>();
+    private Optional<Boolean> hostKeyAnswer = Optional.empty();
 
     @BeforeEach
     void start() throws Exception {
@@ -106,6 +110,9 @@ class EmbeddedServerTest {
             server.setPublickeyAuthenticator((user, offered, session) -> false);
             try (Connection connection = connector.open(target(server.getPort()), phase -> {})) {
                 assertThat(connection.refusedKeys()).containsExactly(key);
+                assertThat(connection.refusedPublicKeys())
+                        .map(PublicKeyLine::describe)
+                        .containsExactly(key + " (id_ecdsa)");
             }
         }
         assertThat(prompts).hasValue(1);
@@ -132,6 +139,69 @@ class EmbeddedServerTest {
         }
         assertThat(attempts).containsExactly(listed);
         assertThat(prompts).hasValue(0);
+    }
+
+    @Test
+    void administratorAccountNeverFallsBackToPassword() throws Exception {
+        Files.createDirectories(home.resolve(".ssh"));
+        newKey(".ssh/id_ecdsa");
+        serve(UserAuthPublicKeyFactory.INSTANCE, UserAuthPasswordFactory.INSTANCE);
+        try (SshConnector connector = SshConnector.of(options("right").withAskPassword(true))) {
+            Target account = target(server.getPort()).as("anna");
+            assertThat(catchThrowableOfType(
+                            NodeException.class,
+                            () -> connector.open(account, phase -> {}).close()))
+                    .hasMessageContaining("requires a key");
+        }
+        assertThat(prompts).hasValue(0);
+    }
+
+    @Test
+    void unknownHostKeyIsConfirmedBeforeThePassword() throws Exception {
+        serve(UserAuthPasswordFactory.INSTANCE);
+        assertThat(failure(confirming(false), server.getPort()).phase()).isEqualTo(Phase.HOST_KEY);
+        assertThat(home.resolve(".ssh/known_hosts")).doesNotExist();
+        assertThat(prompts).hasValue(0);
+        logIn(confirming(true));
+        logIn(confirming(false));
+        String key = Blobs.fingerprint(
+                server.getKeyPairProvider().loadKeys(null).iterator().next().getPublic());
+        assertThat(shownKeys).containsExactly(key, key);
+    }
+
+    @Test
+    void changedOrRevokedHostKeyCannotBeConfirmed() throws Exception {
+        serve(UserAuthPasswordFactory.INSTANCE);
+        logIn(options("right").withAskPassword(true));
+        Path file = home.resolve(".ssh/known_hosts");
+        String known = Files.readString(file);
+        Files.writeString(file, "@revoked " + known);
+        assertThat(failure(confirming(true), server.getPort()).why()).contains("revoked");
+        Files.writeString(file, known);
+        server.setKeyPairProvider(
+                KeyPairProvider.wrap(KeyPairGenerator.getInstance("EC").generateKeyPair()));
+        assertThat(failure(confirming(true), server.getPort()).why()).contains(HostKeyScanner.CHANGED);
+        assertThat(shownKeys).isEmpty();
+    }
+
+    @Test
+    void strictHostKeyCheckingDisablesThePrompt() throws Exception {
+        serve(UserAuthPasswordFactory.INSTANCE);
+        Files.writeString(
+                Files.createDirectories(home.resolve(".ssh")).resolve("config"), "StrictHostKeyChecking yes\n");
+        assertThat(failure(confirming(true), server.getPort()).why()).contains("unknown host key");
+        assertThat(shownKeys).isEmpty();
+    }
+
+    private SshOptions confirming(boolean answer) {
+        hostKeyAnswer = Optional.of(answer);
+        return options("right").withAskPassword(true).withHostKeys(HostKeys.STRICT);
+    }
+
+    private void logIn(SshOptions options) throws Exception {
+        try (SshConnector connector = SshConnector.of(options)) {
+            connector.open(target(server.getPort()), phase -> {}).close();
+        }
     }
 
     /** Writes a private key and returns its fingerprint. */
@@ -318,6 +388,17 @@ class EmbeddedServerTest {
                 .withHostKeys(HostKeys.ACCEPT_NEW)
                 .withTimeouts(Timeouts.standard())
                 .withPrompter(new Prompter() {
+                    @Override
+                    public boolean confirmsHostKeys() {
+                        return hostKeyAnswer.isPresent();
+                    }
+
+                    @Override
+                    public boolean trusts(String host, String type, String fingerprint) {
+                        shownKeys.add(fingerprint);
+                        return hostKeyAnswer.orElseThrow();
+                    }
+
                     @Override
                     public Secret password(String login) {
                         prompts.incrementAndGet();
