@@ -64,8 +64,10 @@ record PasswordFix(PasswordSources sources, Policy policy) implements RecentLogi
                 ? ends(steps.needing(Remedy.Need.ADMIN_LOGIN), open)
                 : Remedy.refused(
                                 "holdfast logged in with a password, so this fix would lock it out",
-                                "add this machine's SSH key to the authorized_keys of %s, then run again without -k"
-                                        .formatted(facts.login().user()))
+                                facts.login().user().equals("root")
+                                        ? RootLoginFix.ACCOUNT_ADVICE
+                                        : "add this machine's SSH key to the authorized_keys of %s, then run again without -k"
+                                                .formatted(facts.login().user()))
                         .then(steps);
     }
 

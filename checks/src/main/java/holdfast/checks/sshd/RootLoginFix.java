@@ -27,6 +27,9 @@ final class RootLoginFix {
     static final String TUNNEL_ADVICE =
             "run the tunnel on each node with the destination 127.0.0.1, or on a machine that is not a member";
 
+    static final String ACCOUNT_ADVICE =
+            "list your name and public key in host.admins, as holdfast init proposes; the fix then creates that account first";
+
     private static final String KEYWORD = "permitrootlogin";
 
     private final Sshd facts;
@@ -300,8 +303,9 @@ final class RootLoginFix {
                             .formatted(facts.client()
                                     .map(client -> " from " + client.address())
                                     .orElse("")),
-                    "run the fix as another user who can become root: -e ansible_user=ops -b",
-                    "or keep root's key login for this machine in the policy, and add a break-glass user: sshd: { root_login_from: %s, break_glass: [ops] }"
+                    ACCOUNT_ADVICE,
+                    "or run the fix as an existing user who can become root: -e ansible_user=USER -b",
+                    "or keep root's key login for this machine in the policy, and add a break-glass user: sshd: { root_login_from: %s, break_glass: [USER] }"
                             .formatted(Policy.yaml(Stream.concat(
                                             exceptions.rootFrom().stream().map(Cidr::text),
                                             Stream.of(facts.client()

@@ -347,8 +347,7 @@ final class FixTest extends OwnState {
                             "sshd.root-login");
             assertThat(run.out())
                     .contains(
-                            "holdfast logged in as root from 127.0.0.1, so this fix would lock it out",
-                            "ansible_user=ops -b");
+                            "holdfast logged in as root from 127.0.0.1, so this fix would lock it out", "host.admins");
             assertThat(run.code()).isEqualTo(1);
             assertThat(cluster.node(1).snapshot()).isEqualTo(before);
         }
