@@ -5,6 +5,7 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.LoginPrompts;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Prompts;
@@ -32,6 +33,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -42,8 +44,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Creates an inventory, a policy, settings and an approved baseline run, starting from one cluster member. */
 @Command(
@@ -61,6 +65,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  holdfast init root@pve1.example.com",
+            "  holdfast init root@pve1.example.com -k    # a new installation with only a password",
             "  holdfast init root@pve1.example.com --approve-access --admin-user ops --trust --yes",
             "  holdfast init ops@192.0.2.11 -b -d fleet --admin-network 203.0.113.0/24 --break-glass ops --yes"
         })
@@ -128,11 +133,17 @@ final class InitCommand implements Callable<Integer> {
     @Mixin
     private ColourOption colours = new ColourOption();
 
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
+    private final LoginPrompts logins = new LoginPrompts();
     private final Environment environment;
     private final Terminal terminal;
 
     InitCommand(Environment environment) {
-        this.environment = environment;
+        this.environment = environment.with(logins);
+        this.ssh = new SshOptionGroup(this.environment);
         this.terminal = environment.terminal();
     }
 
@@ -209,6 +220,10 @@ final class InitCommand implements Callable<Integer> {
                         && baseline.exists(List.of(project.inventory().toString())))) {
             return scanned;
         }
+        if (terminal.canPrompt() && project.dependsOnRoot()) {
+            println("warning: the policy has no administrator account, so holdfast fix cannot harden SSH.");
+            println("Add one to host.admins, or regenerate the files by running init with: --force --admin-user NAME");
+        }
         next(project);
         return scanned == ExitCode.INCOMPLETE || found == ExitCode.INCOMPLETE ? ExitCode.INCOMPLETE : ExitCode.OK;
     }
@@ -235,7 +250,7 @@ final class InitCommand implements Callable<Integer> {
         Map<SettingKey, String> personal = new EnumMap<>(SettingKey.class);
         if (isMissing(project.policy())) {
             Survey survey = policy.needsSurvey(prompts)
-                    ? Survey.of(project.inventory(), ssh, new Notices(environment, false))
+                    ? Survey.of(project.inventory(), ssh, new Notices(environment, false), prompts.enabled())
                     : new Survey(List.of(), List.of());
             PolicyOptions.Chosen chosen = policy.policy(survey, prompts);
             write(project.policy(), chosen.text());
@@ -314,7 +329,7 @@ final class InitCommand implements Callable<Integer> {
             words.add("--force");
         }
         String before = project.inventoryText();
-        int found = run(environment, words);
+        int found = run(discoveryEnvironment(), words);
         // A failed discovery writes nothing, and may leave the inventory of another cluster.
         if (!project.inventoryText().equals(before)) {
             project.recordSeed(DiscoverCommand.hostOf(seedHost));
@@ -326,7 +341,7 @@ final class InitCommand implements Callable<Integer> {
     private int discoverAgain(String seedHost, Project project) throws IOException {
         ByteArrayOutputStream inventory = new ByteArrayOutputStream();
         int found = run(
-                environment.with(terminal.withOut(new PrintStream(inventory, true, StandardCharsets.UTF_8))),
+                discoveryEnvironment().with(terminal.withOut(new PrintStream(inventory, true, StandardCharsets.UTF_8))),
                 discovery(seedHost, project));
         if (project.isOtherCluster(inventory.toString(StandardCharsets.UTF_8))) {
             throw new UsageError(
@@ -336,7 +351,14 @@ final class InitCommand implements Callable<Integer> {
         return found;
     }
 
-    private List<String> discovery(String seedHost, Project project) {
+    /** Only the first login prompts for a host key. The keys of the other members must match the cluster's. */
+    private Environment discoveryEnvironment() {
+        boolean isDecided = spec.commandLine().getParseResult().hasMatchedOption("--host-keys");
+        return environment.with(new LoginPrompts(
+                logins.secrets(), !isDecided && Prompts.of(terminal, yes).enabled()));
+    }
+
+    private List<String> discovery(String seedHost, Project project) throws IOException {
         List<String> words =
                 new ArrayList<>(List.of("inventory", "discover", seedHost, "--known-hosts", keys().toString()));
         words.addAll(List.of("--project-keys", project.knownHosts().toString()));
@@ -349,12 +371,19 @@ final class InitCommand implements Callable<Integer> {
         return Path.of(System.getProperty("user.home", ""), ".ssh", "known_hosts");
     }
 
-    private Path keys() {
+    private Path keys() throws IOException {
         if (knownHosts != null) {
             return knownHosts;
         }
         Path file = defaultKnownHosts();
         Path parent = file.getParent();
+        if (parent != null
+                && terminal.canPrompt()
+                && Files.notExists(parent)
+                && Files.isWritable(parent.resolveSibling(""))) {
+            Files.createDirectory(
+                    parent, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        }
         if (parent == null || !Files.isDirectory(parent)) {
             throw new UsageError("cannot save host keys: directory %s does not exist; create it or use --known-hosts"
                     .formatted(parent));

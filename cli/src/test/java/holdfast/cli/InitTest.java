@@ -75,6 +75,11 @@ class InitTest extends OwnState {
                             "--fail-on-drift");
             assertThat(since.out()).contains("since the approved run").contains(": no changes");
             assertThat(since.code()).isZero();
+            assertThat(program().answering(List.of("n"), words(cluster)).out())
+                    .doesNotContain("no administrator account");
+            Files.writeString(policy, "profile: baseline\n");
+            Files.writeString(inventory, "# \n# Written by holdfast 1\nall: {hosts: {pve1: {ansible_user: root}}}\n");
+            assertThat(program().answering(List.of("n"), words(cluster)).out()).contains("--force --admin-user");
             Invocation again = init(cluster, "--yes");
             assertThat(again.code()).isEqualTo(2);
             assertThat(again.err()).contains("already exists");

@@ -38,7 +38,7 @@ public record Program(Path state, Function<Supplier<Connector>, Connector> conne
     }
 
     public Environment environment(Terminal terminal) {
-        return new Environment(terminal, connector, clock, () -> state, LIMITS, Catalogue::registry);
+        return new Environment(terminal, connector, clock, () -> state, LIMITS, Catalogue::registry, Optional.empty());
     }
 
     public JournalDirectory runs() {

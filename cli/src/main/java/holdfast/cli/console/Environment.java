@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  * @param connector returns the connector for remote nodes, given a supplier of the SSH connector that the options describe
  * @param stateDirectory resolved on use, because commands without state also work without a home directory
  * @param builtInChecks resolved on use, because most commands need no checks
+ * @param loginPrompts empty if each command prompts on its own
  */
 public record Environment(
         Terminal terminal,
@@ -25,7 +27,8 @@ public record Environment(
         Clock clock,
         Supplier<Path> stateDirectory,
         Limits limits,
-        Supplier<CheckRegistry> builtInChecks) {
+        Supplier<CheckRegistry> builtInChecks,
+        Optional<LoginPrompts> loginPrompts) {
 
     /**
      * Time limits that no option sets.
@@ -46,11 +49,16 @@ public record Environment(
                 Clock.systemUTC(),
                 StateDirectory::ofProcess,
                 Limits.STANDARD,
-                Catalogue::registry);
+                Catalogue::registry,
+                Optional.empty());
     }
 
     public Environment with(Terminal other) {
-        return new Environment(other, connector, clock, stateDirectory, limits, builtInChecks);
+        return new Environment(other, connector, clock, stateDirectory, limits, builtInChecks, loginPrompts);
+    }
+
+    public Environment with(LoginPrompts shared) {
+        return new Environment(terminal, connector, clock, stateDirectory, limits, builtInChecks, Optional.of(shared));
     }
 
     public Instant now() {

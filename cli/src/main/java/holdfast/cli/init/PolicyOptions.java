@@ -4,6 +4,7 @@ import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.base.text.PublicKeyLine;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Prompts;
@@ -102,6 +103,15 @@ public final class PolicyOptions {
 
     /** Prompts for the values that no option sets, and returns the policy. */
     public Chosen policy(Survey found, Prompts prompts) {
+        boolean needsKey = found.usesPassword() && found.publicKeys().isEmpty();
+        if (needsKey && found.ownKeys().isEmpty() && wantsAccount(found, prompts)) {
+            prompts.terminal().out().println("""
+
+                    holdfast fix replaces the password login with an account that accepts your SSH key. To create a key:
+                      ssh-keygen -t ed25519
+                    For a key in another place, add --private-key FILE. To set up no account, add --admin-user none.""");
+            throw new UsageError("no SSH key found; create one, then run init again to continue");
+        }
         // In a terminal, the networks have their own prompt and are not part of the approval.
         List<String> proposed = networks.isEmpty() && !prompts.enabled() ? found.clients() : networks;
         boolean any = !found.keys().isEmpty() || !found.users().isEmpty();
@@ -120,6 +130,9 @@ public final class PolicyOptions {
             warnOfSingleAddress(admin, prompts.terminal().out());
         }
         Optional<String> administrator = administrator(found, approved, prompts);
+        List<String> adminKeys = needsKey && administrator.isPresent()
+                ? List.of(chooseKey(found.ownKeys(), prompts).text())
+                : found.publicKeys();
         Optional<BackupTarget> backup = backupTo != null
                 ? Prompts.unlessNone(backupTo, BackupTarget::new)
                 : prompts.optional(
@@ -134,15 +147,40 @@ public final class PolicyOptions {
                                 approved ? found.keys() : List.of(),
                                 approved ? found.users() : List.of(),
                                 administrator,
-                                found.publicKeys(),
+                                adminKeys,
                                 backup,
-                                channel(prompts))
+                                channel(found, prompts))
                         .text(),
                 administrator);
     }
 
-    /** No channel is proposed: one needs a subscription, and the other is not recommended for production. */
-    private Optional<String> channel(Prompts prompts) {
+    private boolean wantsAccount(Survey found, Prompts prompts) {
+        return adminUser != null
+                ? !adminUser.equalsIgnoreCase(Prompts.NONE)
+                : prompts.enabled() && found.logsInAsRoot() && breakGlass.isEmpty();
+    }
+
+    private static PublicKeyLine chooseKey(List<PublicKeyLine> keys, Prompts prompts) {
+        PrintStream out = prompts.terminal().out();
+        out.println("Your SSH keys (for another one, run init with --private-key FILE):");
+        for (int i = 0; i < keys.size(); i++) {
+            out.println("  %d  %s".formatted(i + 1, keys.get(i).describe()));
+        }
+        if (!prompts.enabled()) {
+            if (keys.size() > 1) {
+                throw new UsageError("--admin-user: you have several SSH keys; select one with --private-key FILE");
+            }
+            return keys.getFirst();
+        }
+        return prompts.value("Key of the administrator account", "1", answer -> {
+            if (!answer.matches("[1-9]\\d?") || Integer.parseInt(answer) > keys.size()) {
+                throw new UsageError("type the number of a listed key");
+            }
+            return keys.get(Integer.parseInt(answer) - 1);
+        });
+    }
+
+    private Optional<String> channel(Survey found, Prompts prompts) {
         if (channel != null || !prompts.enabled()) {
             return Optional.ofNullable(channel).flatMap(PolicyOptions::channel);
         }
@@ -152,7 +190,7 @@ public final class PolicyOptions {
                         "The enterprise repository needs a subscription. The no-subscription repository is less tested.");
         return prompts.value(
                 "Update channel (enterprise, no-subscription, or none to leave the repositories unchanged)",
-                "",
+                found.channel().orElse(""),
                 PolicyOptions::channel);
     }
 
@@ -237,19 +275,17 @@ public final class PolicyOptions {
     }
 
     private Optional<String> administrator(Survey found, boolean approved, Prompts prompts) {
+        boolean hasKey = !found.publicKeys().isEmpty() || !found.ownKeys().isEmpty();
         if (adminUser != null) {
             Optional<String> given = Prompts.unlessNone(adminUser, name -> name);
-            if (given.isPresent() && found.publicKeys().isEmpty()) {
+            if (given.isPresent() && !hasKey) {
                 throw new UsageError(
-                        "--admin-user requires a login with an SSH key, not a password or certificate; install your key with ssh-copy-id, then run init again");
+                        "--admin-user requires a login with an SSH key or a password, not a certificate; install your key with ssh-copy-id, then run init again");
             }
             given.ifPresent(name -> warnOfOtherKeys(found, prompts.terminal().out()));
             return given;
         }
-        if (!prompts.enabled()
-                || !found.logsInAsRoot()
-                || !breakGlass.isEmpty()
-                || found.publicKeys().isEmpty()) {
+        if (!wantsAccount(found, prompts) || !hasKey) {
             return Optional.empty();
         }
         // Prefer an account that already accepts the operator's key.

@@ -108,6 +108,14 @@ public record Project(Path directory) {
                                         .isPresent());
     }
 
+    /** Whether a host is reached as root, and its policy names no other account that a fix of sshd can verify. */
+    public boolean dependsOnRoot() {
+        return Inventory.load(List.of(inventory().toString()), List.of(), List.of(policy())).hosts().stream()
+                .anyMatch(host -> host.access().user().equals(Optional.of("root"))
+                        && host.policy().host().accounts().isEmpty()
+                        && host.policy().sshd().breakGlass().stream().allMatch("root"::equals));
+    }
+
     /** Returns the text of the inventory; empty if there is none. */
     public String inventoryText() throws IOException {
         return Files.isRegularFile(inventory()) ? Files.readString(inventory(), StandardCharsets.ISO_8859_1) : "";

@@ -3,8 +3,10 @@ package holdfast.cli.init;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Names;
+import holdfast.base.text.PublicKeyLine;
 import holdfast.checks.firewall.LocalSubnet;
 import holdfast.checks.sshd.RootAccess;
+import holdfast.checks.updates.EnabledChannels;
 import holdfast.cli.console.Notices;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Assignment;
@@ -51,22 +53,27 @@ public record Survey(List<Node> nodes, List<String> errors) {
      * @param publicKey the key that holdfast logged in with
      * @param storages the mount points that can hold a backup, best first
      * @param subnets the networks that the Proxmox VE firewall admits by default
+     * @param ownKeys after a password login, the keys that this machine offers
+     * @param channels the enabled update channels
      */
     record Node(
             LoginUsed login,
             Optional<String> publicKey,
             Reading<RootAccess> access,
             List<String> storages,
-            List<Cidr> subnets) {}
+            List<Cidr> subnets,
+            List<PublicKeyLine> ownKeys,
+            List<String> channels) {}
 
     /** Reads all hosts of an inventory. */
-    public static Survey of(Path inventory, SshOptionGroup ssh, Notices notices) throws InterruptedException {
+    public static Survey of(Path inventory, SshOptionGroup ssh, Notices notices, boolean withChannels)
+            throws InterruptedException {
         List<Host> hosts = Inventory.load(List.of(inventory.toString())).select();
         List<Survey> each = ssh.on(
                 hosts,
                 notices,
                 (sessions, nodes, progress) -> Parallel.map(FORKS, nodes, node -> {
-                    Survey one = read(sessions, node);
+                    Survey one = read(sessions, node, withChannels ? EnabledChannels.PROBE : Probe.constant(List.of()));
                     progress.reached(node.target().name(), Phase.DONE);
                     return one;
                 }));
@@ -75,12 +82,13 @@ public record Survey(List<Node> nodes, List<String> errors) {
                 each.stream().flatMap(one -> one.errors().stream()).toList());
     }
 
-    private static Survey read(Sessions sessions, Assignment node) {
+    private static Survey read(Sessions sessions, Assignment node, Probe<List<String>> channels) {
         String name = node.target().name();
         Probe<Reading<RootAccess>> probe = RootAccess.probe(node.policy());
         Probe<List<Cidr>> subnets = LocalSubnet.probe(node.policy());
         try (RootSession session = sessions.open(node.target())) {
-            var readings = session.read(Stream.concat(probe.commands(), subnets.commands())
+            var readings = session.read(Stream.of(probe, subnets, channels)
+                    .flatMap(Probe::commands)
                     .distinct()
                     .toList());
             Reading<RootAccess> access = probe.read(readings).then(known -> known);
@@ -92,7 +100,9 @@ public record Survey(List<Node> nodes, List<String> errors) {
                             session.publicKey(),
                             access,
                             storages(mounts),
-                            subnets.read(readings).orElse(List.of()))),
+                            subnets.read(readings).orElse(List.of()),
+                            session.refusedPublicKeys(),
+                            channels.read(readings).orElse(List.of()))),
                     access instanceof Reading.Unknown<RootAccess>(var why) ? List.of(name + ": " + why) : List.of());
         } catch (NodeException e) {
             return new Survey(List.of(), List.of(name + ": " + e.why()));
@@ -148,6 +158,25 @@ public record Survey(List<Node> nodes, List<String> errors) {
     List<Cidr> subnets() {
         return nodes.stream()
                 .flatMap(node -> node.subnets().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the channel that is the only enabled one on every node, if a policy can name it. */
+    Optional<String> channel() {
+        return Stream.of("enterprise", "no-subscription")
+                .filter(name -> errors.isEmpty() && !nodes.isEmpty())
+                .filter(name -> nodes.stream().allMatch(node -> node.channels().equals(List.of(name))))
+                .findFirst();
+    }
+
+    boolean usesPassword() {
+        return nodes.stream().anyMatch(node -> !node.login().byKey());
+    }
+
+    List<PublicKeyLine> ownKeys() {
+        return nodes.stream()
+                .flatMap(node -> node.ownKeys().stream())
                 .distinct()
                 .toList();
     }

@@ -4,6 +4,7 @@ import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.LiveProgress;
+import holdfast.cli.console.LoginPrompts;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -350,10 +351,18 @@ public final class SshOptionGroup {
         if (credential.isPresent()) {
             return credential;
         }
-        char[] answer = environment.terminal().readPassword("sudo password");
+        return Optional.of(loginPrompts().secrets().computeIfAbsent("sudo password", this::readSecret));
+    }
+
+    private LoginPrompts loginPrompts() {
+        return environment.loginPrompts().orElseGet(LoginPrompts::new);
+    }
+
+    private Secret readSecret(String prompt) {
+        char[] answer = environment.terminal().readPassword(prompt);
         Secret secret = Secret.of(answer);
         Arrays.fill(answer, ' ');
-        return Optional.of(secret);
+        return secret;
     }
 
     /** Returns the options as arguments with absolute paths. */
@@ -492,11 +501,32 @@ public final class SshOptionGroup {
         }
     }
 
-    private static Prompter prompter(Terminal terminal, LiveProgress progress) {
+    Prompter prompter(Terminal terminal, LiveProgress progress) {
         return new Prompter() {
             @Override
             public Secret password(String login) throws IOException {
-                return prompt("password for " + login);
+                return prompt("user " + login.replaceFirst("@[^@]*$", ""), "password for " + login);
+            }
+
+            @Override
+            public boolean confirmsHostKeys() {
+                return loginPrompts().confirmsHostKeys();
+            }
+
+            @Override
+            public boolean trusts(String host, String type, String fingerprint) {
+                return progress.whileHidden(() -> {
+                    terminal.err().println("""
+                            The host key of %s is unknown. Its fingerprint is:
+                              %s %s
+                            Compare it on the host's console:
+                              ssh-keygen -lf /etc/ssh/ssh_host_%s_key.pub""".formatted(host, type, fingerprint, type.replaceAll("^ssh-|-.*", "")));
+                    String answer = terminal.readLine("Trust this key and continue (yes/no/fingerprint)? ");
+                    while (answer.equalsIgnoreCase("y")) {
+                        answer = terminal.readLine("Type 'yes', 'no' or the fingerprint: ");
+                    }
+                    return answer.equalsIgnoreCase("yes") || answer.equals(fingerprint);
+                });
             }
 
             @Override
@@ -509,15 +539,18 @@ public final class SshOptionGroup {
                     }
                     return credential.get();
                 }
-                return prompt("passphrase for " + keyFile + (attempt > 1 ? " (incorrect, try again)" : ""));
+                if (attempt > 1) {
+                    loginPrompts().secrets().remove("key " + keyFile);
+                }
+                return prompt(
+                        "key " + keyFile, "passphrase for " + keyFile + (attempt > 1 ? " (incorrect, try again)" : ""));
             }
 
-            private Secret prompt(String what) throws IOException {
+            private Secret prompt(String subject, String what) throws IOException {
                 try {
-                    char[] answer = progress.whileHidden(() -> terminal.readPassword(what));
-                    Secret secret = Secret.of(answer);
-                    Arrays.fill(answer, ' ');
-                    return secret;
+                    return loginPrompts()
+                            .secrets()
+                            .computeIfAbsent(subject, missing -> progress.whileHidden(() -> readSecret(what)));
                 } catch (UsageError e) {
                     throw new IOException(e.why(), e);
                 }

@@ -1,9 +1,11 @@
 package holdfast.cli.init;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Cidr;
+import holdfast.base.text.PublicKeyLine;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
@@ -46,7 +48,22 @@ final class PolicyOptionsTest {
                         List.of("anna"),
                         Cidr.parse("203.0.113.7"))),
                 Survey.storages(mounts),
-                List.of(Cidr.parse("198.51.100.0/24").orElseThrow()));
+                List.of(Cidr.parse("198.51.100.0/24").orElseThrow()),
+                List.of(),
+                List.of());
+    }
+
+    private static Survey installation(String keys, String... channels) {
+        return new Survey(
+                List.of(new Survey.Node(
+                        new LoginUsed("root", false),
+                        Optional.empty(),
+                        Reading.known(new RootAccess(List.of(), List.of(), Cidr.parse("203.0.113.7"))),
+                        List.of(),
+                        List.of(),
+                        PublicKeyLine.in(keys),
+                        List.of(channels))),
+                List.of());
     }
 
     private String policy(Survey survey, List<String> answers, String... options) throws IOException {
@@ -86,7 +103,42 @@ final class PolicyOptionsTest {
     }
 
     @Test
-    void updateChannelHasNoDefault() throws IOException {
+    void passwordLoginProposesOwnKeyAndEnabledChannel() throws IOException {
+        assertThat(policy(installation(PUBLIC_KEY, "enterprise"), List.of("", "anna", "", "", "")))
+                .contains("name: anna", PUBLIC_KEY, "channel: enterprise");
+        assertThat(policy(installation(PUBLIC_KEY, "enterprise"), List.of(), "--approve-access"))
+                .doesNotContain("admins", "channel");
+        assertThat(policy(installation(PUBLIC_KEY), List.of(), "--admin-user", "anna"))
+                .contains(PUBLIC_KEY);
+    }
+
+    @Test
+    void oneOfSeveralKeysMustBeChosen() throws IOException {
+        String second = PUBLIC_KEY.replace("GKJl", "GKJm");
+        Survey survey = installation(PUBLIC_KEY + "\n" + second);
+        assertThat(policy(survey, List.of("", "anna", "3", "x", "2", "", "none")))
+                .contains(second)
+                .doesNotContain(PUBLIC_KEY);
+        assertThatThrownBy(() -> policy(survey, List.of(), "--admin-user", "anna"))
+                .hasMessageContaining("--private-key");
+    }
+
+    @Test
+    void missingKeyStopsWithTheCommandThatCreatesOne() throws IOException {
+        assertThatThrownBy(() -> policy(installation(""), List.of(""))).hasMessageContaining("no SSH key");
+        assertThat(screen.toString(StandardCharsets.UTF_8)).contains("ssh-keygen -t ed25519");
+        assertThat(policy(installation(""), List.of("", "", "none"), "--admin-user", "none"))
+                .doesNotContain("admins");
+    }
+
+    @Test
+    void mixedAndTestChannelsAreNotProposed() {
+        assertThat(installation("", "enterprise", "no-subscription").channel()).isEmpty();
+        assertThat(installation("", "test").channel()).isEmpty();
+    }
+
+    @Test
+    void unknownUpdateChannelHasNoDefault() throws IOException {
         Survey survey = new Survey(List.of(node("anna", "")), List.of());
         assertThat(policy(survey, List.of("y", "", "", "", "test", "no-subscription")))
                 .contains("channel: no-subscription");

@@ -3,9 +3,12 @@ package holdfast.cli.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.LoginPrompts;
+import holdfast.cli.console.Notices;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Inventory;
 import holdfast.remote.node.Target;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +29,23 @@ final class SshOptionGroupTest {
                 .map(Assignment::target)
                 .map(Target::user)
                 .toList();
+    }
+
+    @Test
+    void commandsOfOneInitShareEachUsersPassword() throws IOException {
+        List<String> asked = new ArrayList<>();
+        Environment process = Environment.ofProcess();
+        Environment shared = process.with(new LoginPrompts())
+                .with(process.terminal().withInput(prompt -> {
+                    asked.add(prompt);
+                    return Optional.of("secret");
+                }));
+        for (String login : List.of("root@pve1", "root@192.0.2.1", "anna@pve1")) {
+            new SshOptionGroup(shared)
+                    .prompter(shared.terminal(), new Notices(shared, true).progress())
+                    .password(login);
+        }
+        assertThat(asked).containsExactly("password for root@pve1: ", "password for anna@pve1: ");
     }
 
     @Test
