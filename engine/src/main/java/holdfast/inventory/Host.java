@@ -54,7 +54,10 @@ public record Host(
                         : login.port().isPresent() ? login.port() : ansible.remotePort(),
                 access.user().or(login::user).or(ansible::remoteUser),
                 access.privateKey().or(login::privateKey).or(ansible::privateKey),
-                access.become().orElse(login.become() || ansible.become() || access.sudoPassword().isPresent()),
+                access.become()
+                        .orElse(login.become()
+                                || ansible.become()
+                                || access.sudoPassword().isPresent()),
                 access.local().orElse(false),
                 access.sshArguments(),
                 Variables.SSH_ARGUMENTS.stream().anyMatch(access::isSecret),

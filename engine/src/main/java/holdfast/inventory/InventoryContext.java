@@ -48,7 +48,8 @@ public record InventoryContext(
                 name -> Optional.empty(),
                 AnsibleConfig.NONE,
                 new Vault(() -> {
-                    throw new UnreadableValueException("is encrypted with ansible-vault, and the inventory is named by an untrusted settings file: review the inventory, and name it with -i");
+                    throw new UnreadableValueException(
+                            "is encrypted with ansible-vault, and the inventory is named by an untrusted settings file: review the inventory, and name it with -i");
                 }),
                 Optional.empty(),
                 List.of(),

@@ -190,8 +190,14 @@ final class DisableOpenRules {
     }
 
     private static String withExceptions(Opening outdated, RequiredAccess callers) {
-        List<Opening> kept = callers.openings().stream().filter(outdated::covers).toList();
-        return outdated + (kept.isEmpty() ? "" : " (except %s)".formatted(Plural.list(kept.stream().map(Opening::toString).toList(), 5)));
+        List<Opening> kept =
+                callers.openings().stream().filter(outdated::covers).toList();
+        return outdated
+                + (kept.isEmpty()
+                        ? ""
+                        : " (except %s)"
+                                .formatted(Plural.list(
+                                        kept.stream().map(Opening::toString).toList(), 5)));
     }
 
     private static Remedy.Steps described(
@@ -205,8 +211,15 @@ final class DisableOpenRules {
         List<Opening> outdated =
                 rules.stream().flatMap(rule -> Opening.writtenAs(rule).stream()).toList();
         Stream<String> others = openPorts.stream()
-                .filter(port -> !port.untrusted().minus(AddressSet.of(port.untrusted().isIpv6(), outdated.stream()
-                        .filter(one -> one.isFor(port.transport().word(), port.port())).map(Opening::source).toList())).isEmpty())
+                .filter(port -> !port.untrusted()
+                        .minus(AddressSet.of(
+                                port.untrusted().isIpv6(),
+                                outdated.stream()
+                                        .filter(one ->
+                                                one.isFor(port.transport().word(), port.port()))
+                                        .map(Opening::source)
+                                        .toList()))
+                        .isEmpty())
                 .map(port -> port.service() + " from " + port.sources());
         Remedy.Steps steps = plain.given(Change.Precondition.ends(
                         "access to %s from outside the approved networks".formatted(callers.node()),
@@ -214,7 +227,7 @@ final class DisableOpenRules {
                                 .distinct()
                                 .toList()))
                 .given(ManagementClients.ending(callers, callers.reach(facts.configured())))
-.noting("a connection that is open stays open until its client or service restarts");
+                .noting("a connection that is open stays open until its client or service restarts");
         if (outdated.isEmpty() || outdated.size() < rules.size()) {
             steps = steps.noting(
                     "ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management'%s",

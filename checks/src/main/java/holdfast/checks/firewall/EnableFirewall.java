@@ -196,9 +196,13 @@ final class EnableFirewall {
         steps = subnet.isPresent() ? subnet.get().described(steps) : withSubnet(steps);
         steps = guests(steps, inUse.endangersNat(traffic)).given(ManagementClients.ending(planned, inUse.reach()));
         if (filters) {
-            return steps.part(Stream.concat(steps.changes().stream(), PolicyRules.gains(restricted, first).stream()).toList(), steps.needs());
+            return steps.part(
+                    Stream.concat(steps.changes().stream(), PolicyRules.gains(restricted, first).stream())
+                            .toList(),
+                    steps.needs());
         }
-        steps = steps.noting("existing connections survive only if the kernel tracks them; to keep a service, first list it in firewall.private_services in the policy");
+        steps = steps.noting(
+                "existing connections survive only if the kernel tracks them; to keep a service, first list it in firewall.private_services in the policy");
         return clients.isPresent()
                 ? new TrafficComparison(steps, planned, present.reach(), startsGuests(), facts.members(), obstacles)
                         .planned(clusterText, hostText)

@@ -177,14 +177,21 @@ final class Obstacles {
                     "set this under 'firewall:' in the policy", List.of("  public_ports: " + Policy.yaml(ports))));
         }
         Map<String, List<String>> commands = Stream.concat(
-                        all(reason -> reason.sharedRules).stream().map(rule -> Map.entry("one member", create("/cluster", rule))),
-                        all(reason -> reason.rules).stream().map(rule -> Map.entry(node.equals(LOCAL_NODE) ? "each affected node" : "one member", command(node, rule))))
-                .collect(Collectors.groupingBy(Map.Entry::getKey, LinkedHashMap::new, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
+                        all(reason -> reason.sharedRules).stream()
+                                .map(rule -> Map.entry("one member", create("/cluster", rule))),
+                        all(reason -> reason.rules).stream()
+                                .map(rule -> Map.entry(
+                                        node.equals(LOCAL_NODE) ? "each affected node" : "one member",
+                                        command(node, rule))))
+                .collect(Collectors.groupingBy(
+                        Map.Entry::getKey,
+                        LinkedHashMap::new,
+                        Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
         commands.forEach((where, lines) -> advice.add(Advice.block("add these rules, as root on " + where, lines)));
         advice.addAll(all(reason -> reason.steps));
         if (reasons.stream().anyMatch(reason -> reason.removes)) {
             advice.add(
-                    "keep your session open, and test a new login to each node; with a VPN, use a client that connects anew");
+                    "keep your session open, and test a new login to each node; with a VPN, connect a second client");
         }
         List<String> drops = all(reason -> reason.drops);
         if (!drops.isEmpty()) {

@@ -36,8 +36,10 @@ final class PolicyRules {
 
     /** Names the access that new rules add to a firewall that filters already. */
     static List<Change> gains(RequiredAccess access, List<String> rules) {
-        return access.openings().stream().filter(opening -> rules.contains(opening.markedRule()))
-                .<Change>map(opening -> new Change.Gain(opening.toString())).toList();
+        return access.openings().stream()
+                .filter(opening -> rules.contains(opening.markedRule()))
+                .<Change>map(opening -> new Change.Gain(opening.toString()))
+                .toList();
     }
 
     /** Returns the rules that a fix wrote for an entry which the policy no longer has. */

@@ -327,7 +327,8 @@ final class ServiceRules {
                                         .stream())
                         .filter(wanted -> !isGranted(wanted))
                         .toList(),
-                "recently used", "recently used");
+                "recently used",
+                "recently used");
     }
 
     private void refuseUnknownPeers() {

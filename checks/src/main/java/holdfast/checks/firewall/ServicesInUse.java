@@ -90,7 +90,9 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
     boolean isEssential(String protocol, int port) {
         return protocol.equals("tcp")
                 && (ESSENTIAL.contains(port)
-                        || callers.environment().listeners().stream().anyMatch(listener -> listener.port() == port && listener.program().startsWith("ceph-")));
+                        || callers.environment().listeners().stream()
+                                .anyMatch(listener -> listener.port() == port
+                                        && listener.program().startsWith("ceph-")));
     }
 
     /** Whether a rule blocks a client on purpose. For storage and the QDevice, it must name that client. */
@@ -133,7 +135,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
                                                             .map(Cidr::shortest)
                                                             .toList(),
                                                     5),
-sources.size() > 1 ? plural : singular,
+                                            sources.size() > 1 ? plural : singular,
                                             service(protocol, port),
                                             callers.node()))
                     .about(protocol, port)
@@ -172,7 +174,8 @@ sources.size() > 1 ? plural : singular,
                         .filter(client -> !isManagement(client.port()) && !undecided.contains(client.port()))
                         .map(client -> new Opening("tcp", client.port(), client.address()))
                         .toList(),
-                "is connected to", "are connected to");
+                "is connected to",
+                "are connected to");
         for (String name : traffic.protocols()) {
             String protocol = PrivateService.canonical(name);
             if (!reach.namesProtocol(protocol)) {

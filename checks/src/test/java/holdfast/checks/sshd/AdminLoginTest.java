@@ -139,7 +139,9 @@ final class AdminLoginTest {
         SshdNode node = ops("free", FINGERPRINT, "");
 
         team(CHECK, node, "ops", "ops", LINE).passes();
-        team(CHECK, node, "", "ops", LINE).fails("no sudo rule from holdfast yet").withSubjects("incomplete-account ops");
+        team(CHECK, node, "", "ops", LINE)
+                .fails("no sudo rule from holdfast yet")
+                .withSubjects("incomplete-account ops");
         team(CHECK, node, "", "ops", SECOND_LINE).refusesToFix("may belong to another person");
         // This run logged in as ops, with a key that is not known.
         team(CHECK, node, "ops", "ops", SECOND_LINE).refusesToFix("may have logged in with one of the unlisted keys");

@@ -179,7 +179,8 @@ final class Overview {
         return finding.check().equals("host.admin-account")
                 && finding.fixable()
                 && !faults.isEmpty()
-                && faults.stream().allMatch(fault -> fault.startsWith("no-account ") || fault.startsWith("incomplete-account "));
+                && faults.stream()
+                        .allMatch(fault -> fault.startsWith("no-account ") || fault.startsWith("incomplete-account "));
     }
 
     private void pending(FindingGroup group) {
@@ -190,7 +191,10 @@ final class Overview {
                         "  " + StepPrinter.bullet(terminal),
                         Clean.line("pending: 'holdfast fix' %s the administrator %s %s on %s (%s)"
                                 .formatted(
-group.finding().basis().subjects().stream().allMatch(fault -> fault.startsWith("no-account ")) ? "creates" : "adds its own sudo rule, which offboarding needs, for",
+                                        group.finding().basis().subjects().stream()
+                                                        .allMatch(fault -> fault.startsWith("no-account "))
+                                                ? "creates"
+                                                : "adds its own sudo rule, which offboarding needs, for",
                                         Plural.of(users.size(), "account", "accounts"),
                                         Plural.list(users, NAMES),
                                         group.names(NAMES),

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,7 +74,11 @@ final class FirstScanTest {
             Path policy = Files.writeString(
                     directory.resolve("policy.yml"),
                     "host: {admins: [{name: %s, keys: ['%s']}]}"
-                            .formatted(user, cluster.node(1).read("/home/ops/.ssh/authorized_keys").strip()));
+                            .formatted(
+                                    user,
+                                    cluster.node(1)
+                                            .read("/home/ops/.ssh/authorized_keys")
+                                            .strip()));
 
             Invocation scan = Invocation.of(
                     "scan",

@@ -257,7 +257,8 @@ public final class PolicyKeys {
                                 : ""));
             }
             Optional<Cidr> network = this == NETWORK ? Cidr.enclosing(text) : Optional.empty();
-            return Optional.of(network.map(enclosing -> text + " has host bits set: use " + enclosing + " for that entire network, or correct the prefix length")
+            return Optional.of(network.map(enclosing -> text + " has host bits set: use " + enclosing
+                            + " for that entire network, or correct the prefix length")
                     .orElseGet(() -> "\"" + text + "\" is not " + singular));
         }
     }

@@ -150,7 +150,8 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
 
     private static Finding noting(Finding finding, List<String> unread) {
         // The records are about accounts and keys.
-        return !unread.isEmpty() && !finding.check().startsWith("firewall.")
+        return !unread.isEmpty()
+                        && !finding.check().startsWith("firewall.")
                         && finding.remedy().orElse(null) instanceof Remedy.Steps steps
                         && steps.changes().stream().anyMatch(Change.Gain.class::isInstance)
                 ? finding.withRemedy(steps.noting(

@@ -102,7 +102,8 @@ final class VaultedSudoTest {
                 "\"{{ in_file }}\\nmore\""
             })
     void plainOrUnusablePasswordIsNeitherSentNorShown(String value) throws IOException, InterruptedException {
-        assertThat(login(target("ansible_become: true\nansible_become_password: " + value)).orElseThrow())
+        assertThat(login(target("ansible_become: true\nansible_become_password: " + value))
+                        .orElseThrow())
                 .doesNotContain("s3cret", "incorrect");
         assertThat(receivers).isEmpty();
     }
