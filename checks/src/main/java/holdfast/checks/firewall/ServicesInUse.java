@@ -109,7 +109,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
     /**
      * Adds a reason for each service whose clients would be cut off. Only the operator knows whether they are wanted.
      *
-     * @param use what the clients do, with the service as its object
+     * @param singular what one client does, with the service as its object
      */
     void refuseClients(List<Opening> clients, String singular, String plural) throws Refusal {
         Map<String, List<Opening>> byService = new LinkedHashMap<>();

@@ -31,7 +31,8 @@ record ConfigWatch(TargetPlan plan, String cluster, Map<String, String> before) 
             "pveum |apt-get|dpkg|/etc/(sudoers|cron|network/|pve/(user|storage)\\.cfg)|/var/spool/cron/|\\.fw$");
 
     private static final Pattern HOST_FIREWALL = Pattern.compile("/etc/pve/nodes/([^/]+)/host\\.fw");
-    private static final Pattern INSTALLATION = Pattern.compile("^install ([a-z0-9][a-z0-9.+-]+)");
+    private static final Pattern INSTALLATION =
+            Pattern.compile("(?:\\binstall_package '| -y (?:--\\S+ )*install )([a-z0-9][a-z0-9.+-]+)");
 
     private static final String RULE_FILE = "/etc/sudoers.d/holdfast-";
 
@@ -121,9 +122,9 @@ record ConfigWatch(TargetPlan plan, String cluster, Map<String, String> before) 
                                     command.startsWith("user=" + Shell.quote(user)) && command.contains(RULE_FILE))
                     && hasText(session, path, RULE.replace("$user", user));
         }
-        String packages = plan.commands().stream()
-                .filter(command -> command.command().contains("apt-get"))
-                .flatMap(command -> INSTALLATION.matcher(command.purpose()).results())
+        String packages = INSTALLATION
+                .matcher(commands(plan))
+                .results()
                 .map(name -> name.group(1))
                 .collect(Collectors.joining(" "));
         return !packages.isEmpty()
