@@ -63,7 +63,8 @@ class FixPve9Test {
             assertThat(first.code()).as(first.out() + first.err()).isZero();
             assertThat(fix.canLogIn(node, "ops")).isTrue();
             assertThat(fix.canLogIn(node, "root")).isFalse();
-            assertThat(first.err()).contains("'ansible_user: ops' and 'ansible_become: true'");
+            // The inventory logs in as ops already.
+            assertThat(first.err()).doesNotContain("ansible_user");
             assertThat(fix.fix("root", "", "--check", "--checks", ALL).out().replaceAll("\\s+", " "))
                     .contains(FixBench.journal(first).id())
                     .doesNotContain("authorized_keys");
