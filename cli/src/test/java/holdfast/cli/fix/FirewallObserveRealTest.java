@@ -39,6 +39,8 @@ final class FirewallObserveRealTest {
             TrafficMatrix matrix = TrafficMatrix.on(node, "fresh");
             // The container engine's rules would turn connection tracking on.
             node.sh("nft flush ruleset && echo 0 | tee /proc/sys/net/bridge/bridge-nf-call-ip*tables");
+            // The matrix has a raw socket, which needs a decision.
+            node.sh("printf '[RULES]\\nIN DROP -p 253\\n' >/etc/pve/local/host.fw");
             NodeState before = NodeState.withRuntime(node);
             String rules = node.sh(NETFILTER);
 
