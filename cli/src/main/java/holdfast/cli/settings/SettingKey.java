@@ -15,6 +15,8 @@ public enum SettingKey {
     POLICY("--policy", Form.FILES, true),
     /** Belongs to the inventory that is set with it; see {@link Settings#ofInventory}. */
     SERIES("--series", Form.SERIES, true),
+    /** The hosts of that inventory that form the fleet. {@code --limit} narrows it, and does not replace it. */
+    LIMIT("--project-limit", Form.PATTERN, true),
     USER("--user", Form.USER, true),
     KNOWN_HOSTS("--project-known-hosts", Form.FILE, false),
     SSH_CONFIG("--ssh-config", Form.FILE, false),
@@ -47,6 +49,7 @@ public enum SettingKey {
         STORE("a file, jdbc:postgresql://… or none", false),
         CHANNELS("a channel such as mail=ops@example.com, or a list of channels", true),
         SERIES("a name with letters, digits, dots, hyphens and slashes", false),
+        PATTERN("a host pattern such as proxmox or \"pve:pbs\"", false),
         USER("a user name", false),
         SWITCH("true or false", false),
         TEXT("a string", false),
@@ -109,6 +112,11 @@ public enum SettingKey {
         return form == Form.SWITCH;
     }
 
+    /** Whether the setting applies only to the inventory that is set with it. It has no environment variable. */
+    public boolean belongsToInventory() {
+        return this == SERIES || this == LIMIT;
+    }
+
     Form form() {
         return form;
     }
@@ -124,6 +132,8 @@ public enum SettingKey {
             case FORKS -> isForks(text);
             case FACTOR -> text.matches("[1-9]\\d?") && Integer.parseInt(text) <= TimeFactor.MAX;
             case SERIES -> text.matches("[A-Za-z0-9][A-Za-z0-9._/-]{0,99}");
+            // Without @FILE, whose path would depend on the working directory.
+            case PATTERN -> !text.isBlank() && text.matches("[^@\\p{Cntrl}]+");
             case USER -> text.matches("[A-Za-z0-9_][A-Za-z0-9_.@\\\\-]{0,63}");
             case SWITCH -> text.matches("(?i)true|false|yes|no");
             default -> true;

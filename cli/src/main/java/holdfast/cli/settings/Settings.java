@@ -92,7 +92,7 @@ public final class Settings {
                         .anyMatch(inventory -> real(inventory.values()).equals(real(sources))))
                 .flatMap(settings -> Stream.ofNullable(settings.get(key))
                         // A variable or a more specific file can replace the inventory that a series was set for.
-                        .filter(value -> key != SettingKey.SERIES
+                        .filter(value -> !key.belongsToInventory()
                                 || value.level()
                                         == settings.getOrDefault(SettingKey.INVENTORY, value)
                                                 .level()))

@@ -78,8 +78,7 @@ final class SettingsReader {
         for (SettingKey key : SettingKey.values()) {
             String text = locations.environment().getOrDefault(key.variable(), "");
             // Trust can be granted only in a file: a variable may come from the directory itself (direnv).
-            // A series belongs to the inventory in its file.
-            if (text.isBlank() || key == SettingKey.TRUST || key == SettingKey.SERIES) {
+            if (text.isBlank() || key == SettingKey.TRUST || key.belongsToInventory()) {
                 continue;
             }
             if (!key.accepts(text)) {
@@ -272,7 +271,7 @@ final class SettingsReader {
                         case SOURCES -> text.contains(",") ? text : path(text, file);
                         case STORE -> text.startsWith("jdbc:") || text.equals("none") ? text : path(text, file);
                         case CHANNELS -> channel(text, file);
-                        case FORKS, FACTOR, SERIES, USER, SWITCH, TEXT, TEXTS -> text;
+                        case FORKS, FACTOR, SERIES, PATTERN, USER, SWITCH, TEXT, TEXTS -> text;
                     });
         } catch (InvalidPathException e) {
             problems.add(scalar.where(), "\"%s\" is not a valid path".formatted(Clean.line(text, 80)));
