@@ -1,5 +1,16 @@
 package holdfast.cli;
 
+import holdfast.cli.init.ClusterDiscovery;
+import holdfast.base.text.Clean;
+import holdfast.cli.console.EditedFile;
+import holdfast.cli.init.FirstScan;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.cli.init.InventoryChoice;
+import java.time.LocalDate;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import java.time.ZoneOffset;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
@@ -12,6 +23,7 @@ import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Baseline;
+import holdfast.cli.init.Fleet;
 import holdfast.cli.init.MailOptions;
 import holdfast.cli.init.PolicyOptions;
 import holdfast.cli.init.Project;
@@ -23,6 +35,7 @@ import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.settings.PersonalFile;
+import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.cli.settings.Trust;
@@ -49,11 +62,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Creates an inventory, a policy, settings and an approved baseline run, starting from one cluster member. */
+/** Creates a policy, settings and an approved baseline run, starting from cluster members or from an inventory. */
 @Command(
         name = "init",
         sortOptions = false,
-        description = "Set up a fleet: discover a cluster, write an inventory and a policy, and record a baseline.",
+        description = "Set up a fleet from its hosts or an Ansible inventory: write a policy, and record a baseline.",
         exitCodeList = {
             "0:inventory, policy and baseline created (regardless of findings)",
             "2:usage error",
@@ -61,10 +74,12 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "init writes fleet.yml, fleet.known_hosts, policy.yml and holdfast.yml, so that later commands in that directory need no options. A team can share these files; your own settings go into holdfast.local.yml. In a terminal, it suggests policy values based on the nodes and prompts for anything not set by an option. It changes nothing on the nodes. If it was interrupted, run it again: it keeps the existing files and continues.",
+            "init writes policy.yml and holdfast.yml, so that later commands in that directory need no options. Without an existing inventory, it also writes fleet.yml and fleet.known_hosts. A team can share these files; your own settings go into holdfast.local.yml. In a terminal, it suggests policy values based on the nodes and prompts for anything not set by an option. It changes nothing on the nodes. Run it again to continue after an interruption, to add a cluster, or to decide what is still open.",
             "",
             "Examples:",
             "  holdfast init root@pve1.example.com",
+            "  holdfast init root@ams1.example.com root@ber1.example.com    # two clusters",
+            "  holdfast init -i inventory/hosts.ini -l proxmox",
             "  holdfast init root@pve1.example.com -k    # a new installation with only a password",
             "  holdfast init root@pve1.example.com --approve-access --admin-user ops --trust --yes",
             "  holdfast init ops@192.0.2.11 -b -d fleet --admin-network 203.0.113.0/24 --break-glass ops --yes"
@@ -72,11 +87,13 @@ import picocli.CommandLine.Spec;
 final class InitCommand implements Callable<Integer> {
 
     @Parameters(
-            arity = "0..1",
+            arity = "0..*",
             paramLabel = "[USER@]HOST[:PORT]",
-            description = "Any cluster member: host name, address or SSH config alias")
-    @Nullable
-    private String member;
+            description = "One member of each cluster, and each standalone node: host name, address or SSH config alias")
+    private List<String> members = new ArrayList<>();
+
+    @Mixin
+    private InventoryChoice inventory = new InventoryChoice();
 
     @Option(
             names = {"-d", "--directory"},
@@ -137,6 +154,16 @@ final class InitCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
+    /** The settings of an existing project. */
+    private Settings stored = Settings.NONE;
+
+    /** Whether the inventory may run programs. */
+    private boolean isTrusted = true;
+
+    /** Whether a decision could not be offered or recorded. */
+    private boolean isIncomplete;
+
+    private final Map<SettingKey, String> personal = new EnumMap<>(SettingKey.class);
     private final LoginPrompts logins = new LoginPrompts();
     private final Environment environment;
     private final Terminal terminal;
@@ -158,74 +185,259 @@ final class InitCommand implements Callable<Integer> {
             // An invalid address may contain a password, which must not be written to the settings.
             store.address();
         }
-        String seedHost = member != null
-                ? member.strip()
-                : prompts.enabled()
-                        ? prompts.value("SSH address of any cluster member ([USER@]HOST)", "", InitCommand::host)
-                        : "";
-        host(seedHost);
         Project project = new Project(directory == null ? Path.of(".") : directory);
+        members = members.stream().map(String::strip).map(InitCommand::host).toList();
+        if (!members.isEmpty() && (!inventory.sources.isEmpty() || inventory.limit != null)) {
+            throw new UsageError("specify either hosts to discover or an inventory with -i and -l, not both");
+        }
+        stored = force || !Files.isRegularFile(project.settings()) ? Settings.NONE : Settings.in(project.directory());
+        List<String> sources = stored(SettingKey.INVENTORY);
+        if (members.isEmpty() && !sources.isEmpty() && !stored(SettingKey.POLICY).isEmpty()) {
+            return repeat(project, sources, prompts);
+        }
+        if (members.isEmpty() && (!inventory.sources.isEmpty() || inventory.ansible.namesInventoryHere())) {
+            return adopt(project, prompts);
+        }
+        if (!sources.isEmpty() && !project.hasForeignSettings() && !Files.exists(project.inventory()) && !isOwn(project, sources)) {
+            throw new UsageError("this project uses the inventory %s, which init does not edit; add the hosts there and to the limit in %s, then run: holdfast init"
+                    .formatted(String.join(", ", sources), project.settings()));
+        }
+        if (members.isEmpty()) {
+            members = List.of(prompts.enabled() ? prompts.value("SSH address of any cluster member ([USER@]HOST)", "", InitCommand::host) : host(""));
+        }
+        return discoverAll(project, prompts);
+    }
+
+    /** Sets up a project with an inventory of its own, or adds clusters to one. */
+    private int discoverAll(Project project, Prompts prompts) throws IOException, InterruptedException {
         project.create();
-        Baseline baseline = new Baseline(store, new Notices(environment, false));
+        List<String> sources = List.of(project.inventory().toString());
         boolean continues = !force && project.isStarted();
-        boolean approved = continues
-                && Files.exists(project.policy())
-                && baseline.exists(List.of(project.inventory().toString()));
-        String seedName = DiscoverCommand.hostOf(seedHost);
-        if (approved && !project.hasHost(seedName)) {
-            throw new UsageError(
-                    "%s already exists and does not list %s; for another cluster, choose another directory with -d; for this cluster, use a name or address from that file"
-                            .formatted(project.inventory(), seedName));
+        boolean isComplete = continues && Files.exists(project.policy()) && Files.exists(project.settings());
+        boolean approved = continues && Files.exists(project.policy()) && baseline().exists(sources);
+        List<String> seeds = new ArrayList<>();
+        for (String member : members) {
+            // After a fix, a known member's address may name a user that can no longer log in.
+            if (!approved || !project.hasHost(DiscoverCommand.hostOf(member), load(project, sources))) {
+                seeds.add(member);
+            }
         }
         // A script can rely on the error to detect a directory that is already set up.
-        boolean replace = force
-                || (continues
-                        && (!approved || prompts.enabled() || trust != null || !Files.exists(project.settings())));
+        boolean replace = force || (continues && (!seeds.isEmpty() || prompts.enabled() || trust != null || !isComplete));
         new OutputFile("--directory", project.policy()).check(replace);
         new OutputFile("--directory", project.inventory()).check(replace);
-        // After a fix, the member's address may name a user that can no longer log in.
-        int found = approved ? ExitCode.OK : continues ? discoverAgain(seedHost, project) : discover(seedHost, project);
+        int found = continues ? ExitCode.OK : discovery(project).start(seeds.removeFirst(), force);
         if (found == ExitCode.USAGE || !Files.exists(project.inventory())) {
             return found;
         }
-        if (continues) {
+        // The inventory names root, and no other user.
+        Optional<String> user = isComplete ? stored(SettingKey.USER).stream().findFirst() : userOf(members.getFirst());
+        List<String> added = new ArrayList<>();
+        for (String seed : seeds) {
+            ClusterDiscovery.Found cluster = discovery(project).read(seed);
+            Inventory present = load(project, sources);
+            found = Math.max(found, cluster.exitCode());
+            if (cluster.inventory().isEmpty()) {
+                // Clusters that were added to an existing policy still need their decisions.
+                if (!project.hasHost(DiscoverCommand.hostOf(seed), present) && (!isComplete || added.isEmpty())) {
+                    println("next: resolve the error above, then run the same command again to continue");
+                    return cluster.exitCode();
+                }
+            } else if (!project.hasCluster(cluster.inventory(), present)) {
+                added.add(project.add(cluster.inventory(), present, userOf(seed).filter(name -> !user.equals(Optional.of(name))), policies(project)));
+                project.recordSeed(DiscoverCommand.hostOf(seed));
+                println("added %s to %s".formatted(added.getLast(), project.inventory()));
+            }
+        }
+        if (continues && added.isEmpty()) {
             kept(project.inventory());
         }
-        // The inventory names root, and no other user.
-        ssh.user = DiscoverCommand.userOf(seedHost)
-                .or(() -> Optional.ofNullable(ssh.user))
-                .filter(user -> !user.equals("root"))
-                .orElse(null);
-        return configureAndScan(project, prompts, baseline, approved, found);
+        boolean isExtended = !added.isEmpty() && !policies(project).isEmpty();
+        ssh.user = (isExtended ? user : userOf(members.getFirst())).orElse(null);
+        useKnownHosts(project);
+        Inventory loaded = load(project, sources);
+        Fleet fleet = fleet(project, sources, loaded.select());
+        if (isExtended) {
+            decide(project, fleet, survey(loaded.select(String.join(",", added)), prompts), /* isNew= */ true, prompts);
+        } else if (isComplete && prompts.enabled()) {
+            decide(project, fleet, survey(fleet.hosts(), prompts), /* isNew= */ false, prompts);
+        } else if (isMissing(project.policy())) {
+            decide(project, fleet, policy.needsSurvey(prompts) ? survey(fleet.hosts(), prompts) : Survey.NONE, /* isNew= */ true, prompts);
+        }
+        writeSettings(project, fleet, Map.of(SettingKey.KNOWN_HOSTS, project.relative(project.knownHosts())), prompts);
+        if (isExtended && isComplete) {
+            println("The baseline is unchanged. After the fix, review the differences of all clusters, and approve them:");
+            println("  %1$s scan --since approved\n  %1$s approve last --why %2$s".formatted(RunOptions.program(), Shell.quote("added " + String.join(", ", added))));
+        }
+        int code = finish(project, fleet, !approved && !(isExtended && isComplete));
+        return code == ExitCode.OK && found == ExitCode.INCOMPLETE ? found : code;
     }
 
-    /**
-     * Writes the remaining files, and scans unless a baseline is already approved.
-     *
-     * @param found the exit code of the discovery
-     */
-    private int configureAndScan(Project project, Prompts prompts, Baseline baseline, boolean approved, int found)
-            throws IOException, InterruptedException {
-        // Settings that were already there may come from another person.
-        boolean ownSettings = !project.hasForeignSettings() && (force || !Files.exists(project.settings()));
-        writeFiles(project, prompts, baseline);
-        if (!Trust.covers(project.settings())
-                && (trust != null ? trust : prompts.confirm(Trust.question(project.settings()), ownSettings))) {
+    /** Sets up a project for an existing inventory. */
+    private int adopt(Project project, Prompts prompts) throws IOException, InterruptedException {
+        inventory.confirmSources(project, prompts);
+        if (project.hasForeignSettings()) {
+            throw new UsageError("init did not create %s, so it cannot store the inventory and the limit there; rename that file, then run init again".formatted(project.settings()));
+        }
+        project.create();
+        new OutputFile("--directory", project.policy()).check(force || project.hasOwnPolicy());
+        new OutputFile("--directory", project.settings()).check(force);
+        Inventory loaded = load(project, inventory.sources);
+        List<Host> selected = inventory.choose(loaded, prompts);
+        useKnownHosts(project);
+        if (confirmsHostKeys()) {
+            ssh.confirmHostKeys();
+        }
+        Survey survey = survey(selected, prompts);
+        if (survey.isEmpty()) {
+            survey.errors().forEach(error -> terminal.err().println(Clean.line(error, 1000)));
+            terminal.err().println("holdfast: no Proxmox VE node could be read; correct the selection or the login, then run init again");
+            return ExitCode.INCOMPLETE;
+        }
+        Fleet fleet = fleet(project, inventory.sources, selected.stream().filter(host -> !survey.others().contains(host.name())).toList());
+        String limit = inventory.limitFor(loaded, fleet.hosts());
+        println("The project is limited to: " + Clean.line(limit));
+        if (isMissing(project.policy())) {
+            decide(project, fleet, survey, /* isNew= */ true, prompts);
+        }
+        writeSettings(project, fleet, Map.of(SettingKey.LIMIT, limit), prompts);
+        return finish(project, fleet, force || !baseline().exists(fleet.sources()));
+    }
+
+    /** Offers the decisions that are still open in a project, and completes its first baseline. */
+    private int repeat(Project project, List<String> sources, Prompts prompts) throws IOException, InterruptedException {
+        if (!inventory.sources.isEmpty() && !isSame(inventory.sources, sources)) {
+            throw new UsageError("%s already uses the inventory %s; omit -i, or use --force to write the policy and the settings again".formatted(project.settings(), String.join(", ", sources)));
+        }
+        boolean approved = baseline().exists(sources);
+        if (!prompts.enabled() && trust == null && (approved || inventory.sources.isEmpty())) {
+            throw new UsageError("%s already exists; to decide what it leaves open, run init in a terminal without --yes".formatted(stored(SettingKey.POLICY).getFirst()));
+        }
+        offerTrust(project, /* isOwn= */ false, prompts);
+        isTrusted = !inventory.sources.isEmpty() || Trust.covers(project.settings());
+        Inventory loaded = load(project, sources);
+        Fleet fleet = fleet(project, sources, loaded.select(stored(SettingKey.LIMIT).stream().findFirst().orElse("all")));
+        if (prompts.enabled()) {
+            List<Host> hosts = inventory.limit == null ? fleet.hosts() : loaded.select(inventory.limit).stream().filter(fleet.hosts()::contains).toList();
+            if (hosts.isEmpty()) {
+                throw new UsageError("--limit selects no host of this project; to add hosts, edit the limit in " + project.settings());
+            }
+            if (fleet.isAdopted() && confirmsHostKeys()) {
+                ssh.confirmHostKeys();
+            }
+            decide(project, fleet, survey(hosts, prompts), /* isNew= */ false, prompts);
+            writePersonal(project);
+        }
+        return finish(project, fleet, !approved);
+    }
+
+    private List<String> stored(SettingKey key) {
+        return stored.get(key).filter(setting -> setting.level() == Setting.Level.PROJECT).map(Setting::values).orElse(List.of());
+    }
+
+    /** Returns the policy files that exist and are kept. */
+    private List<Path> policies(Project project) {
+        List<Path> named = stored(SettingKey.POLICY).stream().map(Path::of).toList();
+        boolean usesNamed = !named.isEmpty() && (members.isEmpty() || isOwn(project, stored(SettingKey.INVENTORY)));
+        List<Path> files = usesNamed ? named : List.of(project.policy());
+        return force || !Files.exists(files.getFirst()) ? List.of() : files;
+    }
+
+    private Inventory load(Project project, List<String> sources) {
+        return inventory.load(sources, policies(project), isTrusted);
+    }
+
+    private Fleet fleet(Project project, List<String> sources, List<Host> hosts) {
+        return new Fleet(sources, policies(project).isEmpty() ? List.of(project.policy()) : policies(project), hosts, !isOwn(project, sources));
+    }
+
+    private static boolean isOwn(Project project, List<String> sources) {
+        return isSame(sources, List.of(project.inventory().toString()));
+    }
+
+    private Optional<String> userOf(String member) {
+        return DiscoverCommand.userOf(member).or(() -> Optional.ofNullable(ssh.user)).filter(user -> !user.equals("root"));
+    }
+
+    private Baseline baseline() {
+        return new Baseline(store, new Notices(environment, false));
+    }
+
+    private Survey survey(List<Host> hosts, Prompts prompts) throws InterruptedException {
+        Survey survey = Survey.of(hosts, ssh, new Notices(environment, false), prompts.enabled());
+        if (!survey.others().isEmpty()) {
+            println("Not Proxmox VE: " + Plural.list(survey.others(), 12));
+        }
+        return survey;
+    }
+
+    /** Writes the policy, or adds to it. */
+    private void decide(Project project, Fleet fleet, Survey survey, boolean isNew, Prompts prompts) {
+        Optional<EditedFile> file = policies(project).stream().findFirst().map(EditedFile::read);
+        isIncomplete = !survey.errors().isEmpty() && file.isPresent();
+        if (file.isPresent() && survey.isEmpty()) {
+            survey.errors().forEach(error -> println(Clean.line(error, 1000)));
+            return;
+        }
+        PolicyOptions.Chosen chosen = policy.policy(fleet, survey, file.map(EditedFile::text), isNew, prompts, LocalDate.ofInstant(environment.now(), ZoneOffset.UTC));
+        if (file.isEmpty()) {
+            write(project.policy(), chosen.text());
+        } else if (file.get().text().equals(chosen.text())) {
+            println("added nothing to " + project.relative(file.get().path()));
+        } else if (!file.get().equals(EditedFile.read(file.get().path()))) {
+            throw new UsageError("%s was modified during the prompts, and is left unchanged; run init again".formatted(file.get().path()));
+        } else {
+            file.get().write(chosen.text());
+            println("updated " + project.relative(file.get().path()));
+        }
+        // In an Ansible inventory, this setting would replace remote_user before the account exists.
+        chosen.administrator().filter(name -> !fleet.isAdopted() && (file.isEmpty() || stored(SettingKey.USER).isEmpty()))
+                .ifPresent(name -> personal.put(SettingKey.USER, name));
+        for (List<String> waive : chosen.waivers()) {
+            if (run(environment, Stream.concat(waive.stream(), options(fleet).stream()).toList()) != ExitCode.OK) {
+                println("warning: the tokens are not waived, so holdfast fix sets their expiry date; resolve the error, then run init again");
+                isIncomplete = true;
+            }
+        }
+    }
+
+    /** Returns the options of a command that reads the fleet. */
+    private List<String> options(Fleet fleet) {
+        List<String> words = new ArrayList<>(fleet.arguments());
+        words.addAll(connectionOptions());
+        if (!fleet.isAdopted()) {
+            // The inventory has this option.
+            words.remove("-b");
+        }
+        words.addAll(inventory.ansible.given());
+        words.addAll(isTrusted ? List.of() : List.of("--untrusted-inventory", "--untrusted-policy"));
+        words.addAll(store.arguments());
+        return words;
+    }
+
+    private void offerTrust(Project project, boolean isOwn, Prompts prompts) throws IOException {
+        if (!Trust.covers(project.settings()) && (trust != null ? trust : prompts.confirm(Trust.question(project.settings()), isOwn))) {
             println(Trust.add(project.settings()));
         }
+    }
+
+    private int finish(Project project, Fleet fleet, boolean needsBaseline) {
         println("");
-        int scanned = approved ? ExitCode.OK : baseline(project, baseline);
-        if (scanned != ExitCode.OK
-                && !(scanned == ExitCode.INCOMPLETE
-                        && baseline.exists(List.of(project.inventory().toString())))) {
+        if (needsBaseline && fleet.isAdopted() && !Settings.ofInventory(fleet.sources(), SettingKey.LIMIT).equals(Settings.in(project.directory()).get(SettingKey.LIMIT).map(Setting::value))) {
+            println("next: record the baseline in the project's directory, where its limit applies:");
+            println("  cd %s && %s init --trust".formatted(Shell.word(project.directory().toString()), RunOptions.program()));
+            return ExitCode.INCOMPLETE;
+        }
+        int scanned = needsBaseline ? new FirstScan(baseline(), words -> run(environment, words), terminal.out()).run(fleet, options(fleet), why) : ExitCode.OK;
+        if (scanned != ExitCode.OK && !(scanned == ExitCode.INCOMPLETE && baseline().exists(fleet.sources()))) {
             return scanned;
         }
-        if (terminal.canPrompt() && project.dependsOnRoot()) {
+        if (terminal.canPrompt() && fleet.dependsOnRoot()) {
             println("warning: the policy has no administrator account, so holdfast fix cannot harden SSH.");
-            println("Add one to host.admins, or regenerate the files by running init with: --force --admin-user NAME");
+            println("To add one: %s init --admin-user NAME".formatted(RunOptions.program()));
         }
-        next(project);
-        return scanned == ExitCode.INCOMPLETE || found == ExitCode.INCOMPLETE ? ExitCode.INCOMPLETE : ExitCode.OK;
+        next(project, fleet);
+        return isIncomplete ? ExitCode.INCOMPLETE : scanned;
     }
 
     private static String host(String text) {
@@ -236,34 +448,27 @@ final class InitCommand implements Callable<Integer> {
         return text;
     }
 
-    private void writeFiles(Project project, Prompts prompts, Baseline baseline)
-            throws IOException, InterruptedException {
+    private void useKnownHosts(Project project) {
         Optional<Path> configuration = ssh.configuration();
         // SSH reads only the files of host keys that its configuration names.
-        if (knownHosts != null && !isSame(knownHosts, defaultKnownHosts())) {
+        if (knownHosts != null && !isSame(knownHosts, ClusterDiscovery.defaultKnownHosts())) {
             if (configuration.filter(file -> isSame(file, project.sshConfig())).isEmpty()
                     && isMissing(project.sshConfig())) {
                 write(project.sshConfig(), Project.sshConfigText(knownHosts, configuration));
             }
             ssh.useConfiguration(project.sshConfig());
         }
-        Map<SettingKey, String> personal = new EnumMap<>(SettingKey.class);
-        if (isMissing(project.policy())) {
-            Survey survey = policy.needsSurvey(prompts)
-                    ? Survey.of(project.inventory(), ssh, new Notices(environment, false), prompts.enabled())
-                    : new Survey(List.of(), List.of());
-            PolicyOptions.Chosen chosen = policy.policy(survey, prompts);
-            write(project.policy(), chosen.text());
-            personal.putAll(chosen.administrator()
-                    .filter(name -> ssh.user == null)
-                    .map(name -> Map.of(SettingKey.USER, name))
-                    .orElse(Map.of()));
-        }
+    }
+
+    private void writeSettings(Project project, Fleet fleet, Map<SettingKey, String> more, Prompts prompts) throws IOException, InterruptedException {
+        // Settings that were already there may come from another person.
+        boolean isOwn = !project.hasForeignSettings() && (force || !Files.exists(project.settings()));
         if (project.hasForeignSettings()) {
             println("left %s unchanged because init did not create it; set inventory and policy in that file"
                     .formatted(project.settings()));
         } else if (isMissing(project.settings())) {
-            Map<SettingKey, String> settings = settings(project, baseline);
+            Map<SettingKey, String> settings = settings(project, fleet.sources());
+            settings.putAll(more);
             // Mail needs an account or a relay that another machine may not have.
             personal.putAll(mail.settings(prompts));
             // The paths are those of this user.
@@ -273,9 +478,14 @@ final class InitCommand implements Callable<Integer> {
                 }
             });
             settings.keySet().removeAll(personal.keySet());
-            write(project.settings(), project.settingsText(settings));
+            write(project.settings(), project.settingsText(fleet.sources(), settings));
         }
-        Optional.ofNullable(ssh.user).ifPresent(user -> personal.put(SettingKey.USER, user));
+        writePersonal(project);
+        offerTrust(project, isOwn, prompts);
+    }
+
+    private void writePersonal(Project project) throws IOException {
+        Optional.ofNullable(ssh.user).filter(user -> !stored(SettingKey.USER).contains(user)).ifPresent(user -> personal.put(SettingKey.USER, user));
         if (!personal.isEmpty()) {
             PersonalFile file = PersonalFile.of(project.settings());
             file.set(personal);
@@ -284,15 +494,13 @@ final class InitCommand implements Callable<Integer> {
         project.ignorePersonalFiles().ifPresent(file -> println("wrote " + file));
     }
 
-    private Map<SettingKey, String> settings(Project project, Baseline baseline) {
+    private Map<SettingKey, String> settings(Project project, List<String> sources) {
         Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
-        List<String> inventory = List.of(project.inventory().toString());
         // An inventory that has been scanned keeps its series.
-        Settings.ofInventory(inventory, SettingKey.SERIES)
+        Settings.ofInventory(sources, SettingKey.SERIES)
                 .or(() -> Optional.of(project.newSeries())
-                        .filter(name -> store.none() || baseline.last(inventory).isEmpty()))
+                        .filter(name -> store.none() || baseline().last(sources).isEmpty()))
                 .ifPresent(name -> settings.put(SettingKey.SERIES, name));
-        settings.put(SettingKey.KNOWN_HOSTS, String.valueOf(project.knownHosts().getFileName()));
 
         ssh.key().ifPresent(file -> settings.put(SettingKey.PRIVATE_KEY, absolute(file)));
         ssh.configuration().ifPresent(file -> settings.put(SettingKey.SSH_CONFIG, absolute(file)));
@@ -322,142 +530,49 @@ final class InitCommand implements Callable<Integer> {
         println("wrote " + file);
     }
 
-    private int discover(String seedHost, Project project) throws IOException {
-        List<String> words = discovery(seedHost, project);
-        words.addAll(List.of("-o", project.inventory().toString()));
-        if (force) {
-            words.add("--force");
-        }
-        String before = project.inventoryText();
-        int found = run(discoveryEnvironment(), words);
-        // A failed discovery writes nothing, and may leave the inventory of another cluster.
-        if (!project.inventoryText().equals(before)) {
-            project.recordSeed(DiscoverCommand.hostOf(seedHost));
-        }
-        return found;
-    }
-
-    /** Adds the host keys of members that were unreachable before, and leaves the inventory as it is. */
-    private int discoverAgain(String seedHost, Project project) throws IOException {
-        ByteArrayOutputStream inventory = new ByteArrayOutputStream();
-        int found = run(
-                discoveryEnvironment().with(terminal.withOut(new PrintStream(inventory, true, StandardCharsets.UTF_8))),
-                discovery(seedHost, project));
-        if (project.isOtherCluster(inventory.toString(StandardCharsets.UTF_8))) {
-            throw new UsageError(
-                    "%s already exists and describes another cluster; choose another directory with -d, or use --force to overwrite it"
-                            .formatted(project.inventory()));
-        }
-        return found;
-    }
-
     /** Only the first login prompts for a host key. The keys of the other members must match the cluster's. */
-    private Environment discoveryEnvironment() {
-        boolean isDecided = spec.commandLine().getParseResult().hasMatchedOption("--host-keys");
-        return environment.with(new LoginPrompts(
-                logins.secrets(), !isDecided && Prompts.of(terminal, yes).enabled()));
+    private ClusterDiscovery discovery(Project project) {
+        Environment prompting = environment.with(new LoginPrompts(logins.secrets(), confirmsHostKeys()));
+        return new ClusterDiscovery(project, knownHosts, Stream.concat(addresses.arguments().stream(), connectionOptions().stream()).toList(), terminal,
+                (screen, words) -> run(prompting.with(screen), words));
     }
 
-    private List<String> discovery(String seedHost, Project project) throws IOException {
-        List<String> words =
-                new ArrayList<>(List.of("inventory", "discover", seedHost, "--known-hosts", keys().toString()));
-        words.addAll(List.of("--project-keys", project.knownHosts().toString()));
-        words.addAll(addresses.arguments());
-        words.addAll(connectionOptions());
-        return words;
+    private boolean confirmsHostKeys() {
+        return !spec.commandLine().getParseResult().hasMatchedOption("--host-keys") && Prompts.of(terminal, yes).enabled();
     }
 
-    private static Path defaultKnownHosts() {
-        return Path.of(System.getProperty("user.home", ""), ".ssh", "known_hosts");
-    }
-
-    private Path keys() throws IOException {
-        if (knownHosts != null) {
-            return knownHosts;
-        }
-        Path file = defaultKnownHosts();
-        Path parent = file.getParent();
-        if (parent != null
-                && terminal.canPrompt()
-                && Files.notExists(parent)
-                && Files.isWritable(parent.resolveSibling(""))) {
-            Files.createDirectory(
-                    parent, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        }
-        if (parent == null || !Files.isDirectory(parent)) {
-            throw new UsageError("cannot save host keys: directory %s does not exist; create it or use --known-hosts"
-                    .formatted(parent));
-        }
-        return file;
-    }
-
-    private int baseline(Project project, Baseline baseline) {
-        List<String> scan = new ArrayList<>(List.of(
-                "scan",
-                "-i",
-                project.inventory().toString(),
-                "--policy",
-                project.policy().toString()));
-        scan.addAll(connectionOptions());
-        // The inventory has this option.
-        scan.remove("-b");
-        scan.addAll(store.arguments());
-        // Suppress the scan's next-step hint; init prints its own.
-        scan.addAll(List.of("--called-as", ""));
-        int scanned = run(environment, scan);
-        if (scanned == ExitCode.USAGE || scanned > ExitCode.INCOMPLETE) {
-            return scanned;
-        }
-        println("");
-        Run run = baseline.last(List.of(project.inventory().toString()))
-                .orElseThrow(
-                        () -> new UsageError("the scan was not stored; resolve the errors above, then run init again"));
-        List<String> unreadableNodes = run.unread();
-        if (!unreadableNodes.isEmpty()) {
-            println("baseline not approved: %s could not be read, and a baseline must cover every node"
-                    .formatted(String.join(", ", unreadableNodes)));
-            println("next: resolve the errors above, then run init again to continue");
-            println("  If this machine reaches a member only at another address, add: --force --address NODE=ADDRESS");
-            println("  --force writes the policy and the settings again too.");
-            return ExitCode.INCOMPLETE;
-        }
-        List<String> timedOut = Baseline.timedOut(run);
-        if (!timedOut.isEmpty()) {
-            println("baseline not approved: %s timed out, and would appear as drift later"
-                    .formatted(Plural.list(timedOut, 5)));
-            println("next: run init again to continue; " + TimeFactor.ADVICE);
-            return ExitCode.INCOMPLETE;
-        }
-        List<String> approve = new ArrayList<>(List.of("approve", run.id(), "--why", why));
-        approve.addAll(store.arguments());
-        int approved = run(environment, approve);
-        println("");
-        if (scanned == ExitCode.INCOMPLETE) {
-            println(
-                    "exit code 3: the baseline has unknown results, which are listed above; approve a new scan once they are resolved");
-        }
-        return approved != ExitCode.OK ? approved : scanned == ExitCode.INCOMPLETE ? ExitCode.INCOMPLETE : ExitCode.OK;
-    }
-
-    private void next(Project project) {
+    private void next(Project project, Fleet fleet) {
         List<String> fix = new ArrayList<>(List.of("fix"));
         boolean trusted = Trust.covers(project.settings());
-        if (!trusted) {
+        if (!trusted && !fleet.isAdopted()) {
             ssh.configuration().ifPresent(file -> fix.addAll(List.of("-F", absolute(file))));
             fix.addAll(store.arguments());
         }
         ssh.arguments().stream().filter(word -> word.matches("-[kK]")).forEach(fix::add);
+        // The settings have no place for these.
+        List<String> unstored = new ArrayList<>(inventory.ansible.given());
+        if (fleet.isAdopted() && ssh.become) {
+            unstored.add("-b");
+        }
+        fix.addAll(unstored);
         println("next: review and apply the fixes, then schedule a nightly scan:");
         if (!isSame(project.directory(), Path.of(""))) {
             println("  cd " + Shell.word(project.directory().toString()));
         }
+        if (!trusted && fleet.isAdopted()) {
+            println("  %s config --trust    # until then, ansible.cfg and the vault are ignored".formatted(RunOptions.program()));
+        }
         println("  %s %s"
                 .formatted(RunOptions.program(), fix.stream().map(Shell::word).collect(Collectors.joining(" "))));
-        println("  %s schedule install".formatted(RunOptions.program()));
+        println("  %s schedule install%s".formatted(RunOptions.program(), unstored.isEmpty() ? "" : unstored.stream().map(Shell::word).collect(Collectors.joining(" ", " -- ", ""))));
     }
 
     private static String absolute(Path file) {
         return file.toAbsolutePath().normalize().toString();
+    }
+
+    private static boolean isSame(List<String> sources, List<String> others) {
+        return Settings.real(sources).equals(Settings.real(others));
     }
 
     private static boolean isSame(Path one, Path other) {

@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.problem.Problems;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Test;
 /** {@code holdfast init} creates an inventory, a policy and a baseline from one cluster member. */
 @Tag("integration")
 class InitTest extends OwnState {
+
+    private static final String[] DECLINED = {"--no-approve-access", "--admin-network", "192.0.2.0/24", "--admin-user", "none", "--backup-to", "none", "--update-channel", "none"};
 
     private Invocation init(SimulatedCluster cluster, String... more) {
         return program().run(words(cluster, more));
@@ -75,11 +78,12 @@ class InitTest extends OwnState {
                             "--fail-on-drift");
             assertThat(since.out()).contains("since the approved run").contains(": no changes");
             assertThat(since.code()).isZero();
-            assertThat(program().answering(List.of("n"), words(cluster)).out())
-                    .doesNotContain("no administrator account");
+            String[] repeated = words(cluster, DECLINED);
+            assertThat(program().answering(Collections.nCopies(9, "n"), repeated).out())
+                    .contains("next: ").doesNotContain("no administrator account", "approved run");
             Files.writeString(policy, "profile: baseline\n");
             Files.writeString(inventory, "# \n# Written by holdfast 1\nall: {hosts: {pve1: {ansible_user: root}}}\n");
-            assertThat(program().answering(List.of("n"), words(cluster)).out()).contains("--force --admin-user");
+            assertThat(program().answering(Collections.nCopies(9, "n"), repeated).out()).contains("init --admin-user");
             Invocation again = init(cluster, "--yes");
             assertThat(again.code()).isEqualTo(2);
             assertThat(again.err()).contains("already exists");

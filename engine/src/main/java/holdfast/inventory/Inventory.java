@@ -136,7 +136,7 @@ public final class Inventory {
             Map<String, Value> vars = merged(draft, groups, host, extra);
             Variables.conflicts(vars).forEach(names -> conflicts.putIfAbsent(names, name));
             Value holdfast = vars.getOrDefault(Variables.HOLDFAST, new Scalar(host.where, "", Kind.NULL));
-            Policy policy = policies.merge(holdfast, host.errors);
+            Policy policy = policies.forHost(name, groups).merge(holdfast, host.errors);
             groups.stream().map(draft::find).forEach(group -> host.connectionErrors.addAll(group.connectionErrors));
             Access access = Variables.read(
                     new HostVariables(name, host.where, vars, context, draft.encryptedFiles),
@@ -162,6 +162,9 @@ public final class Inventory {
         draft.hosts.keySet().stream()
                 .filter(draft.groups::containsKey)
                 .forEach(name -> draft.notices.add(name + " is used as both a host name and a group name"));
+        policies.overridden().stream()
+                .filter(name -> !hosts.containsKey(name) && !groups.containsKey(name))
+                .forEach(name -> draft.notices.add("the policy has overrides for '%s', which is neither a group nor a host of the inventory; correct or remove that name".formatted(Clean.line(name, 80))));
         conflicts.forEach((names, host) -> draft.notices.add(
                 "%s have different values (first seen for host %s): holdfast uses the former and Ansible the latter; remove one of them"
                         .formatted(names, host)));

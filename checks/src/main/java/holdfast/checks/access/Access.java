@@ -185,6 +185,13 @@ final class Access {
         };
     }
 
+    /** Returns the view of a single member. */
+    static Reading<Access> of(Facts one) {
+        String node = one.membership().nodeName();
+        return ClusterAccess.of(Map.of(node, Reading.known(new ClusterAccess.OfMember(one.files(), namesOf(one)))))
+                .map(cluster -> new Access(cluster, Map.of(node, one)));
+    }
+
     private static List<String> namesOf(Facts one) {
         List<String> names = new ArrayList<>();
         names.add(one.membership().clusterName().orElse(one.membership().nodeName()));

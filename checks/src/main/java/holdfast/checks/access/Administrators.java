@@ -78,7 +78,7 @@ public final class Administrators implements AccessCheck {
                         .comparedOn("allowed", policy.access().administrators()));
     }
 
-    private static Map<Principal, Violation> violations(Access access, Policy policy) {
+    static Map<Principal, Violation> violations(Access access, Policy policy) {
         UserConfig config = access.config();
         Map<Principal, Violation> violations = new LinkedHashMap<>();
         Set<String> throughGroups = new TreeSet<>();

@@ -43,11 +43,15 @@ public final class TokenExpiry implements AccessCheck {
         return Access.evaluate(members, List.of(Observed.TOKENS), access -> evaluate(access, policy));
     }
 
-    private static Verdict evaluate(Access access, Policy policy) {
-        int limit = policy.access().tokenMaxDays();
-        List<Token> late = access.liveTokens().stream()
+    static List<Token> longLived(Access access, int limit) {
+        return access.liveTokens().stream()
                 .filter(token -> token.expires() == 0 || days(access.now(), token.expires()) > limit)
                 .toList();
+    }
+
+    private static Verdict evaluate(Access access, Policy policy) {
+        int limit = policy.access().tokenMaxDays();
+        List<Token> late = longLived(access, limit);
         List<Violation> tokens = late.stream()
                 .map(token -> violation(
                         Fault.of("long-lived-token", token.id()).with("expire", token.expires()),

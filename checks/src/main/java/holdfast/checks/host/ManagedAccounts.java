@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
  * @param created those with the comment that a fix gives a new account
  * @param withRule those that have a sudo rule from a fix
  */
-record ManagedAccounts(Set<String> created, Set<String> withRule) {
+public record ManagedAccounts(Set<String> created, Set<String> withRule) {
 
     static final ManagedAccounts NONE = new ManagedAccounts(Set.of(), Set.of());
 
-    static final Probe<ManagedAccounts> PROBE = Probe.command(
+    public static final Probe<ManagedAccounts> PROBE = Probe.command(
             "host.managed-accounts",
             Perl.command("""
                     section("created", join "\\n", needed("/etc/passwd") =~ /^([^:\\n]+):(?:[^:\\n]*:){3}holdfast administrator[:,]/mg);

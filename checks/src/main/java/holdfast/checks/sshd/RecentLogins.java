@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Names the logins in sshd's log that a fix ends. The log changes only the text of a plan, never its files. */
-final class RecentLogins {
+public final class RecentLogins {
 
     private static final String SCRIPT = ScriptFile.beside(RecentLogins.class, "logins.pl");
 
@@ -40,6 +40,10 @@ final class RecentLogins {
     /** Five weeks include a monthly job. */
     private static final String ACCEPTED = Perl.command(SCRIPT, "accepted", "35", "10");
 
+    /** The logins as root, which {@code init} offers to keep. */
+    public static final Probe<List<Login>> OF_ROOT = Probe.command("sshd.accepted-logins", ACCEPTED, Duration.ofSeconds(20),
+            output -> logins(Sections.parse(output.stdout()).finished()).stream().filter(login -> login.user().equals("root")).toList());
+
     private static final String ROW = "\\S{1,64}\t[0-9a-f.:]+\t\\S{1,64}\t\\d{1,11}";
 
     private static final int SHOWN = 20;
@@ -51,8 +55,8 @@ final class RecentLogins {
      *
      * @param key the fingerprint, {@code password}, or {@code -} for another method
      */
-    record Login(String user, Cidr source, String key, LocalDate last) {
-        boolean byPassword() {
+    public record Login(String user, Cidr source, String key, LocalDate last) {
+        public boolean byPassword() {
             return key.equals("password");
         }
 
@@ -108,14 +112,7 @@ final class RecentLogins {
         @Override
         public Remedy apply(List<String> output) {
             Sections sections = Sections.parse(String.join("\n", output));
-            List<Login> all = sections.text("logins")
-                    .orElse("")
-                    .lines()
-                    .filter(line -> line.matches(ROW))
-                    .map(line -> line.split("\t"))
-                    .flatMap(row ->
-                            Cidr.parse(row[1]).map(source -> new Login(row[0], source, row[2], day(row[3]))).stream())
-                    .toList();
+            List<Login> all = logins(sections);
             String since = sections.text("since").orElse("");
             List<Login> ended = ending.among(all);
             List<String> lines = new ArrayList<>(ended.stream()
@@ -140,9 +137,17 @@ final class RecentLogins {
                             : "the log of SSH logins reaches back to " + day(since),
                     ending.hint());
         }
+    }
 
-        private static LocalDate day(String seconds) {
-            return LocalDate.ofInstant(Instant.ofEpochSecond(Long.parseLong(seconds)), ZoneOffset.UTC);
-        }
+    private static List<Login> logins(Sections sections) {
+        return sections.text("logins").orElse("").lines()
+                .filter(line -> line.matches(ROW))
+                .map(line -> line.split("\t"))
+                .flatMap(row -> Cidr.parse(row[1]).map(source -> new Login(row[0], source, row[2], day(row[3]))).stream())
+                .toList();
+    }
+
+    private static LocalDate day(String seconds) {
+        return LocalDate.ofInstant(Instant.ofEpochSecond(Long.parseLong(seconds)), ZoneOffset.UTC);
     }
 }

@@ -48,10 +48,16 @@ public record Prompts(Terminal terminal, boolean enabled) {
 
     /** Prompts for yes or no. Without prompts, the answer is no. */
     public boolean confirm(String question, boolean proposed) {
-        return enabled
-                && repeat(question + (proposed ? " [Y/n] " : " [y/N] "), answer -> switch (answer.toLowerCase(
-                        Locale.ROOT)) {
-                    case "" -> proposed;
+        return confirm(question + (proposed ? " [Y/n] " : " [y/N] "), proposed ? "y" : "n");
+    }
+
+    /** Prompts for yes or no, without a default. */
+    public boolean confirm(String question) {
+        return confirm(question + " [y/n] ", "");
+    }
+
+    private boolean confirm(String prompt, String proposed) {
+        return enabled && repeat(prompt, answer -> switch (answer.isEmpty() ? proposed : answer.toLowerCase(Locale.ROOT)) {
                     case "y", "yes" -> true;
                     case "n", "no" -> false;
                     default -> throw new UsageError("type 'yes' or 'no'");

@@ -1,95 +1,223 @@
 package holdfast.cli.init;
 
-import holdfast.base.text.BackupTarget;
+import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
-import holdfast.base.text.PublicKeyLine;
+import holdfast.base.yaml.TextFile;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.YamlEditor;
 import holdfast.base.yaml.YamlWriter;
-import holdfast.checks.sshd.RootAccess;
-import java.util.LinkedHashMap;
+import holdfast.cli.console.EditedFile;
+import holdfast.inventory.Host;
+import holdfast.model.policy.LoginExceptions;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.PrivateService;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+/** The policy file while {@code init} adds its decisions. The keys are documented in docs/reference/policy.md. */
+final class PolicyDraft {
 
-/**
- * The policy that {@code init} writes. The keys are documented in docs/reference/policy.md.
- *
- * @param keys the approved keys
- * @param adminKeys the public keys of {@code adminUser}
- */
-record PolicyDraft(
-        String profile,
-        List<String> networks,
-        List<String> breakGlass,
-        List<RootAccess.Key> keys,
-        List<String> rootUsers,
-        Optional<String> adminUser,
-        List<String> adminKeys,
-        Optional<BackupTarget> backup,
-        Optional<String> channel) {
+    static final String HEADER = "# Policy for this fleet. List only what differs from the profile; see docs/reference/policy.md for all keys.\n";
 
-    /** Returns the file, with comments on what to edit next. */
+    static final String FOOTER = """
+
+            # A waiver accepts a failure until a given date. All five keys are required; an expired waiver is reported as a failure.
+            # waivers:
+            #   - check: certificate.served
+            #     nodes: [pve3]
+            #     reason: The wildcard certificate arrives in January
+            #     owner: ops@example.com
+            #     expires: 2027-01-31
+            """;
+
+    private static final String OVERRIDES = """
+            # Settings for single clusters and hosts. A list here replaces the common one, so add their entries here.
+            overrides:
+            """;
+
+    /** What was decided for one cluster, and must not apply to one that is added. */
+    private static final List<String> LOCAL_KEYS = List.of(
+            "sshd.authorized_keys", LoginExceptions.ROOT_KEY, LoginExceptions.PASSWORD_KEY, "host.root_users", "host.accepted_sudo_commands",
+            "firewall.public_ports", PrivateService.KEY, "guests.unconfined", "guests.without_firewall",
+            "access.administrators", "access.without_second_factor", "updates.channel", "backup.to", "backup.guests_without");
+
+    private final Fleet fleet;
+    private final List<String> manual = new ArrayList<>();
+    private String text;
+    private Policies policies;
+
+    PolicyDraft(Fleet fleet, String text) {
+        this.fleet = fleet;
+        this.text = text;
+        this.policies = parse(fleet, text, new Problems());
+    }
+
     String text() {
-        return """
-                # Policy for this fleet. List only what differs from the profile; see docs/reference/policy.md for all keys.
-                profile: %s
-                """.formatted(profile)
-                + section("sshd", list("break_glass", breakGlass), approvedKeys())
-                + section(
-                        "host",
-                        list("root_users", rootUsers),
-                        adminUser
-                                .map(user -> "  admins:\n    - name: %s\n      keys: %s\n"
-                                        .formatted(YamlWriter.line(user), YamlWriter.line(adminKeys)))
-                                .orElse(""))
-                + section("updates", channel.map(name -> entry("channel", name)).orElse(""))
-                + section("firewall", list("admin_networks", networks))
-                + section(
-                        "backup",
-                        backup.map(target -> entry("to", target.text())).orElse(""))
-                + """
-
-                # A waiver accepts a failure until a given date. All five keys are required; an expired waiver is reported as a failure.
-                # waivers:
-                #   - check: certificate.served
-                #     nodes: [pve3]
-                #     reason: The wildcard certificate arrives in January
-                #     owner: ops@example.com
-                #     expires: 2027-01-31
-                """;
+        return text;
     }
 
-    private String approvedKeys() {
-        Map<String, String> lines = new LinkedHashMap<>();
-        List<String> personal = adminKeys.stream()
-                .filter(key -> adminUser.isPresent())
-                .flatMap(key -> PublicKeyLine.parse(key).stream())
-                .map(PublicKeyLine::fingerprint)
-                .toList();
-        for (RootAccess.Key key : keys) {
-            if (personal.contains(key.fingerprint())) {
-                // A second entry would keep the key approved after its removal from host.admins.
-                lines.put("host.admins", "    - host.admins  # the administrators' keys\n");
-                continue;
-            }
-            // The comment comes from a node, and YAML rejects some characters even in a comment.
-            String comment = Clean.line(key.comment(), 60).replaceAll("[^ -~]", "?");
-            lines.putIfAbsent(
-                    key.fingerprint(),
-                    "    - " + YamlWriter.line(key.fingerprint()) + (comment.isBlank() ? "" : "  # " + comment) + "\n");
+    /** Returns the decisions that could not be recorded, with their YAML. */
+    List<String> manual() {
+        return manual;
+    }
+
+    /** Whether the policy of each of these hosts has a decision, in the inventory or in this file. */
+    boolean has(Survey part, Predicate<Policy> decision) {
+        return !part.nodes().isEmpty() && part.hosts().stream().allMatch(host -> decision.test(host.policy()) || decision.test(of(host)));
+    }
+
+    /** Returns the clusters that lack a decision. Without a survey, that is the entire fleet. */
+    Optional<Survey> lacking(Survey found, Predicate<Policy> decision) {
+        return found.groupedBy(cluster -> has(cluster, decision)).stream().filter(part -> !has(part, decision)).findFirst();
+    }
+
+    /**
+     * Sets a value or extends a list: for all hosts if these are the entire fleet, and otherwise for their clusters.
+     *
+     * @param value a string or a list
+     */
+    void add(Survey part, String key, Object value) {
+        if (isFleet(part) && !policies.overrides(key)) {
+            edit(List.of(), part.hosts(), key, value, Map.of());
+        } else {
+            part.clusters().forEach(cluster -> edit(scope(cluster), cluster.hosts(), key, value, Map.of()));
         }
-        return lines.isEmpty() ? "" : "  authorized_keys:\n" + String.join("", lines.values());
     }
 
-    private static String section(String name, String... entries) {
-        String body = String.join("", entries);
-        return body.isEmpty() ? "" : "\n" + name + ":\n" + body;
+    /**
+     * Extends a list for one cluster. An inventory that init does not maintain can get another cluster at any time.
+     *
+     * @param comments by item
+     */
+    void approve(Survey cluster, String key, List<?> items, Map<String, String> comments) {
+        boolean isOnlyCluster = !fleet.isAdopted() && isFleet(cluster) && policies.overridden().isEmpty();
+        edit(isOnlyCluster ? List.of() : scope(cluster), cluster.hosts(), key, items, comments);
     }
 
-    private static String list(String key, List<String> values) {
-        return values.isEmpty() ? "" : entry(key, values);
+    /** Keeps the decisions about the present clusters from applying to a new group or host. */
+    void separate(String name) {
+        for (String key : LOCAL_KEYS) {
+            Object inherited = value(policies.base(), key);
+            List<String> path = path(List.of(Policies.OVERRIDES, name), key);
+            if (!isEmpty(inherited) && YamlEditor.find(text, path).isEmpty()) {
+                write(path, inherited instanceof List<?> ? "[]" : "\"\"");
+            }
+        }
     }
 
-    private static String entry(String key, Object value) {
-        return "  " + key + ": " + YamlWriter.line(value) + "\n";
+    /** Members that could not be read count, because they need the settings of their cluster. */
+    private boolean isFleet(Survey part) {
+        return part.nodes().isEmpty() || part.clusters().stream()
+                .mapToInt(cluster -> Math.max(cluster.nodes().size(), cluster.errors().isEmpty() ? 0 : cluster.nodes().getFirst().place().members()))
+                .sum() >= fleet.hosts().size();
+    }
+
+    private List<String> scope(Survey cluster) {
+        List<String> hosts = cluster.hosts().stream().map(Host::name).toList();
+        int members = cluster.errors().isEmpty() ? hosts.size() : cluster.nodes().getFirst().place().members();
+        return List.of(Policies.OVERRIDES, HostGroups.of(fleet.hosts()).entrySet().stream()
+                .filter(group -> cluster.nodes().getFirst().place().cluster().name().isPresent())
+                .filter(group -> group.getValue().size() == members && group.getValue().containsAll(hosts))
+                .map(Map.Entry::getKey)
+                // A group of all Proxmox VE hosts would also get the next cluster.
+                .filter(group -> members < fleet.hosts().size() || !fleet.isAdopted() || group.equalsIgnoreCase(cluster.name()))
+                .reduce((general, specific) -> policies.overridden().contains(general) ? general : specific)
+                .orElse(String.join(", ", hosts)));
+    }
+
+    private void edit(List<String> scope, List<Host> hosts, String key, Object value, Map<String, String> comments) {
+        List<String> path = path(scope, key);
+        List<Object> before = hosts.stream().map(host -> value(of(host), key)).toList();
+        String yaml = YamlWriter.line(value);
+        if (value instanceof List<?> items) {
+            List<?> added = items.stream()
+                    .filter(item -> before.isEmpty() || !before.stream().allMatch(list -> ((List<?>) list).contains(item)))
+                    .toList();
+            if (added.isEmpty()) {
+                return;
+            }
+            // A new list replaces the inherited one.
+            Stream<?> inherited = YamlEditor.find(text, path).isPresent() ? Stream.empty() : before.stream().flatMap(list -> ((List<?>) list).stream());
+            yaml = list(Stream.concat(inherited, added.stream()).distinct().toList(), comments);
+        }
+        Optional<Value> inInventory = hosts.stream()
+                .flatMap(host -> Stream.ofNullable(host.vars().get("holdfast")))
+                .flatMap(map -> YamlEditor.find(map, path(List.of(), key)).stream())
+                .findFirst();
+        if (write(path, yaml) && (inInventory.isPresent() || (!hosts.isEmpty() && hosts.stream().map(host -> value(of(host), key)).toList().equals(before)))) {
+            manual.add("%s sets %s and takes precedence; add there:\n%s".formatted(
+                    inInventory.map(found -> found.where().file()).orElse("a later override or policy file"), key, yaml));
+        }
+    }
+
+    private boolean write(List<String> path, String yaml) {
+        Optional<String> edited = Optional.of(text)
+                .flatMap(old -> path.getFirst().equals(Policies.OVERRIDES) && YamlEditor.find(old, path.subList(0, 1)).isEmpty()
+                        ? YamlEditor.add(old, List.of(), OVERRIDES) : Optional.of(old))
+                .flatMap(old -> YamlEditor.add(old, path, yaml));
+        Problems problems = new Problems();
+        Policies after = parse(fleet, edited.orElse(text), problems);
+        if (edited.isEmpty() || !problems.isEmpty()) {
+            manual.add("cannot edit %s safely%s; add this manually:\n%s".formatted(
+                    fleet.policies().getFirst(), problems.isEmpty() ? "" : " (%s)".formatted(problems.list().getFirst().message()), YamlEditor.nested(path, yaml)));
+            return false;
+        }
+        text = edited.get();
+        policies = after;
+        return true;
+    }
+
+    private static String list(List<?> items, Map<String, String> comments) {
+        if (comments.isEmpty() && items.stream().allMatch(String.class::isInstance)) {
+            return YamlWriter.line(items);
+        }
+        return items.stream().map(item -> {
+                    // A comment comes from a node, and YAML rejects some characters even there.
+                    String comment = Clean.line(comments.getOrDefault(item.toString(), ""), 60).replaceAll("[^ -~]", "?");
+                    return "- " + item(item) + (comment.isBlank() ? "" : "  # " + comment);
+                })
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** The name of an entry comes before its list. */
+    private static String item(Object item) {
+        return item instanceof Map<?, ?> fields
+                ? fields.entrySet().stream()
+                        .sorted(Comparator.comparing(field -> field.getValue() instanceof List<?>))
+                        .map(field -> field.getKey() + ": " + YamlWriter.line(field.getValue()))
+                        .collect(Collectors.joining("\n  "))
+                : YamlWriter.line(item);
+    }
+
+    private static List<String> path(List<String> scope, String key) {
+        return Stream.concat(scope.stream(), Stream.of(key.split("\\."))).toList();
+    }
+
+    private static boolean isEmpty(Object value) {
+        return value.equals("") || value.equals(List.of());
+    }
+
+    private static Object value(Policy policy, String key) {
+        return PolicyKeys.all().stream().filter(known -> known.path().equals(key)).findFirst().orElseThrow().get().apply(policy);
+    }
+
+    /** Returns a host's policy without the settings of the inventory. */
+    Policy of(Host host) {
+        return policies.forHost(host.name(), host.groups()).base();
+    }
+
+    private static Policies parse(Fleet fleet, String text, Problems problems) {
+        Path edited = fleet.policies().getFirst();
+        return Policies.of(fleet.policies().stream()
+                .flatMap(file -> TextFile.parse(file, file.equals(edited) ? text : EditedFile.read(file).text(), problems).stream())
+                .toList(), problems);
     }
 }

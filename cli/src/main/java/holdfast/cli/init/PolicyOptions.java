@@ -1,5 +1,12 @@
 package holdfast.cli.init;
 
+import holdfast.model.policy.Admin;
+import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import holdfast.inventory.Host;
+import java.time.LocalDate;
+import holdfast.model.policy.LoginExceptions;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
@@ -9,6 +16,7 @@ import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
+import holdfast.model.policy.RootLogin;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +47,10 @@ public final class PolicyOptions {
             split = ",",
             description = "User that must always be able to log in with an SSH key and become root (repeatable)")
     private List<String> breakGlass = new ArrayList<>();
+
+    @Option(names = "--root-login-from", paramLabel = "CIDR", split = ",",
+            description = "Address or network from which root keeps its login with a key, such as an Ansible controller (repeatable)")
+    private List<String> rootFrom = new ArrayList<>();
 
     // picocli's annotation processor does not accept a negatable field of type @Nullable Boolean.
     @Option(
@@ -81,6 +93,7 @@ public final class PolicyOptions {
         networks = networks.stream()
                 .map(network -> network("--admin-network: ", network))
                 .toList();
+        rootFrom = rootSources("--root-login-from: ", rootFrom);
         breakGlass.forEach(user -> user("--break-glass: ", user));
         if (adminUser != null) {
             Prompts.unlessNone(adminUser, name -> administrator("--admin-user: ", name));
@@ -98,13 +111,73 @@ public final class PolicyOptions {
         return prompts.enabled() || Boolean.TRUE.equals(approveAccess) || adminUser != null;
     }
 
-    /** The text of the policy file, and the operator's account in it. */
-    public record Chosen(String text, Optional<String> administrator) {}
+    /**
+     * The result of the prompts.
+     *
+     * @param text the policy file
+     * @param administrator the operator's new account in it
+     * @param waivers the arguments of {@code waive} for each waiver that the operator chose
+     */
+    public record Chosen(String text, Optional<String> administrator, List<List<String>> waivers) {}
 
-    /** Prompts for the values that no option sets, and returns the policy. */
-    public Chosen policy(Survey found, Prompts prompts) {
-        boolean needsKey = found.usesPassword() && found.publicKeys().isEmpty();
-        if (needsKey && found.ownKeys().isEmpty() && wantsAccount(found, prompts)) {
+    /**
+     * Decides what the policy leaves open, by option or by prompt.
+     *
+     * @param present the existing policy, if there is one
+     * @param isNew whether the surveyed hosts are new to the project
+     */
+    public Chosen policy(Fleet fleet, Survey found, Optional<String> present, boolean isNew, Prompts prompts, LocalDate today) {
+        PrintStream out = prompts.terminal().out();
+        PolicyDraft draft = new PolicyDraft(fleet, present.orElse(PolicyDraft.HEADER + "profile: %s\n".formatted(profile)));
+        withoutAccount(found, draft).ifPresent(part -> requireKey(part, prompts));
+        found.errors().forEach(error -> out.println(Clean.line(error, 400)));
+        draft.add(found, "sshd.break_glass", breakGlass);
+        AccessQuestions access = new AccessQuestions(found, draft, prompts, Optional.ofNullable(approveAccess), isNew);
+        List<AccessQuestions.Approved> approved = access.decide();
+        draft.lacking(found, policy -> networks.isEmpty() && !policy.firewall().adminNetworks().isEmpty())
+                .ifPresent(part -> draft.add(part, "firewall.admin_networks", networks(part, prompts)));
+        boolean isOwnDecided = rootLogin(found, draft, fleet.isAdopted(), prompts);
+        Optional<String> administrator = withoutAccount(found, draft)
+                .flatMap(part -> account(part, approved.stream().anyMatch(one -> !one.keys().isEmpty()), draft, prompts));
+        approved.forEach(access::write);
+        setEach(found, draft.lacking(found, policy -> policy.backup().to().isPresent()), Survey::backupTarget, prompts,
+                part -> backup(part, prompts).ifPresent(target -> draft.add(part, "backup.to", target.text())));
+        setEach(found, draft.lacking(found, policy -> policy.updates().channel().isPresent()), Survey::channel, prompts,
+                part -> channel(part, prompts).ifPresent(name -> draft.add(part, "updates.channel", name)));
+        List<List<String>> waivers = new ArrayList<>();
+        for (Survey cluster : found.clusters()) {
+            if (prompts.enabled() && cluster.errors().isEmpty()) {
+                ClientQuestions clients = new ClientQuestions(cluster, draft, prompts);
+                clients.rootLogins(isOwnDecided);
+                clients.apiAdministrators();
+                if (clients.waivesTokenExpiry(today)) {
+                    waivers.add(List.of("waive", ClientQuestions.TOKEN_EXPIRY, "--on=" + cluster.name(), "--until", "365d", "--why", "expiry date declined in holdfast init",
+                            "-l", cluster.hosts().stream().map(Host::name).collect(Collectors.joining(","))));
+                }
+            }
+        }
+        draft.manual().forEach(text -> out.println("warning: " + text));
+        return new Chosen(draft.text() + (present.isEmpty() ? PolicyDraft.FOOTER : ""), administrator, waivers);
+    }
+
+    /** Decides once for the clusters that have the same proposal. */
+    private static void setEach(Survey found, Optional<Survey> open, Function<Survey, ?> proposal, Prompts prompts, Consumer<Survey> decision) {
+        for (Survey part : open.map(all -> all.groupedBy(cluster -> prompts.enabled() ? proposal.apply(cluster) : "")).orElse(List.of())) {
+            if (prompts.enabled() && part.nodes().size() < found.nodes().size()) {
+                prompts.terminal().out().println("For %s:".formatted(part.name()));
+            }
+            decision.accept(part);
+        }
+    }
+
+    private Optional<Survey> withoutAccount(Survey found, PolicyDraft draft) {
+        return draft.lacking(found, policy -> adminUser != null
+                ? policy.host().accounts().stream().anyMatch(admin -> admin.name().equals(adminUser))
+                : policy.loginUsers().stream().anyMatch(user -> !user.equals("root")));
+    }
+
+    private void requireKey(Survey found, Prompts prompts) {
+        if (found.usesPassword() && found.publicKeys().isEmpty() && found.ownKeys().isEmpty() && wantsAccount(found, prompts)) {
             prompts.terminal().out().println("""
 
                     holdfast fix replaces the password login with an account that accepts your SSH key. To create a key:
@@ -112,46 +185,51 @@ public final class PolicyOptions {
                     For a key in another place, add --private-key FILE. To set up no account, add --admin-user none.""");
             throw new UsageError("no SSH key found; create one, then run init again to continue");
         }
-        // In a terminal, the networks have their own prompt and are not part of the approval.
-        List<String> proposed = networks.isEmpty() && !prompts.enabled() ? found.clients() : networks;
-        boolean any = !found.keys().isEmpty() || !found.users().isEmpty();
-        if (any
-                || (!prompts.enabled() && !found.clients().isEmpty())
-                || !found.errors().isEmpty()) {
-            show(found, proposed, prompts.terminal().out());
+    }
+
+    private List<String> networks(Survey found, Prompts prompts) {
+        if (networks.isEmpty() && prompts.enabled()) {
+            return promptForNetworks(found, prompts);
         }
-        boolean approved = approveAccess != null
-                ? approveAccess
-                : any && prompts.confirm("Approve this access in the policy?", true);
-        List<String> admin = networks.isEmpty() && prompts.enabled()
-                ? promptForNetworks(found, prompts)
-                : approved ? proposed : networks;
-        if (networks.isEmpty() && !prompts.enabled()) {
-            warnOfSingleAddress(admin, prompts.terminal().out());
+        if (!networks.isEmpty() || !Boolean.TRUE.equals(approveAccess)) {
+            return networks;
         }
-        Optional<String> administrator = administrator(found, approved, prompts);
-        List<String> adminKeys = needsKey && administrator.isPresent()
-                ? List.of(chooseKey(found.ownKeys(), prompts).text())
-                : found.publicKeys();
-        Optional<BackupTarget> backup = backupTo != null
+        found.clients().forEach(network -> prompts.terminal().out().println("  admin network  %s (this machine)".formatted(network)));
+        warnOfSingleAddress(found.clients(), prompts.terminal().out());
+        return found.clients();
+    }
+
+    /** Keeps the login that an Ansible inventory uses, and returns whether it prompted for that. */
+    private boolean rootLogin(Survey found, PolicyDraft draft, boolean isAdopted, Prompts prompts) {
+        draft.add(found, LoginExceptions.ROOT_KEY, rootFrom);
+        Optional<Survey> open = draft.lacking(found, policy -> !policy.sshd().exceptions().rootFrom().isEmpty() || policy.sshd().rootLogin() != RootLogin.NO)
+                .flatMap(all -> all.groupedBy(Survey::logsInAsRoot).stream().filter(Survey::logsInAsRoot).findFirst())
+                .filter(part -> isAdopted && !part.usesPassword());
+        open.ifPresent(part -> {
+            prompts.terminal().out().println(prompts.enabled()
+                    ? "The inventory logs in as root. holdfast fix keeps that login only from the addresses that run Ansible."
+                    : "warning: the inventory logs in as root, and holdfast fix ends that login. To keep it, run init with: --force --root-login-from "
+                            + (part.clients().isEmpty() ? "CIDR" : String.join(",", part.clients())));
+            prompts.optional("Keep root's login with a key from", Optional.of(String.join(", ", part.clients())).filter(text -> !text.isEmpty()), answer -> rootSources("", words(answer)))
+                    .ifPresent(sources -> draft.add(part, LoginExceptions.ROOT_KEY, sources));
+        });
+        return open.isPresent();
+    }
+
+    private Optional<String> account(Survey found, boolean approved, PolicyDraft draft, Prompts prompts) {
+        Optional<String> name = administrator(found, approved, prompts);
+        name.ifPresent(user -> AccessQuestions.addAdmins(draft, found, List.of(new Admin(user,
+                found.publicKeys().isEmpty() ? List.of(chooseKey(found.ownKeys(), prompts)) : PublicKeyLine.in(String.join("\n", found.publicKeys()))))));
+        return name;
+    }
+
+    private Optional<BackupTarget> backup(Survey found, Prompts prompts) {
+        return backupTo != null
                 ? Prompts.unlessNone(backupTo, BackupTarget::new)
                 : prompts.optional(
                         "Destination of the configuration backups (DIRECTORY on another disk or storage, or USER@HOST:DIRECTORY)",
                         found.backupTarget(),
                         answer -> target("", answer));
-        return new Chosen(
-                new PolicyDraft(
-                                profile,
-                                admin,
-                                breakGlass,
-                                approved ? found.keys() : List.of(),
-                                approved ? found.users() : List.of(),
-                                administrator,
-                                adminKeys,
-                                backup,
-                                channel(found, prompts))
-                        .text(),
-                administrator);
     }
 
     private boolean wantsAccount(Survey found, Prompts prompts) {
@@ -218,9 +296,7 @@ public final class PolicyOptions {
         return prompts.optional(
                         "Admin networks, such as 203.0.113.0/24",
                         own,
-                        answer -> Stream.of(answer.split("[\\s,]+"))
-                                .map(word -> network("", word))
-                                .toList())
+                        answer -> words(answer).stream().map(word -> network("", word)).toList())
                 .orElse(List.of());
     }
 
@@ -241,37 +317,11 @@ public final class PolicyOptions {
             return;
         }
         out.println(
-                "warning: only your key is added to the account. These keys lose access when root login is disabled:");
+                "warning: only your key is added to the account. These keys lose access where root's login is not kept:");
         others.forEach(key ->
                 out.println("  " + Clean.line(key.fingerprint() + " " + Clean.line(key.comment(), 60), 200)));
         out.println(
-                "To keep them, edit policy.yml before you run fix: add a person to host.admins, and the address of a tool to sshd.root_login_from.");
-    }
-
-    private static void show(Survey found, List<String> networks, PrintStream out) {
-        out.println();
-        found.errors().forEach(error -> out.println(Clean.line(error, 400)));
-        if (!found.errors().isEmpty()) {
-            out.println("No keys or users are proposed because some nodes could not be read.");
-        }
-        if (!found.keys().isEmpty() || !found.users().isEmpty()) {
-            out.println("Keys and accounts with root access (not counting the members' own keys):");
-        }
-        for (RootAccess.Key key : found.keys()) {
-            out.println("  SSH key        "
-                    + Clean.line(
-                            "%s %s (%s%s%s)"
-                                    .formatted(
-                                            key.fingerprint(),
-                                            Clean.line(key.comment(), 60),
-                                            key.user(),
-                                            found.isLoginKey(key) ? ", your key" : "",
-                                            key.isWeak() ? ", weak: replace it" : ""),
-                            200));
-        }
-        found.users().forEach(user -> out.println("  sudo user      " + user));
-        networks.forEach(network -> out.println(
-                "  admin network  " + network + (found.clients().contains(network) ? " (this machine)" : "")));
+                "To keep them, add a person to host.admins in policy.yml, and the address of a tool to sshd.root_login_from.");
     }
 
     private Optional<String> administrator(Survey found, boolean approved, Prompts prompts) {
@@ -299,7 +349,7 @@ public final class PolicyOptions {
                 .orElse("pveadmin");
         prompts.terminal()
                 .out()
-                .println("holdfast fix disables root's SSH login. It first sets up an account with your key and sudo.");
+                .println("Before holdfast fix restricts root's SSH login, it sets up an account with your key and sudo.");
         warnOfOtherKeys(found, prompts.terminal().out());
         return prompts.optional("Administrator account", Optional.of(proposed), answer -> administrator("", answer));
     }
@@ -325,6 +375,19 @@ public final class PolicyOptions {
                         new UsageError("%s'%s' is not a valid network or address, such as 203.0.113.0/24 or 203.0.113.7"
                                 .formatted(option, text)));
         return text.contains("/") ? text : text + "/" + network.prefix();
+    }
+
+    private static List<String> words(String answer) {
+        return List.of(answer.split("[\\s,]+"));
+    }
+
+    private static List<String> rootSources(String option, List<String> texts) {
+        List<String> sources = texts.stream().map(text -> network(option, text)).toList();
+        List<Cidr> all = sources.stream().flatMap(text -> Cidr.parse(text).stream()).toList();
+        if (Cidr.coverAll(all, /* ipv6= */ false) || Cidr.coverAll(all, /* ipv6= */ true)) {
+            throw new UsageError(option + "these networks cover every address; list only the clients' addresses");
+        }
+        return sources;
     }
 
     private static BackupTarget target(String option, String text) {

@@ -1,5 +1,8 @@
 package holdfast.cli.init;
 
+import holdfast.cli.console.EditedFile;
+import java.util.HashSet;
+import java.util.Set;
 import holdfast.base.yaml.YamlWriter;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
@@ -83,37 +86,67 @@ public record Project(Path directory) {
         return Files.isRegularFile(inventory()) && inventoryText().contains("\n# Written by holdfast ");
     }
 
-    /** Whether the inventory describes a different cluster than this newly discovered one. */
-    public boolean isOtherCluster(String discovered) throws IOException {
-        Optional<String> before = authority(inventoryText());
-        return before.isPresent()
-                && authority(discovered)
-                        .filter(now -> !now.equals(before.get()))
-                        .isPresent();
+    /** Whether the inventory has a newly discovered cluster. A cloned node has the CA of its original. */
+    public boolean hasCluster(String discovered, Inventory present) throws IOException {
+        List<String> lines = discovered.lines().map(line -> line.strip().replace("'", "")).toList();
+        boolean hasAuthority = authority(discovered).map(inventoryText()::contains).orElse(true);
+        return present.hosts().stream().anyMatch(host -> (hasAuthority && lines.contains(host.name() + ":"))
+                || (lines.contains("ansible_host: " + host.access().host().orElse(host.name()))
+                        && host.access().port().stream().allMatch(port -> port == 22 || lines.contains("ansible_port: " + port))
+                        && (hasAuthority || lines.contains(host.name() + ":"))));
+    }
+
+    /**
+     * Adds a discovered cluster to the inventory, and returns the name of its group or host. The policy is edited first,
+     * so that an interruption cannot leave the cluster with another one's approvals.
+     *
+     * @param policies the files that are kept
+     */
+    public String add(String discovered, Inventory present, Optional<String> user, List<Path> policies) {
+        EditedFile file = EditedFile.read(inventory());
+        Set<String> taken = new HashSet<>(present.groups().keySet());
+        present.hosts().forEach(host -> taken.add(host.name()));
+        ClusterEntry entry = ClusterEntry.of(file, taken, discovered, user);
+        if (!policies.isEmpty()) {
+            EditedFile policy = EditedFile.read(policies.getFirst());
+            PolicyDraft draft = new PolicyDraft(new Fleet(List.of(), policies, List.of(), /* isAdopted= */ false), policy.text());
+            draft.separate(entry.name());
+            if (!draft.manual().isEmpty()) {
+                throw new UsageError(String.join("\n", draft.manual()));
+            }
+            policy.write(draft.text());
+        }
+        file.write(entry.inventory());
+        return entry.name();
+    }
+
+    /** Whether init wrote the policy. In an Ansible repository, a playbook can have the same name. */
+    public boolean hasOwnPolicy() {
+        return Files.isRegularFile(policy()) && EditedFile.read(policy()).text().startsWith(PolicyDraft.HEADER);
+    }
+
+    /** Returns a path as the settings store it, so that it is valid in every clone. */
+    public String relative(Path file) {
+        Path base = directory.toAbsolutePath().normalize();
+        Path full = file.toAbsolutePath().normalize();
+        return file.isAbsolute() && !full.startsWith(base) ? full.toString() : base.relativize(full).toString();
     }
 
     /** Records the host that init started from, because the inventory has no other trace of an alias or a DNS name. */
     public void recordSeed(String host) throws IOException {
-        Files.writeString(inventory(), SEED + host + "\n", StandardOpenOption.APPEND);
+        EditedFile file = EditedFile.read(inventory());
+        file.write(file.text().stripTrailing() + "\n" + SEED + host + "\n");
     }
 
     /** Whether a host is a name or an address in the inventory, or the host that init started from. */
-    public boolean hasHost(String host) throws IOException {
+    public boolean hasHost(String host, Inventory present) throws IOException {
         return inventoryText().lines().anyMatch((SEED + host)::equalsIgnoreCase)
-                || Inventory.load(List.of(inventory().toString())).hosts().stream()
+                || present.hosts().stream()
                         .anyMatch(one -> one.name().equalsIgnoreCase(host)
                                 || one.access()
                                         .host()
                                         .filter(host::equalsIgnoreCase)
                                         .isPresent());
-    }
-
-    /** Whether a host is reached as root, and its policy names no other account that a fix of sshd can verify. */
-    public boolean dependsOnRoot() {
-        return Inventory.load(List.of(inventory().toString()), List.of(), List.of(policy())).hosts().stream()
-                .anyMatch(host -> host.access().user().equals(Optional.of("root"))
-                        && host.policy().host().accounts().isEmpty()
-                        && host.policy().sshd().breakGlass().stream().allMatch("root"::equals));
     }
 
     /** Returns the text of the inventory; empty if there is none. */
@@ -143,9 +176,10 @@ public record Project(Path directory) {
     }
 
     /** Returns the text of holdfast.yml. */
-    public String settingsText(Map<SettingKey, String> settings) {
-        Map<String, String> all = new LinkedHashMap<>();
-        all.put(SettingKey.INVENTORY.label(), String.valueOf(inventory().getFileName()));
+    public String settingsText(List<String> sources, Map<SettingKey, String> settings) {
+        List<String> stored = sources.stream().map(source -> source.contains(",") ? source : relative(Path.of(source))).toList();
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put(SettingKey.INVENTORY.label(), stored.size() == 1 ? stored.getFirst() : stored);
         all.put(SettingKey.POLICY.label(), String.valueOf(policy().getFileName()));
         settings.forEach((key, value) -> all.put(key.label(), value));
         return SETTINGS_HEADER + YamlWriter.write(all);

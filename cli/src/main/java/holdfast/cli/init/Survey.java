@@ -1,5 +1,18 @@
 package holdfast.cli.init;
 
+import holdfast.checks.access.ApiAccounts;
+import holdfast.model.proxmox.Certificates;
+import holdfast.base.text.Clean;
+import holdfast.audit.scan.ClusterKey;
+import java.util.stream.Collectors;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.LinkedHashMap;
+import holdfast.checks.host.ManagedAccounts;
+import holdfast.model.proxmox.Membership;
+import holdfast.model.proxmox.NodeFacts;
+import holdfast.base.text.Plural;
+import holdfast.checks.sshd.RecentLogins;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Names;
@@ -33,8 +46,11 @@ import java.util.stream.Stream;
  *
  * @param nodes the nodes that could be read
  * @param errors why the other nodes could not be read
+ * @param others the hosts that are not Proxmox VE
  */
-public record Survey(List<Node> nodes, List<String> errors) {
+public record Survey(List<Node> nodes, List<String> errors, List<String> others) {
+
+    public static final Survey NONE = new Survey(List.of(), List.of(), List.of());
 
     /** Proxmox VE mounts network storages and additional disks below /mnt/pve. */
     private static final Pattern STORAGE =
@@ -57,56 +73,114 @@ public record Survey(List<Node> nodes, List<String> errors) {
      * @param channels the enabled update channels
      */
     record Node(
+            Place place,
             LoginUsed login,
             Optional<String> publicKey,
             Reading<RootAccess> access,
             List<String> storages,
             List<Cidr> subnets,
             List<PublicKeyLine> ownKeys,
-            List<String> channels) {}
+            List<String> channels,
+            EarlierSetup earlier,
+            Clients clients) {}
 
-    /** Reads all hosts of an inventory. */
-    public static Survey of(Path inventory, SshOptionGroup ssh, Notices notices, boolean withChannels)
-            throws InterruptedException {
-        List<Host> hosts = Inventory.load(List.of(inventory.toString())).select();
-        List<Survey> each = ssh.on(
-                hosts,
-                notices,
-                (sessions, nodes, progress) -> Parallel.map(FORKS, nodes, node -> {
-                    Survey one = read(sessions, node, withChannels ? EnabledChannels.PROBE : Probe.constant(List.of()));
-                    progress.reached(node.target().name(), Phase.DONE);
-                    return one;
-                }));
-        return new Survey(
-                each.stream().flatMap(one -> one.nodes().stream()).toList(),
-                each.stream().flatMap(one -> one.errors().stream()).toList());
+    /**
+     * A host and its cluster.
+     *
+     * @param members the size of that cluster
+     */
+    record Place(Host host, ClusterKey cluster, int members) {}
+
+    /** What else uses a node. */
+    record Clients(Reading<List<RecentLogins.Login>> logins, Reading<ApiAccounts> api) {}
+
+    /**
+     * Reads the hosts.
+     *
+     * @param forPrompts whether to also read what only a prompt can approve
+     */
+    public static Survey of(List<Host> hosts, SshOptionGroup ssh, Notices notices, boolean forPrompts) throws InterruptedException {
+        return joined(ssh.on(hosts, notices, (sessions, nodes, progress) -> Parallel.map(FORKS, IntStream.range(0, nodes.size()).boxed().toList(), index -> {
+            Host host = hosts.get(index);
+            try (RootSession session = sessions.open(nodes.get(index).target())) {
+                return read(session, host, forPrompts);
+            } catch (NodeException e) {
+                return new Survey(List.of(), List.of(host.name() + ": " + e.why()), List.of());
+            } finally {
+                progress.reached(host.name(), Phase.DONE);
+            }
+        })));
     }
 
-    private static Survey read(Sessions sessions, Assignment node, Probe<List<String>> channels) {
-        String name = node.target().name();
-        Probe<Reading<RootAccess>> probe = RootAccess.probe(node.policy());
-        Probe<List<Cidr>> subnets = LocalSubnet.probe(node.policy());
-        try (RootSession session = sessions.open(node.target())) {
-            var readings = session.read(Stream.of(probe, subnets, channels)
-                    .flatMap(Probe::commands)
-                    .distinct()
-                    .toList());
-            Reading<RootAccess> access = probe.read(readings).then(known -> known);
-            String mounts = session.run("sed -n '\\| /mnt/pve/|p' /proc/self/mounts", Duration.ofSeconds(10), 1 << 20)
-                    .output();
-            return new Survey(
-                    List.of(new Node(
-                            session.login(),
-                            session.publicKey(),
-                            access,
-                            storages(mounts),
-                            subnets.read(readings).orElse(List.of()),
-                            session.refusedPublicKeys(),
-                            channels.read(readings).orElse(List.of()))),
-                    access instanceof Reading.Unknown<RootAccess>(var why) ? List.of(name + ": " + why) : List.of());
-        } catch (NodeException e) {
-            return new Survey(List.of(), List.of(name + ": " + e.why()));
+    static Survey joined(List<Survey> parts) {
+        return new Survey(
+                parts.stream().flatMap(one -> one.nodes().stream()).toList(),
+                parts.stream().flatMap(one -> one.errors().stream()).distinct().toList(),
+                parts.stream().flatMap(one -> one.others().stream()).toList());
+    }
+
+    private static Survey read(RootSession session, Host host, boolean forPrompts) throws NodeException {
+        if (NodeFacts.PROBE.read(session.read(NodeFacts.PROBE.commands().toList())).matches(facts -> !facts.isProxmox())) {
+            return new Survey(List.of(), List.of(), List.of(host.name()));
         }
+        Probe<Reading<RootAccess>> probe = RootAccess.probe(host.policy());
+        Probe<List<Cidr>> subnets = LocalSubnet.probe(host.policy());
+        Probe<List<String>> channels = forPrompts ? EnabledChannels.PROBE : Probe.constant(List.of());
+        Probe<List<RecentLogins.Login>> logins = forPrompts ? RecentLogins.OF_ROOT : Probe.constant(List.of());
+        Probe<Reading<ApiAccounts>> api = forPrompts ? ApiAccounts.probe(host.policy()) : Probe.constant(Reading.unknown("not read"));
+        var readings = session.read(Stream.of(probe, subnets, channels, logins, api, ManagedAccounts.PROBE, Certificates.PROBE)
+                .flatMap(Probe::commands).distinct().toList());
+        Reading<EarlierSetup> earlier = EarlierSetup.read(session, ManagedAccounts.PROBE.read(readings));
+        Reading<RootAccess> access = earlier.then(setup -> probe.read(readings)).then(known -> known);
+        String mounts = session.run("sed -n '\\| /mnt/pve/|p' /proc/self/mounts", Duration.ofSeconds(10), 1 << 20).output();
+        return new Survey(
+                List.of(new Node(
+                        new Place(host, ClusterKey.of(Reading.known(readings)), Membership.PROBE.read(readings).map(known -> known.memberNames().size()).orElse(0)),
+                        session.login(),
+                        session.publicKey(),
+                        access,
+                        storages(mounts),
+                        subnets.read(readings).orElse(List.of()),
+                        session.refusedPublicKeys(),
+                        channels.read(readings).orElse(List.of()),
+                        earlier.orElse(EarlierSetup.NONE),
+                        new Clients(logins.read(readings), api.read(readings).then(known -> known)))),
+                access instanceof Reading.Unknown<RootAccess>(var why) ? List.of(host.name() + ": " + why) : List.of(),
+                List.of());
+    }
+
+    /** Returns the clusters and standalone nodes. Only one that was not read completely has the errors. */
+    List<Survey> clusters() {
+        return nodes.stream()
+                .collect(Collectors.groupingBy(
+                        node -> node.place().cluster().name().isPresent() ? node.place().cluster() : node.place().host().name(),
+                        LinkedHashMap::new, Collectors.toList()))
+                .values().stream()
+                .map(members -> new Survey(members,
+                        members.stream().allMatch(node -> node.access().toOptional().isPresent() && node.place().members() <= members.size()) ? List.of() : errors,
+                        List.of()))
+                .toList();
+    }
+
+    /** Joins the clusters that have the same value, so that they share a prompt. */
+    List<Survey> groupedBy(Function<Survey, ?> value) {
+        return nodes.isEmpty() ? List.of(this) : clusters().stream()
+                .collect(Collectors.groupingBy(value, LinkedHashMap::new, Collectors.toList()))
+                .values().stream().map(Survey::joined).toList();
+    }
+
+    public boolean isEmpty() {
+        return nodes.isEmpty();
+    }
+
+    List<Host> hosts() {
+        return nodes.stream().map(node -> node.place().host()).toList();
+    }
+
+    /** Names the clusters and standalone nodes. */
+    String name() {
+        return Plural.list(nodes.stream().map(Node::place)
+                .map(place -> Clean.line(place.cluster().name().orElse(place.host().name()), 253)).distinct().toList(), 6);
     }
 
     /** Returns the storages in a mount table, those on other machines first. */

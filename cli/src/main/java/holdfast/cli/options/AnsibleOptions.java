@@ -65,7 +65,7 @@ public final class AnsibleOptions {
      * Whether Ansible would take its inventory from this directory or environment, rather than from the user's own
      * configuration.
      */
-    boolean namesInventoryHere() {
+    public boolean namesInventoryHere() {
         return !configuration().inventory().isEmpty()
                 && (config != null
                         || variable("ANSIBLE_INVENTORY").isPresent()
@@ -101,7 +101,7 @@ public final class AnsibleOptions {
      *
      * @param forInventory whether the inventory must come from the configuration
      */
-    InventoryContext inventoryContext(boolean forInventory) {
+    public InventoryContext inventoryContext(boolean forInventory) {
         Problems problems = new Problems();
         List<String> notices = new ArrayList<>();
         Optional<Path> found = file(notices::add);
@@ -215,6 +215,12 @@ public final class AnsibleOptions {
         }
         vaultPasswordFiles.forEach(file -> arguments.addAll(List.of("--vault-password-file", absolute(file))));
         return arguments;
+    }
+
+    /** Returns only the options that the command line has. */
+    public List<String> given() {
+        List<String> all = arguments();
+        return config != null || noConfig ? all : all.subList(all.size() - 2 * vaultPasswordFiles.size(), all.size());
     }
 
     private static String absolute(Path file) {

@@ -128,6 +128,8 @@ public final class SshOptionGroup {
     @Nullable
     Integer timeFactor;
 
+    private boolean confirmsHostKeys;
+
     private final Environment environment;
 
     public SshOptionGroup(Environment environment) {
@@ -137,6 +139,11 @@ public final class SshOptionGroup {
     /** Returns the login name from the settings. */
     public Optional<String> personalUser() {
         return inventoryUser.or(() -> Settings.ofProcess().get(SettingKey.USER).map(Setting::value));
+    }
+
+    /** Prompts for every unknown host key. */
+    public void confirmHostKeys() {
+        confirmsHostKeys = true;
     }
 
     private Optional<Path> projectKnownHosts() {
@@ -510,7 +517,7 @@ public final class SshOptionGroup {
 
             @Override
             public boolean confirmsHostKeys() {
-                return loginPrompts().confirmsHostKeys();
+                return confirmsHostKeys || loginPrompts().confirmsHostKeys();
             }
 
             @Override

@@ -1,5 +1,6 @@
 package holdfast.cli.scan;
 
+import holdfast.cli.console.EditedFile;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.ClusterResult;
@@ -149,7 +150,7 @@ public final class WaiveCommand implements Callable<Integer> {
             requireNames(loaded.hosts().stream().map(Host::name).toList());
         }
         Scan.Result result = scan(check, loaded, scanned);
-        PolicyFile file = policyFile();
+        EditedFile file = policyFile();
         List<Waiver> inFile = WaiverEditor.waivers(file.text());
         List<Place> places = places(result);
         // A cluster's name is known only after its members were read.
@@ -176,7 +177,7 @@ public final class WaiveCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private void write(WaiverChanges changes, PolicyFile file, List<Host> affected) {
+    private void write(WaiverChanges changes, EditedFile file, List<Host> affected) {
         if (!affected.isEmpty()
                 && affected.stream().allMatch(host -> host.policy().waivers().containsAll(changes.written()))) {
             return;
@@ -233,9 +234,9 @@ public final class WaiveCommand implements Callable<Integer> {
     }
 
     /** Returns the file whose list of waivers is effective: a later file's list replaces an earlier one. */
-    private PolicyFile policyFile() {
-        List<PolicyFile> files =
-                inventory.policyFiles().stream().map(PolicyFile::read).toList().reversed();
+    private EditedFile policyFile() {
+        List<EditedFile> files =
+                inventory.policyFiles().stream().map(EditedFile::read).toList().reversed();
         if (files.isEmpty()) {
             throw new UsageError(
                     "there is no policy file to add the waiver to; run 'holdfast init', or create an empty file and specify it with --policy");

@@ -70,6 +70,11 @@ public final class Settings {
                 : new SettingsReader(SettingsLocations.ofProcess()).read();
     }
 
+    /** Reads the settings that a command in this directory has. */
+    public static Settings in(Path directory) {
+        return new SettingsReader(SettingsLocations.ofProcess().in(directory.toAbsolutePath().normalize())).read();
+    }
+
     /**
      * Returns a value from the settings that name exactly these inventory files: those of this process, or else those of
      * the project that contains the files. An inventory thus has the same series and user from any directory.
@@ -100,7 +105,8 @@ public final class Settings {
                 .findFirst();
     }
 
-    private static List<String> real(List<String> sources) {
+    /** Returns inventory sources with their links resolved. */
+    public static List<String> real(List<String> sources) {
         try {
             List<String> paths = new ArrayList<>();
             for (String source : sources) {

@@ -1,5 +1,14 @@
 package holdfast.cli.init;
 
+import holdfast.operation.access.AccessHistory;
+import holdfast.model.policy.Admin;
+import holdfast.checks.access.ApiAccounts;
+import holdfast.audit.scan.ClusterKey;
+import holdfast.inventory.Inventory;
+import java.time.LocalDate;
+import holdfast.model.policy.Policy;
+import holdfast.checks.sshd.RecentLogins;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,13 +41,35 @@ final class PolicyOptionsTest {
     private static final String OWN = "SHA256:+DiY3wvvV6TuJJhbpZisF/zLDA0zPMSvHdkr4UvCOqU";
     private static final String OTHER = "SHA256:X5oaE0hR1pXGlAGEvb+1kW9cQzgWRsbSeHcqgIMAReU";
 
+    private static final LocalDate DAY = LocalDate.of(2027, 1, 1);
+    private static final Survey.Clients NO_CLIENTS = new Survey.Clients(Reading.known(List.of()), Reading.known(new ApiAccounts(List.of(), List.of())));
+    private static final String[] DECIDED = {"--admin-network", "192.0.2.0/24", "--backup-to", "none", "--update-channel", "none", "--admin-user", "none", "--approve-access"};
+
+    private boolean isAdopted;
+    private Optional<String> present = Optional.empty();
+    private PolicyOptions.Chosen chosen = new PolicyOptions.Chosen("", Optional.empty(), List.of());
+
     @TempDir
     private Path directory;
 
     private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
 
     private static Survey.Node node(String login, String mounts) {
+        return node("pve1", login, mounts, EarlierSetup.NONE, NO_CLIENTS);
+    }
+
+    private static Survey survey(List<Survey.Node> nodes, List<String> errors) {
+        return new Survey(nodes, errors, List.of());
+    }
+
+    /** Hosts whose names differ only in their digits form a cluster. */
+    private static Survey.Place place(String host) {
+        return new Survey.Place(Inventory.load(List.of(host + ",")).hosts().getFirst(), new ClusterKey(Optional.empty(), Optional.of(host.replaceAll("\\d", ""))), 2);
+    }
+
+    private static Survey.Node node(String host, String login, String mounts, EarlierSetup earlier, Survey.Clients clients) {
         return new Survey.Node(
+                place(host),
                 new LoginUsed(login, true, Optional.of(OWN), Optional.empty()),
                 Optional.of(PUBLIC_KEY),
                 Reading.known(new RootAccess(
@@ -50,19 +81,19 @@ final class PolicyOptionsTest {
                 Survey.storages(mounts),
                 List.of(Cidr.parse("198.51.100.0/24").orElseThrow()),
                 List.of(),
-                List.of());
+                List.of(), earlier, clients);
     }
 
     private static Survey installation(String keys, String... channels) {
-        return new Survey(
+        return survey(
                 List.of(new Survey.Node(
-                        new LoginUsed("root", false),
+                        place("pve1"), new LoginUsed("root", false),
                         Optional.empty(),
                         Reading.known(new RootAccess(List.of(), List.of(), Cidr.parse("203.0.113.7"))),
                         List.of(),
                         List.of(),
                         PublicKeyLine.in(keys),
-                        List.of(channels))),
+                        List.of(channels), EarlierSetup.NONE, NO_CLIENTS)),
                 List.of());
     }
 
@@ -71,9 +102,10 @@ final class PolicyOptionsTest {
         PrintStream out = new PrintStream(screen, true, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(out, out, false, false, false, true, 100)
                 .withInput(prompt -> Optional.of(remaining.next()));
-        String text = CommandLine.populateCommand(new PolicyOptions(), options)
-                .policy(survey, Prompts.of(terminal, answers.isEmpty()))
-                .text();
+        Fleet fleet = new Fleet(List.of(), List.of(directory.resolve("policy.yml")), survey.hosts(), isAdopted);
+        chosen = CommandLine.populateCommand(new PolicyOptions(), options)
+                .policy(fleet, survey, present, present.isEmpty(), Prompts.of(terminal, answers.isEmpty()), DAY);
+        String text = chosen.text();
         assertThat(remaining).isExhausted();
         Problems problems = new Problems();
         Policies.read(List.of(Files.writeString(directory.resolve("policy.yml"), text)), problems);
@@ -81,11 +113,79 @@ final class PolicyOptionsTest {
         return text;
     }
 
+    private Policy of(String host) {
+        return Policies.read(List.of(directory.resolve("policy.yml")), new Problems()).forHost(host, List.of()).base();
+    }
+
+    private static Survey withClients(String... hosts) {
+        Survey.Clients clients = new Survey.Clients(
+                Reading.known(List.of(
+                        new RecentLogins.Login("root", Cidr.parse("192.0.2.8").orElseThrow(), OTHER, DAY),
+                        new RecentLogins.Login("root", Cidr.parse("192.0.2.9").orElseThrow(), "password", DAY),
+                        new RecentLogins.Login("root", Cidr.parse("192.0.2.2").orElseThrow(), "SHA256:member", DAY))),
+                Reading.known(new ApiAccounts(List.of(new ApiAccounts.Administrator("ci@pve", "ci@pve", "")), List.of("ci@pve!t"))));
+        return survey(Stream.of(hosts).map(host -> node(host, "root", "", EarlierSetup.NONE, clients)).toList(), List.of());
+    }
+
+    @Test
+    void clientsAreApprovedOnlyAtTheirPromptAndForTheirCluster() throws IOException {
+        assertThat(policy(withClients("ams1"), List.of(), DECIDED)).doesNotContain("ci@pve", "192.0.2.8", "password_logins");
+        assertThat(chosen.waivers()).isEmpty();
+
+        // The question about tokens has no default.
+        policy(withClients("ams1", "ber1"), List.of("y", "y", "y", "y", "", "", "", "", "n"), DECIDED);
+        assertThat(of("ams1").access().administrators()).containsExactly("ci@pve");
+        assertThat(of("ams1").sshd().exceptions().rootSources()).map(Cidr::shortest).containsExactly("192.0.2.8", "192.0.2.9");
+        assertThat(of("ber1").access().administrators()).isEmpty();
+        assertThat(of("ber1").sshd().exceptions().sources()).isEmpty();
+        assertThat(of("new1").sshd().authorizedKeys()).isEmpty();
+        assertThat(chosen.waivers()).singleElement().satisfies(words -> assertThat(words).contains("--on=ber"));
+    }
+
+    @Test
+    void adoptedInventoryKeepsRootLoginOfThisMachine() throws IOException {
+        isAdopted = true;
+        Survey survey = survey(List.of(node("root", "")), List.of());
+        policy(survey, List.of("0.0.0.0/0", ""), DECIDED);
+        assertThat(of("pve1").sshd().exceptions().rootFrom()).map(Cidr::shortest).containsExactly("203.0.113.7");
+        assertThat(of("pve1").sshd().authorizedKeys()).contains(OTHER);
+        assertThat(of("new1").sshd().authorizedKeys()).isEmpty();
+        assertThat(policy(survey, List.of(), DECIDED)).doesNotContain("root_login_from");
+        assertThat(policy(survey, List.of(), "--root-login-from", "192.0.2.0/28")).contains("192.0.2.0/28");
+    }
+
+    @Test
+    void lostProjectRestoresAdministratorsWithConfirmedKeysOnly() throws IOException {
+        EarlierSetup earlier = new EarlierSetup(List.of(new Admin("anna", PublicKeyLine.in(PUBLIC_KEY + "\n" + PUBLIC_KEY.replace("GKJl", "GKJm")))), new AccessHistory(List.of()));
+        Survey survey = survey(List.of(node("pve1", "anna", "", earlier, NO_CLIENTS)), List.of());
+        // Only the key in use has a default.
+        policy(survey, List.of("", "", "n"), DECIDED);
+        assertThat(of("pve1").host().admins()).containsExactly(new Admin("anna", PublicKeyLine.in(PUBLIC_KEY)));
+        assertThat(of("pve1").sshd().authorizedKeys()).containsExactly("host.admins");
+        assertThat(of("pve1").host().rootUsers()).isEmpty();
+    }
+
+    @Test
+    void repeatedRunOffersOnlyOpenDecisionsAndKeepsEdits() throws IOException {
+        present = Optional.of("""
+                # ours
+                sshd: { authorized_keys: ["%s"] }  # inline
+                host:
+                    root_users: [anna]
+                firewall: { admin_networks: [192.0.2.0/24] }
+                backup: { to: /mnt/pve/nas }
+                """.formatted(OWN));
+        Survey survey = survey(List.of(node("anna", "")), List.of());
+        assertThat(policy(survey, List.of("", "none"))).isEqualTo(present.orElseThrow());
+        assertThat(policy(survey, List.of("y", "enterprise"))).contains("# ours", "# inline", "channel: enterprise");
+        assertThat(of("pve1").sshd().authorizedKeys()).containsExactlyInAnyOrder(OWN, OTHER);
+    }
+
     @Test
     void emptyAnswersAcceptEveryProposal() throws IOException {
         String shared =
                 "/dev/sdb1 /mnt/pve/disk ext4 rw 0 0\nnas:/old /mnt/pve/old nfs4 ro 0 0\nnas:/pve /mnt/pve/nas nfs4 rw,hard 0 0\n";
-        Survey survey = new Survey(
+        Survey survey = survey(
                 List.of(node("root", "nas:/one /mnt/pve/one nfs rw 0 0\n" + shared), node("root", shared)), List.of());
         assertThat(policy(survey, List.of("", "", "", "", "none")))
                 .contains(
@@ -139,7 +239,7 @@ final class PolicyOptionsTest {
 
     @Test
     void unknownUpdateChannelHasNoDefault() throws IOException {
-        Survey survey = new Survey(List.of(node("anna", "")), List.of());
+        Survey survey = survey(List.of(node("anna", "")), List.of());
         assertThat(policy(survey, List.of("y", "", "", "", "test", "no-subscription")))
                 .contains("channel: no-subscription");
         assertThat(policy(survey, List.of(), "--update-channel", "enterprise")).contains("channel: enterprise");
@@ -148,7 +248,7 @@ final class PolicyOptionsTest {
 
     @Test
     void networksCanBeEditedAfterApproval() throws IOException {
-        assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "192.0.2.0/24", "", "none")))
+        assertThat(policy(survey(List.of(node("anna", "")), List.of()), List.of("y", "192.0.2.0/24", "", "none")))
                 .contains(OWN + "\"  # me@desk", "192.0.2.0/24")
                 .doesNotContain("203.0.113.7");
         assertThat(screen.toString(StandardCharsets.UTF_8))
@@ -161,7 +261,7 @@ final class PolicyOptionsTest {
 
     @Test
     void rootKeysThatLoseAccessAreListed() throws IOException {
-        Survey survey = new Survey(List.of(node("root", "")), List.of());
+        Survey survey = survey(List.of(node("root", "")), List.of());
         policy(survey, List.of("", "", "", "", "none"));
         assertThat(screen.toString(StandardCharsets.UTF_8).split("lose access")[1])
                 .contains(OTHER, "host.admins")
@@ -173,7 +273,7 @@ final class PolicyOptionsTest {
 
     @Test
     void declinedProposalsAreNotRecorded() throws IOException {
-        Survey survey = new Survey(List.of(node("root", "nas:/pve /mnt/pve/nas nfs rw 0 0\n")), List.of());
+        Survey survey = survey(List.of(node("root", "nas:/pve /mnt/pve/nas nfs rw 0 0\n")), List.of());
         assertThat(policy(survey, List.of("n", "192.0.2.1/24", "192.0.2.0/24, 2001:db8::/64", "none", "none", "none")))
                 .contains("admin_networks: [\"192.0.2.0/24\", \"2001:db8::/64\"]")
                 .doesNotContain("authorized_keys", "host:", "backup:");
@@ -181,7 +281,7 @@ final class PolicyOptionsTest {
 
     @Test
     void noKeysOrUsersAreListedWhileNodeIsUnknown() throws IOException {
-        Survey survey = new Survey(List.of(node("anna", "")), List.of("pve2: connection refused"));
+        Survey survey = survey(List.of(node("anna", "")), List.of("pve2: connection refused"));
         assertThat(policy(survey, List.of(), "--approve-access"))
                 .contains("203.0.113.7/32")
                 .doesNotContain("authorized_keys", "root_users");
@@ -189,14 +289,14 @@ final class PolicyOptionsTest {
 
     @Test
     void accountIsOfferedOnlyForRootLogin() throws IOException {
-        assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "", "", "none")))
+        assertThat(policy(survey(List.of(node("anna", "")), List.of()), List.of("y", "", "", "none")))
                 .doesNotContain("admin_user");
     }
 
     @Test
     void withoutPromptsOnlyOptionsAreRecorded() throws IOException {
         assertThat(policy(
-                        new Survey(List.of(node("root", "")), List.of()),
+                        survey(List.of(node("root", "")), List.of()),
                         List.of(),
                         "--profile",
                         "enhanced",
@@ -208,7 +308,7 @@ final class PolicyOptionsTest {
 
     @Test
     void plainAddressIsANetworkOfOneHost() throws IOException {
-        assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "192.0.2.9", "", "none")))
+        assertThat(policy(survey(List.of(node("anna", "")), List.of()), List.of("y", "192.0.2.9", "", "none")))
                 .contains("192.0.2.9/32");
     }
 }

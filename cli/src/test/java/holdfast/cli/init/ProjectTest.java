@@ -1,5 +1,7 @@
 package holdfast.cli.init;
 
+import holdfast.inventory.Inventory;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -15,11 +17,12 @@ final class ProjectTest {
         Project project = new Project(directory);
         Files.writeString(project.inventory(), "all:\n  hosts:\n    pve1:\n      ansible_host: 192.0.2.11\n");
         project.recordSeed("pve1.example.com");
+        Inventory present = Inventory.load(List.of(project.inventory().toString()));
 
-        assertThat(project.hasHost("PVE1")).isTrue();
-        assertThat(project.hasHost("192.0.2.11")).isTrue();
-        assertThat(project.hasHost("pve1.example.com")).isTrue();
-        assertThat(project.hasHost("pve1.example.org")).isFalse();
-        assertThat(project.hasHost("192.0.2.1")).isFalse();
+        assertThat(project.hasHost("PVE1", present)).isTrue();
+        assertThat(project.hasHost("192.0.2.11", present)).isTrue();
+        assertThat(project.hasHost("pve1.example.com", present)).isTrue();
+        assertThat(project.hasHost("pve1.example.org", present)).isFalse();
+        assertThat(project.hasHost("192.0.2.1", present)).isFalse();
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.model.policy;
 
+import java.util.stream.Stream;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Cidr;
@@ -35,6 +36,9 @@ import java.util.stream.Collectors;
 /** A profile with the policy files merged over it. The inventory's {@code holdfast:} maps refine it per host. */
 public final class Policies {
 
+    /** The key of a policy file that has settings for single groups and hosts. */
+    public static final String OVERRIDES = "overrides";
+
     private static final String DEFAULT_PROFILE = "baseline";
     private static final Map<String, Map<String, Setting>> PROFILES =
             PolicyKeys.PROFILES.stream().collect(Collectors.toUnmodifiableMap(name -> name, Policies::profile));
@@ -42,24 +46,27 @@ public final class Policies {
     private static final Pattern LATER_KEYS = Pattern.compile(
             "sshd\\.(?:root_login_from|password_logins):|firewall\\.private_services:|host\\.(?:admin|root_password)|access\\.re(?:view|quire)_|vars:|frameworks:|checks_version:|updates\\.|storage\\.|cluster\\.max_latency|access\\.max_denied|guests\\.|logging\\.(?!max_failed_logins)");
 
-    private final Map<String, Setting> file;
+    private final List<PolicyLayer> layers;
+    private final Map<String, Setting> file = new LinkedHashMap<>();
+    private final Map<List<Boolean>, Policies> byOverrides = new ConcurrentHashMap<>();
     private final List<String> notices = new ArrayList<>();
 
     /** Caches policies by their inventory settings, since thousands of hosts share a few. */
     private final Map<Map<String, Setting>, Policy> cache = new ConcurrentHashMap<>();
 
-    private Policies(Map<String, Setting> file) {
-        this.file = file;
+    private Policies(List<PolicyLayer> layers, List<String> hostAndGroups) {
+        this.layers = layers;
+        layers.stream().filter(layer -> layer.appliesTo(hostAndGroups)).forEach(layer -> file.putAll(layer.settings()));
     }
 
     /** Returns the baseline profile without overrides. */
     public static Policies builtIn() {
-        return new Policies(Map.of());
+        return new Policies(List.of(), List.of());
     }
 
     /** A built-in profile, one of {@link PolicyKeys#PROFILES}. */
     public static Policies builtIn(String profile) {
-        return new Policies(Map.of("profile", new Setting(profile, SourceLocation.in("built-in"))));
+        return new Policies(List.of(new PolicyLayer(List.of(), Map.of("profile", new Setting(profile, SourceLocation.in("built-in"))))), List.of());
     }
 
     /**
@@ -92,14 +99,29 @@ public final class Policies {
         return of(List.of(policy), problems);
     }
 
-    private static Policies of(List<Value> layers, Problems problems) {
-        Map<String, Setting> settings = new LinkedHashMap<>();
-        layers.forEach(layer -> settings.putAll(PolicyReader.read(layer, "", problems)));
-        Policies read = new Policies(settings);
+    /** Creates an instance from already parsed files. */
+    public static Policies of(List<Value> layers, Problems problems) {
+        Policies read = new Policies(layers.stream().flatMap(layer -> PolicyLayer.read(layer, problems).stream()).toList(), List.of());
         if (!layers.isEmpty()) {
             read.merge(new Scalar(layers.get(layers.size() - 1).where(), "", Kind.NULL), problems);
         }
         return read;
+    }
+
+    /** Returns these policies with the overrides that name a host or one of its groups. */
+    public Policies forHost(String host, List<String> groups) {
+        List<String> names = Stream.concat(Stream.of(host), groups.stream()).toList();
+        return byOverrides.computeIfAbsent(layers.stream().map(layer -> layer.appliesTo(names)).toList(), first -> new Policies(layers, names));
+    }
+
+    /** Returns the groups and hosts that overrides name. */
+    public List<String> overridden() {
+        return layers.stream().flatMap(layer -> layer.names().stream()).distinct().toList();
+    }
+
+    /** Whether an override sets a key. */
+    public boolean overrides(String key) {
+        return layers.stream().anyMatch(layer -> !layer.names().isEmpty() && layer.settings().containsKey(key));
     }
 
     /** Returns the policy without inventory overrides. */

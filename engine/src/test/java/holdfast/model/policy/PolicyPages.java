@@ -1,5 +1,6 @@
 package holdfast.model.policy;
 
+import java.util.TreeMap;
 import holdfast.model.policy.PolicyKeys.Field;
 import holdfast.model.policy.PolicyKeys.Item;
 import java.util.ArrayList;
@@ -27,6 +28,10 @@ final class PolicyPages {
                 section(properties, key.section()).put(key.name(), schema);
             }
         }
+        properties.put(Policies.OVERRIDES, new TreeMap<>(Map.of(
+                "description", "Only in a policy file: settings for inventory groups and hosts, whose names are separated by commas.",
+                "type", List.of("object", "null"),
+                "additionalProperties", Map.of("$ref", "#"))));
         Map<String, Object> root = new LinkedHashMap<>();
         root.put("$schema", "https://json-schema.org/draft/2020-12/schema");
         root.put("title", "holdfast policy");
@@ -160,11 +165,21 @@ final class PolicyPages {
                 The effective policy is merged from these layers. Later layers take precedence.
 
                 1. The built-in profile.
-                2. The files given with `--policy`, in order.
+                2. The files given with `--policy`, in order, each followed by its `overrides`.
                 3. The `holdfast:` maps in the inventory, from the group `all` down to the host.
 
                 Maps are merged key by key, and lists are replaced. See `inventories/policy-example.yml` for an example and
                 `inventories/schema/policy.schema.json` for a JSON Schema that editors can use.
+
+                Each key of `overrides` lists inventory groups or hosts, separated by commas. Its value can set any key but `waivers`.
+                All members of a cluster need the same settings.
+
+                ```yaml
+                overrides:
+                  amsterdam, pve7:
+                    access:
+                      administrators: [terraform@pve]
+                ```
 
                 | Key | Values | `baseline` | `enhanced` | Meaning |
                 | --- | --- | --- | --- | --- |

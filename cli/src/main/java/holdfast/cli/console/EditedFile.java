@@ -1,4 +1,4 @@
-package holdfast.cli.scan;
+package holdfast.cli.console;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
@@ -7,23 +7,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Reasons;
 import holdfast.base.yaml.TextFile;
-import holdfast.cli.console.OutputFile;
-import holdfast.cli.console.UsageError;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A policy file that is rewritten with its original encoding, byte order mark and line endings.
+ * A policy or an inventory that is rewritten with its original encoding, byte order mark and line endings.
  *
  * @param text the content without a byte order mark, with LF line endings
  */
-record PolicyFile(Path path, String text, Charset charset, String mark, String newline) {
+public record EditedFile(Path path, String text, Charset charset, String mark, String newline) {
 
     private static final String MARK = "\uFEFF";
 
-    static PolicyFile read(Path path) {
+    public static EditedFile read(Path path) {
         byte[] bytes;
         try {
             bytes = Files.readAllBytes(path);
@@ -37,15 +35,15 @@ record PolicyFile(Path path, String text, Charset charset, String mark, String n
                 ? UTF_16LE
                 : new String(bytes, UTF_16BE).startsWith(MARK) ? UTF_16BE : UTF_8;
         String raw = new String(bytes, charset);
-        return new PolicyFile(
+        return new EditedFile(
                 path, text, charset, raw.startsWith(MARK) ? MARK : "", raw.contains("\r\n") ? "\r\n" : "\n");
     }
 
-    void write(String content) {
+    public void write(String content) {
         if (!Files.isWritable(path)) {
             throw new UsageError(
-                    "%s is not writable; change its permissions, or add the waiver manually".formatted(path));
+                    "%s is not writable; change its permissions, or edit it manually".formatted(path));
         }
-        new OutputFile("--policy", path).check(true).edit((mark + content.replace("\n", newline)).getBytes(charset));
+        new OutputFile("file", path).check(true).edit((mark + content.replace("\n", newline)).getBytes(charset));
     }
 }

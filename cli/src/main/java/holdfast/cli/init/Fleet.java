@@ -1,0 +1,33 @@
+package holdfast.cli.init;
+
+import holdfast.inventory.Host;
+import java.util.List;
+import java.util.Optional;
+import java.nio.file.Path;
+import holdfast.model.policy.Policies;
+import holdfast.base.problem.Problems;
+import java.util.stream.Stream;
+import holdfast.inventory.Login;
+
+/**
+ * The inventory and policy of a project.
+ *
+ * @param policies the policy files; init edits the first
+ * @param hosts those within the project's limit
+ * @param isAdopted whether the inventory is the user's own, which init never edits
+ */
+public record Fleet(List<String> sources, List<Path> policies, List<Host> hosts, boolean isAdopted) {
+
+    /** Returns the options that name these files. */
+    public List<String> arguments() {
+        return Stream.concat(sources.stream().flatMap(source -> Stream.of("-i", source)),
+                policies.stream().flatMap(file -> Stream.of("--policy", file.toString()))).toList();
+    }
+
+    /** Whether a host is reached as root, and its policy names no other account that a fix of sshd can verify. */
+    public boolean dependsOnRoot() {
+        Policies written = Policies.read(policies, new Problems());
+        return hosts.stream().anyMatch(host -> host.target(Login.NONE).user().equals(Optional.of("root"))
+                && Stream.of(host.policy(), written.forHost(host.name(), host.groups()).base()).flatMap(policy -> policy.loginUsers().stream()).allMatch("root"::equals));
+    }
+}

@@ -1,0 +1,139 @@
+package holdfast.base.yaml;
+
+import java.util.ArrayList;
+import java.util.stream.Collectors;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import java.util.stream.Stream;
+/** Adds entries and list items to the text of a YAML document. Comments and layout are preserved. */
+public final class YamlEditor {
+
+    private YamlEditor() {}
+
+    /** Returns the value below these keys. */
+    public static Optional<Value> find(String text, List<String> path) {
+        return parse(text).flatMap(document -> find(document, path));
+    }
+
+    public static Optional<Value> find(Value document, List<String> path) {
+        Optional<Value> value = Optional.of(document);
+        for (String key : path) {
+            value = value.flatMap(parent -> parent instanceof Value.Mapping map ? map.get(key) : Optional.empty());
+        }
+        return value;
+    }
+
+    /**
+     * Adds to the value below these keys, which are created if they are missing.
+     *
+     * @param text a document with LF line endings
+     * @param addition a map or a list in YAML, or a scalar if the value is still empty
+     * @return empty if the edit would have any other effect, as with anchors
+     */
+    public static Optional<String> add(String text, List<String> path, String addition) {
+        String complete = text.isEmpty() || text.endsWith("\n") ? text : text + "\n";
+        Optional<Value> before = parse(complete);
+        Optional<Value> added = parse(nested(path, addition));
+        if (before.isEmpty() || added.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> expected = Stream.of(before.get(), added.get()).flatMap(value -> leaves("", value)).sorted().toList();
+        return Optional.of(insert(complete, before.get(), path, addition))
+                .filter(edited -> parse(edited).filter(after -> leaves("", after).sorted().toList().equals(expected)).isPresent());
+    }
+
+    private static String insert(String text, Value document, List<String> path, String addition) {
+        Value.Entry entry = new Value.Entry(document.where(), document);
+        int depth = 0;
+        while (depth < path.size() && entry.value() instanceof Value.Mapping map && map.entries().get(path.get(depth)) instanceof Value.Entry next) {
+            entry = next;
+            depth++;
+        }
+        String rest = nested(path.subList(depth, path.size()), addition);
+        Value added = parse(rest).orElseThrow();
+        List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
+        SourceLocation at = entry.value().where();
+        String line = lines.get(Math.min(at.line(), lines.size()) - 1);
+        String head = line.substring(0, Math.min(line.length(), at.column() - 1));
+        String tail = line.substring(head.length());
+        Matcher empty = Pattern.compile("(?:\\[ *]|\\{ *}|\"\"|'{2}|~|null)?(\\s+#.*|\\s*)").matcher(tail);
+        if (depth > 0 && at.line() == entry.where().line() && empty.matches()) {
+            lines.set(at.line() - 1, head.stripTrailing() + (isInline(rest) ? " " + rest : "") + empty.group(1));
+            if (!isInline(rest)) {
+                lines.add(at.line(), indented(rest, entry.where().column() + 1));
+            }
+        } else if (tail.startsWith("[") || tail.startsWith("{")) {
+            String separator = items(entry.value()).isEmpty() || items(added).isEmpty() ? "" : ", ";
+            lines.set(at.line() - 1, head + tail.charAt(0) + String.join(", ", items(added)) + separator + tail.substring(1).stripLeading());
+        } else if (depth == 0) {
+            return text + (text.isBlank() ? "" : "\n") + indented(rest, head.length()) + "\n";
+        } else {
+            String block = isInline(rest) ? items(added).stream().map("- "::concat).collect(Collectors.joining("\n")) : rest;
+            lines.add(end(lines, entry.where()), indented(block, head.length()));
+        }
+        return String.join("\n", lines);
+    }
+
+    /** Returns the number of the last line of a key's value. A list can have the indentation of its key. */
+    private static int end(List<String> lines, SourceLocation key) {
+        int last = key.line();
+        for (int i = last; i < lines.size(); i++) {
+            if (lines.get(i).matches(" {%d}(?: +\\S|- ).*".formatted(key.column() - 1))) {
+                last = i + 1;
+            } else if (!lines.get(i).matches("\\s*(?:#.*)?")) {
+                break;
+            }
+        }
+        return last;
+    }
+
+    /** Returns a document that has only this value. */
+    public static String nested(List<String> path, String value) {
+        String text = value.stripTrailing();
+        for (String key : path.reversed()) {
+            text = YamlWriter.line(key) + (isInline(text) ? ": " + text : ":\n" + indented(text, 2));
+        }
+        return text;
+    }
+
+    private static boolean isInline(String yaml) {
+        return yaml.startsWith("[") || parse(yaml).filter(Value.Scalar.class::isInstance).isPresent();
+    }
+
+    private static String indented(String text, int spaces) {
+        return text.indent(spaces).stripTrailing();
+    }
+
+    /** Returns the items or entries in flow style. */
+    private static List<String> items(Value value) {
+        return switch (value) {
+            case Value.Sequence list -> list.items().stream().map(YamlEditor::flow).toList();
+            case Value.Mapping map -> map.entries().entrySet().stream()
+                    .map(entry -> YamlWriter.line(entry.getKey()) + ": " + flow(entry.getValue().value())).toList();
+            case Value.Scalar scalar -> List.of();
+        };
+    }
+
+    private static String flow(Value value) {
+        return value instanceof Value.Scalar scalar
+                ? scalar.kind() == Value.Kind.STRING ? YamlWriter.line(scalar.text()) : scalar.text()
+                : (value instanceof Value.Sequence ? "[%s]" : "{ %s }").formatted(String.join(", ", items(value)));
+    }
+
+    private static Stream<String> leaves(String path, Value value) {
+        return switch (value) {
+            case Value.Mapping map -> map.entries().entrySet().stream()
+                    .flatMap(entry -> leaves(path + YamlWriter.line(entry.getKey()) + ": ", entry.getValue().value()));
+            case Value.Sequence list -> items(list).stream().map(item -> path + "- " + item);
+            case Value.Scalar scalar -> scalar.isNull() || scalar.text().isEmpty() ? Stream.empty() : Stream.of(path + flow(scalar));
+        };
+    }
+
+    private static Optional<Value> parse(String text) {
+        return Yaml.read("text", text, new Problems());
+    }
+}

@@ -1,0 +1,39 @@
+package holdfast.base.yaml;
+
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+final class YamlEditorTest {
+
+    private static final List<String> PATH = List.of("a", "b");
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            '# c'                         | '# c;;a:;  b: [x];'
+            'a:  # c;z: 1'                | 'a:  # c;  b: [x];z: 1;'
+            'a:;    c: 1;;# c;z: 1'       | 'a:;    c: 1;    b: [x];;# c;z: 1;'
+            'a:;  b:;  - w # c;  c: 1'    | 'a:;  b:;  - w # c;  - x;  c: 1;'
+            'a:;  b: [] # c'              | 'a:;  b: [x] # c;'
+            'a:;  b: [w] # c'             | 'a:;  b: [x, w] # c;'
+            'a: {c: 1}'                   | 'a: {b: [x], c: 1};'
+            '---;{z: 1}'                  | '---;{a: { b: [x] }, z: 1};'
+            """)
+    void additionKeepsLayoutAndComments(String before, String after) {
+        assertThat(YamlEditor.add(before.replace(';', '\n'), PATH, "[x]")).contains(after.replace(';', '\n'));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"z: &list [w]\na:\n  b: *list", "z: &map\n  b: [w]\na: *map", "a: text", "a:\n  b: 1", "a: ["})
+    void editWithAnotherEffectIsRefused(String before) {
+        assertThat(YamlEditor.add(before, PATH, "[x]")).isEmpty();
+    }
+
+    @Test
+    void onlyEmptyScalarIsReplaced() {
+        assertThat(YamlEditor.add("a:\n  b: \"\"\n", PATH, "x")).contains("a:\n  b: x\n");
+        assertThat(YamlEditor.add("a:\n  b: w\n", PATH, "x")).isEmpty();
+    }
+}
