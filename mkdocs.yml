@@ -12,6 +12,7 @@ nav:
       - guides/install.md
       - Tutorial: guides/tutorial.md
       - guides/one-server.md
+      - guides/fleet.md
       - guides/harden.md
       - guides/firewall.md
       - guides/cis.md

@@ -96,7 +96,7 @@ class InitTest extends OwnState {
             String[] words = words(cluster, "--admin-network", "192.0.2.0/24", "-u", "root");
             Path file = directory.resolve("fleet/policy.yml");
             Invocation ended = program()
-                    .answering(List.of("perhaps", "", "root", "anna", "nas", "/mnt/pve/nas/holdfast", "none"), words);
+                    .answering(List.of("perhaps", "", "root", "anna", "nas", "/mnt/pve/nas/holdfast", "none", "n"), words);
             assertThat(ended.code()).as(ended.out() + ended.err()).isEqualTo(2);
             assertThat(ended.out()).contains("SSH key        SHA256:", "your key");
             assertThat(ended.err())
@@ -134,17 +134,48 @@ class InitTest extends OwnState {
             assertThat(Files.readString(directory.resolve("fleet/holdfast.local.yml")))
                     .contains("mail=ops@example.com", "smtp://127.0.0.1:2", "notify_summary");
 
-            int commands = cluster.node(1).commands().size();
-            Invocation repeated = program().answering(List.of(""), words);
-            assertThat(repeated.code()).isZero();
+            String inventory = Files.readString(directory.resolve("fleet/fleet.yml"));
+            Invocation repeated = program().answering(List.of("enterprise", "y", ""), words);
+            assertThat(repeated.code()).as(repeated.out() + repeated.err()).isZero();
             assertThat(repeated.out()).doesNotContain("wrote", "approved run", "to the trust setting in");
-            words[1] = "root@127.0.0.99";
-            Invocation other = program().answering(List.of(""), words);
-            assertThat(other.code()).isEqualTo(2);
-            assertThat(other.err()).contains("does not list 127.0.0.99");
-            assertThat(directory.resolve("fleet/fleet.yml")).content().endsWith("started from pve1\n");
-            assertThat(cluster.node(1).commands()).hasSize(commands);
+            assertThat(file).content().startsWith(edited).contains("channel: enterprise", "administrators: [");
+            words[1] = "root@127.0.0.99:1";
+            assertThat(program().answering(List.of(""), words).code()).isEqualTo(3);
+            assertThat(directory.resolve("fleet/fleet.yml")).hasContent(inventory);
         }
+    }
+
+    @Test
+    void existingInventoryIsAdoptedWithItsLimit() throws IOException, InterruptedException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            OrdinaryUser.give(cluster.directory());
+            String hosts = "[proxmox]\npve1\n[guests]\nweb ansible_host=127.0.0.1 ansible_port=1\n";
+            Files.writeString(directory.resolve("hosts.ini"), hosts);
+            Files.writeString(directory.resolve("ansible.cfg"), "[defaults]\ninventory = hosts.ini\nremote_user = root\n");
+            assertThat(Launched.in(directory, "", "init").output()).contains("-i hosts.ini -l proxmox");
+
+            Launched made = Launched.in(directory, "", "init", "-i", "hosts.ini", "-l", "pve*", "-F", cluster.sshConfig().toString(),
+                    "--admin-user", "anna", "--root-login-from", "192.0.2.7", "--trust");
+
+            // The guest is unreachable, so a scan that included it would not be approved.
+            assertThat(made.code()).as(made.output()).isZero();
+            assertThat(directory.resolve("hosts.ini")).hasContent(hosts);
+            assertThat(directory.resolve("fleet.yml")).doesNotExist();
+            assertThat(directory.resolve("holdfast.yml")).content().contains("inventory: hosts.ini", "limit: proxmox");
+            assertThat(directory.resolve("holdfast.local.yml")).content().doesNotContain("user:");
+            assertThat(directory.resolve("policy.yml")).content().contains("192.0.2.7/32", "name: anna");
+        }
+    }
+
+    @Test
+    void inventoryScriptRunsOnlyAfterConfirmation() throws IOException {
+        Path script = Files.writeString(directory.resolve("hosts.sh"), "#!/bin/sh\ntouch \"$0.ran\"\necho '{\"proxmox\": [\"pve1\"]}'\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        String[] words = {"init", "-i", script.toString(), "-d", directory.toString()};
+        assertThat(program().answering(List.of(""), words).code()).isEqualTo(2);
+        assertThat(directory.resolve("hosts.sh.ran")).doesNotExist();
+        assertThat(program().answering(List.of("y", "nosuch", "", "n"), words).err()).contains("nosuch", "no host was contacted");
+        assertThat(directory.resolve("hosts.sh.ran")).exists();
     }
 
     @Test
