@@ -253,7 +253,7 @@ final class InitCommand implements Callable<Integer> {
             kept(project.inventory());
         }
         boolean isExtended = !added.isEmpty() && !policies(project).isEmpty();
-        ssh.user = (isExtended ? user : userOf(members.getFirst())).orElse(null);
+        ssh.user = isExtended && isComplete ? null : userOf(members.getFirst()).orElse(null);
         useKnownHosts(project);
         Inventory loaded = load(project, sources);
         Fleet fleet = fleet(project, sources, loaded.select());
@@ -264,8 +264,11 @@ final class InitCommand implements Callable<Integer> {
         } else if (isMissing(project.policy())) {
             decide(project, fleet, policy.needsSurvey(prompts) ? survey(fleet.hosts(), prompts) : Survey.NONE, /* isNew= */ true, prompts);
         }
+        if (!isExtended || !isComplete) {
         writeSettings(project, fleet, Map.of(SettingKey.KNOWN_HOSTS, project.relative(project.knownHosts())), prompts);
-        if (isExtended && isComplete) {
+        } else {
+            writePersonal(project);
+            offerTrust(project, /* isOwn= */ false, prompts);
             println("The baseline is unchanged. After the fix, review the differences of all clusters, and approve them:");
             println("  %1$s scan --since approved\n  %1$s approve last --why %2$s".formatted(RunOptions.program(), Shell.quote("added " + String.join(", ", added))));
         }
