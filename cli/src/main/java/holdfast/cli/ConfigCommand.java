@@ -160,6 +160,7 @@ final class ConfigCommand implements Callable<Integer> {
             }
             case POLICY -> "baseline";
             case SERIES -> "the path of the inventory";
+            case LIMIT -> "all hosts of the inventory";
             case USER -> "the SSH configuration, or your local name";
             case PRIVATE_KEY -> "the SSH agent and the SSH configuration";
             case SSH_CONFIG -> "~/.ssh/config, /etc/ssh/ssh_config";

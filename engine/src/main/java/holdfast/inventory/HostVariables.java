@@ -138,6 +138,20 @@ final class HostVariables implements Jinja.Variables {
         return text;
     }
 
+    /** Returns the value of a template that may be displayed, with its type. */
+    @Nullable
+    Object unencrypted(Scalar template) throws UnreadableValueException {
+        HostVariables own = new HostVariables(host, where, vars, context, encryptedFiles);
+        if (!isEncrypted(template)) {
+            Object value = own.jinja.value(template.text(), MAX_TEXT);
+            if (own.decrypted.isEmpty()) {
+                return value;
+            }
+        }
+        throw new UnreadableValueException(
+                "is a template with encrypted content, which reports would show: use a plain-text value");
+    }
+
     private String opened(Scalar scalar) throws UnreadableValueException {
         String text = resolved(scalar);
         if (isEncrypted(scalar)) {

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -55,13 +56,17 @@ public final class Inventory {
     /** The encrypted files, whose values must never be displayed. */
     private final Set<String> encryptedFiles;
 
+    private final EffectivePolicy effective;
+
     private Inventory(
             Map<String, Host> hosts,
             Map<String, Group> groups,
             List<String> notices,
             Map<String, List<Problem>> errors,
             List<Problem> strictProblems,
-            Set<String> encryptedFiles) {
+            Set<String> encryptedFiles,
+            EffectivePolicy effective) {
+        this.effective = effective;
         this.hosts = hosts;
         this.groups = groups;
         this.notices = List.copyOf(notices);
@@ -129,20 +134,19 @@ public final class Inventory {
         AnsibleConfig ansible = context.ansible();
         Map<String, Host> hosts = new LinkedHashMap<>();
         Map<String, String> conflicts = new LinkedHashMap<>();
+        EffectivePolicy effective = new EffectivePolicy(policies, draft.encryptedFiles);
         draft.hosts.forEach((name, host) -> {
             Set<String> ancestors = draft.ancestors(host);
             List<String> groups =
                     precedence.stream().filter(ancestors::contains).toList();
-            Map<String, Value> vars = merged(draft, groups, host, extra);
+            Map<String, Value> vars = merged(draft, groups, host, extra, layer -> effective.add(name, layer));
             Variables.conflicts(vars).forEach(names -> conflicts.putIfAbsent(names, name));
             Value holdfast = vars.getOrDefault(Variables.HOLDFAST, new Scalar(host.where, "", Kind.NULL));
-            Policy policy = policies.forHost(name, groups).merge(holdfast, host.errors);
+            HostVariables variables = new HostVariables(name, host.where, vars, context, draft.encryptedFiles);
+            Policy policy = new PolicyTemplates(variables)
+                    .merge(policies.forHost(name, groups), holdfast, host.errors, draft.notices::add);
             groups.stream().map(draft::find).forEach(group -> host.connectionErrors.addAll(group.connectionErrors));
-            Access access = Variables.read(
-                    new HostVariables(name, host.where, vars, context, draft.encryptedFiles),
-                    context,
-                    host.errors,
-                    host.connectionErrors);
+            Access access = Variables.read(variables, context, host.errors, host.connectionErrors);
             hosts.put(
                     name,
                     new Host(
@@ -177,10 +181,11 @@ public final class Inventory {
         return new Inventory(
                 hosts,
                 groups,
-                List.copyOf(draft.notices),
+                draft.notices.stream().distinct().toList(),
                 errors,
                 draft.redacted(draft.strictProblems).list(),
-                draft.encryptedFiles);
+                draft.encryptedFiles,
+                effective);
     }
 
     /**
@@ -188,15 +193,20 @@ public final class Inventory {
      * host_vars.
      */
     private static Map<String, Value> merged(
-            InventoryDraft draft, List<String> groups, DraftHost host, Map<String, Value> extra) {
+            InventoryDraft draft,
+            List<String> groups,
+            DraftHost host,
+            Map<String, Value> extra,
+            Consumer<Map<String, Value>> onLayer) {
         Map<String, Value> vars = new LinkedHashMap<>();
+        Consumer<Map<String, Value>> merge = onLayer.andThen(layer -> InventoryDraft.merge(vars, layer));
         List<DraftGroup> layers = groups.stream().map(draft::find).toList();
-        layers.forEach(group -> InventoryDraft.merge(vars, group.vars));
+        layers.forEach(group -> merge.accept(group.vars));
         vars.remove(InventoryDraft.PRIORITY);
-        layers.forEach(group -> InventoryDraft.merge(vars, group.fileVars));
-        InventoryDraft.merge(vars, host.vars);
-        InventoryDraft.merge(vars, host.fileVars);
-        InventoryDraft.merge(vars, extra);
+        layers.forEach(group -> merge.accept(group.fileVars));
+        merge.accept(host.vars);
+        merge.accept(host.fileVars);
+        merge.accept(extra);
         return vars;
     }
 
@@ -275,26 +285,37 @@ public final class Inventory {
      *     errors that must be fixed before they are used
      */
     public List<Host> select(String pattern) {
-        Problems problems = new Problems();
-        SourceLocation where = SourceLocation.in("--limit");
-        List<String> terms = new ArrayList<>();
-        for (String term : Patterns.split(pattern)) {
-            if (term.startsWith("@") && term.indexOf('\0') < 0) {
-                terms.addAll(fromFile(Path.of(term.substring(1)), problems));
-            } else {
-                terms.add(term);
-            }
+        return select(List.of(new Limit(pattern, "--limit")));
+    }
+
+    /**
+     * A host pattern.
+     *
+     * @param source where it is set, for messages
+     */
+    public record Limit(String pattern, String source) {}
+
+    /** Like {@link #select(String)}, for the hosts that match every pattern. */
+    public List<Host> select(List<Limit> limits) {
+        if (limits.isEmpty()) {
+            return select();
         }
-        Patterns patterns = new Patterns(List.copyOf(hosts.keySet()), members(), where, problems);
-        Set<String> selected = patterns.select(terms);
-        if (problems.isEmpty() && (terms.isEmpty() || selected.isEmpty())) {
-            problems.add(where, "the pattern \"" + pattern + "\" matches no hosts");
+        Problems problems = new Problems();
+        Set<String> concerned = new HashSet<>();
+        Set<String> selected = new HashSet<>(hosts.keySet());
+        limits.forEach(limit -> selected.retainAll(matching(limit, concerned, problems)));
+        if (problems.isEmpty() && selected.isEmpty()) {
+            problems.add(
+                    SourceLocation.in(limits.getLast().source()),
+                    "\"%s\" matches only hosts outside the limit \"%s\" (%s); select other hosts, or change that limit"
+                            .formatted(
+                                    limits.getLast().pattern(),
+                                    limits.getFirst().pattern(),
+                                    limits.getFirst().source()));
         }
         List<Host> chosen = hosts.values().stream()
                 .filter(host -> selected.contains(host.name()))
                 .toList();
-        // An error in a group can hide hosts that should be included or excluded.
-        Set<String> concerned = errors.isEmpty() ? new HashSet<>() : within(patterns.groups(terms));
         chosen.forEach(host -> {
             host.errors().forEach(problems::add);
             concerned.addAll(host.groups());
@@ -306,6 +327,36 @@ public final class Inventory {
         });
         problems.throwIfAny();
         return chosen;
+    }
+
+    /** Returns the hosts that a pattern does not match, whether or not they have errors. */
+    public List<Host> outside(Limit limit) {
+        Set<String> inside = matching(limit, new HashSet<>(), new Problems());
+        return hosts.values().stream()
+                .filter(host -> !inside.contains(host.name()))
+                .toList();
+    }
+
+    /** Adds the groups that the result depends on to {@code concerned}: an error in one of them can hide hosts. */
+    private Set<String> matching(Limit limit, Set<String> concerned, Problems problems) {
+        SourceLocation where = SourceLocation.in(limit.source());
+        List<String> terms = new ArrayList<>();
+        for (String term : Patterns.split(limit.pattern())) {
+            if (term.startsWith("@") && term.indexOf('\0') < 0) {
+                terms.addAll(fromFile(Path.of(term.substring(1)), problems));
+            } else {
+                terms.add(term);
+            }
+        }
+        Patterns patterns = new Patterns(List.copyOf(hosts.keySet()), members(), where, problems);
+        Set<String> selected = patterns.select(terms);
+        if (problems.isEmpty() && (terms.isEmpty() || selected.isEmpty())) {
+            problems.add(where, "the pattern \"" + limit.pattern() + "\" matches no hosts");
+        }
+        if (!errors.isEmpty()) {
+            concerned.addAll(within(patterns.groups(terms)));
+        }
+        return selected;
     }
 
     /** Returns these groups and their descendants. */
@@ -362,11 +413,27 @@ public final class Inventory {
         return Policies.digest(policies(hosts));
     }
 
+    /** Returns each host's groups by host name, without the implicit ones. */
+    public static Map<String, List<String>> groupsOf(List<Host> hosts) {
+        return hosts.stream()
+                .collect(Collectors.toMap(
+                        Host::name,
+                        host -> host.groups().stream()
+                                .filter(group ->
+                                        !group.equals(InventoryDraft.ALL) && !group.equals(InventoryDraft.UNGROUPED))
+                                .toList()));
+    }
+
     /** Returns each host's policy by host name. */
     public static Map<String, Policy> policies(List<Host> hosts) {
         Map<String, Policy> policies = new LinkedHashMap<>();
         hosts.forEach(host -> policies.put(host.name(), host.policy()));
         return policies;
+    }
+
+    /** Returns one line per key of a host's policy, with where it is set. The lines are safe to print. */
+    public List<String> describePolicy(Host host) {
+        return effective.describe(host);
     }
 
     /** Returns the output that Ansible expects from a dynamic inventory's {@code --list}, without secrets. */

@@ -145,7 +145,8 @@ final class Sources {
 
     private void check(Map<String, Value> vars, Problems errors) {
         Value holdfast = vars.get(Variables.HOLDFAST);
-        if (holdfast != null) {
+        // A map with templates is checked for each host.
+        if (holdfast != null && !PolicyTemplates.occurIn(holdfast)) {
             policies.check(holdfast, errors);
         }
     }

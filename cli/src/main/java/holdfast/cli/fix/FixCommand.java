@@ -232,7 +232,10 @@ public final class FixCommand implements Callable<Integer> {
         ChangeReport report = new ChangeReport(run, options, fixing, in.registry());
         Inventory shared = inventory.withoutExtraVars(in.inventory());
         AnsibleConfig ansible = inventory.ansible.ofAnsible();
-        List<PlanLine> advice = new AnsibleAdvice(plan.changing(), before, shared, ansible).summary();
+        List<PlanLine> advice = Stream.concat(
+                        notProxmox(plan, before).stream(),
+                        new AnsibleAdvice(plan.changing(), before, shared, ansible).summary().stream())
+                .toList();
         if (!isDryRun) {
             report.plan(plan, unreachable, unknownResults(before), advice);
         } else if (options.printed().isPresent()) {
@@ -264,7 +267,25 @@ public final class FixCommand implements Callable<Integer> {
         return code;
     }
 
-    /** Returns the hosts that --limit leaves out. */
+    /** An inventory that is shared with Ansible also lists guests and other servers. */
+    private static Optional<PlanLine> notProxmox(Plan plan, Scan.Result scan) {
+        Set<String> changed = plan.changing().stream()
+                .map(target -> target.executor().target().name())
+                .collect(Collectors.toSet());
+        List<String> names = scan.nodes().stream()
+                .filter(node -> node.facts().filter(facts -> !facts.isProxmox()).isPresent())
+                .map(NodeResult::name)
+                .filter(changed::contains)
+                .toList();
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new PlanLine(
+                        "note",
+                        "not Proxmox VE, but in this plan: %s; to leave hosts out, use -l, or set limit in holdfast.yml"
+                                .formatted(Plural.list(names, 20))));
+    }
+
+    /** Returns the hosts that --limit or the project's limit leaves out. */
     private List<Assignment> others(Inputs in) {
         Set<String> selected =
                 in.nodes().stream().map(node -> node.target().name()).collect(Collectors.toSet());

@@ -111,7 +111,7 @@ public final class AccessOffboardCommand implements Callable<Integer> {
                 RunOptions.targetOptions(spec, true),
                 RunOptions.targetOptions(spec, false));
         // A failure in one cluster must not leave the access in the others.
-        return new AccessOperation(
+        int code = new AccessOperation(
                         "access offboard",
                         new Offboarding(user, linux, next, options.access.forks.changes()),
                         Share.parse("100%"),
@@ -119,6 +119,15 @@ public final class AccessOffboardCommand implements Callable<Integer> {
                         /* clustersFirst= */ true,
                         reviewed ? Optional.empty() : Optional.of(next.again("--reviewed")))
                 .run(spec, options);
+        List<String> outside = options.access.inventory.outside();
+        if (!outside.isEmpty()) {
+            options.environment
+                    .terminal()
+                    .out()
+                    .println("Outside the project's limit, so Linux accounts and SSH keys were not checked or removed: "
+                            + String.join(", ", outside));
+        }
+        return code;
     }
 
     /** The error never quotes the file, which may be a private key. */

@@ -3,6 +3,7 @@ package holdfast.cli.inventory;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
@@ -13,9 +14,11 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.Login;
 import holdfast.remote.node.Target;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,6 +67,9 @@ public final class InventoryCommand implements Runnable {
         @Option(names = "--list", description = "Print JSON in Ansible's dynamic inventory format")
         private boolean json;
 
+        @Option(names = "--show-policy", description = "Show each host's effective policy, and where its keys are set")
+        private boolean showPolicy;
+
         private final SshOptionGroup ssh;
 
         ListCommand(Environment environment) {
@@ -75,6 +81,9 @@ public final class InventoryCommand implements Runnable {
         public Integer call() {
             if (json && inventory.limit != null) {
                 throw new UsageError("--list always prints the entire inventory and cannot be combined with -l");
+            }
+            if (json && showPolicy) {
+                throw new UsageError("--list and --show-policy cannot be combined");
             }
             Inventory loaded = inventory.load();
             List<Host> hosts = inventory.select(loaded);
@@ -88,6 +97,13 @@ public final class InventoryCommand implements Runnable {
                                     + Clean.line(String.join(", ", loaded.withheld())));
                 }
                 return ExitCode.OK;
+            }
+            if (showPolicy) {
+                printPolicies(loaded, hosts);
+                return ExitCode.OK;
+            }
+            if (inventory.limit == null && !inventory.outside().isEmpty()) {
+                terminal.err().println("note: outside the project's limit: " + Plural.list(inventory.outside(), 10));
             }
             Login login = ssh.login(hosts);
             hosts.stream()
@@ -112,6 +128,18 @@ public final class InventoryCommand implements Runnable {
                                 terminal.out().println("%s  cannot be used: %s".formatted(Text.pad("", width), why)));
             }
             return ExitCode.OK;
+        }
+
+        private void printPolicies(Inventory loaded, List<Host> hosts) {
+            hosts.stream()
+                    .collect(Collectors.groupingBy(
+                            loaded::describePolicy,
+                            LinkedHashMap::new,
+                            Collectors.mapping(Host::name, Collectors.joining(", "))))
+                    .forEach((lines, names) -> {
+                        terminal.out().println(names);
+                        lines.forEach(line -> terminal.out().println("  " + line));
+                    });
         }
 
         private static String address(Host host, Login login) {

@@ -323,6 +323,10 @@ final class SyncCommand implements Callable<Integer> {
                 try {
                     editor.add(member.name(), variables, plan.siblings());
                     view.added(member);
+                    if (inventory.outside().contains(member.name())) {
+                        view.line("%s is outside the project's limit; to scan and fix it, add it to limit in %s"
+                                .formatted(member.name(), Settings.PROJECT));
+                    }
                     usesRoot |= "root".equals(variables.get("ansible_user"));
                 } catch (EditException e) {
                     isComplete = false;

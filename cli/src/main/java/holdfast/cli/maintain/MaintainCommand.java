@@ -268,7 +268,12 @@ public final class MaintainCommand implements Callable<Integer> {
                         MaintenanceState.COMMAND,
                         started,
                         id)) {
-            ClusterReader clusters = new ClusterReader(sessions, all);
+            ClusterReader clusters = new ClusterReader(
+                    sessions,
+                    all,
+                    inventory.outside(ssh.login()).stream()
+                            .map(node -> new Assignment(recorded.resolveKey(node.target()), node.policy()))
+                            .toList());
             SshOperations.Settings settings =
                     settings(earlier.map(MaintenanceState::origin).orElse(id), registry);
             Operations operations = new SshOperations(sessions, clusters, settings);
@@ -336,7 +341,7 @@ public final class MaintainCommand implements Callable<Integer> {
 
     /** Returns every host that can be a member, because a node's cluster is read whether it is selected or not. */
     private List<Assignment> members(Inventory loaded, Notices notices) {
-        List<Host> hosts = loaded.select().stream()
+        List<Host> hosts = inventory.selectFleet(loaded).stream()
                 .filter(host -> !host.access().foreign())
                 .toList();
         return ssh.assignments(hosts, notices, notices.once(false)).stream()

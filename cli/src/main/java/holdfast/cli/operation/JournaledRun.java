@@ -12,6 +12,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.options.RunOptions;
+import holdfast.inventory.Inventory;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Journal;
 import holdfast.operation.journal.JournalException;
@@ -171,7 +172,8 @@ public final class JournaledRun implements AutoCloseable {
 
     /** Returns this run with its results, as it ends now. */
     public Run result(Run.Context context, List<String> checks, List<NodeResult> nodes, List<ClusterResult> clusters) {
-        return new Run(id, command, started, fleet.environment().now(), context, checks, nodes, clusters);
+        return new Run(id, command, started, fleet.environment().now(), context, checks, nodes, clusters)
+                .withGroups(Inventory.groupsOf(fleet.hosts()));
     }
 
     /** Stores a run without findings, so that the history can detect a missing or truncated journal. */

@@ -7,9 +7,11 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
+import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.InventoryContext;
+import holdfast.inventory.Login;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
@@ -67,6 +69,22 @@ public final class InventoryOptions {
     @Option(names = "--untrusted-policy", hidden = true, description = "Do not let the policy run programs")
     private boolean untrustedPolicy;
 
+    /** Carries the {@code limit} setting into a timer and into recorded options, which do not read the settings. */
+    @Option(
+            names = "--project-limit",
+            hidden = true,
+            paramLabel = "PATTERN",
+            description = "Treat these hosts as the entire fleet")
+    private @Nullable String projectLimit;
+
+    /** Whether the inventory is that of a recorded run, whose limit applies even if it had none. */
+    private boolean hasRecordedLimit;
+
+    /** The hosts of the loaded inventory that form the fleet; empty for all. */
+    private Optional<Inventory.Limit> fleet = Optional.empty();
+
+    private List<Host> outside = List.of();
+
     @Mixin
     public AnsibleOptions ansible = new AnsibleOptions();
 
@@ -85,6 +103,10 @@ public final class InventoryOptions {
     /** Copies the policy options that the command line does not set. */
     public void unlessGiven(InventoryOptions other) {
         recorded = true;
+        if (sources.isEmpty() && projectLimit == null) {
+            hasRecordedLimit = true;
+            projectLimit = other.projectLimit;
+        }
         untrusted = untrusted || (sources.isEmpty() && other.untrusted);
         untrustedPolicy = untrustedPolicy || (policies.isEmpty() && other.untrustedPolicy);
         ansible.unlessGiven(other.ansible);
@@ -113,6 +135,7 @@ public final class InventoryOptions {
                             ? "@" + Path.of(one.substring(1)).toAbsolutePath().normalize()
                             : one));
         }
+        fleet.ifPresent(hosts -> arguments.addAll(List.of(SettingKey.LIMIT.option(), hosts.pattern())));
         if (untrusted) {
             arguments.add("--untrusted-inventory");
         }
@@ -161,10 +184,15 @@ public final class InventoryOptions {
         Optional<Setting> policy = policies.isEmpty() ? settings.get(SettingKey.POLICY) : Optional.empty();
         named.ifPresent(setting -> sources = setting.sources());
         policy.ifPresent(setting -> policies = setting.files());
-        chosen = settings.notices(Stream.concat(named.stream(), policy.stream()).toList());
         InventoryContext context = ansible.inventoryContext(sources.isEmpty());
         untrusted = untrusted || named.filter(setting -> !setting.trusted()).isPresent();
+        List<String> notes = new ArrayList<>();
         if (untrusted) {
+            if (named.isPresent()
+                    && (context.project().isPresent() || !context.ansible().hasNoConnectionSettings())) {
+                notes.add("ignoring %s, because the project is not trusted; to use it: %s config --trust"
+                        .formatted(context.ansible().source(), RunOptions.program()));
+            }
             context = context.untrusted();
         }
         if (sources.isEmpty()) {
@@ -174,7 +202,19 @@ public final class InventoryOptions {
             throw new UsageError(
                     "no inventory specified; set up a fleet with 'holdfast init root@HOST', use -i FILE or -i pve1,pve2, or add \"inventory: FILE\" to ~/.config/holdfast/config.yml");
         }
+        Optional<Setting> stored =
+                projectLimit != null || hasRecordedLimit ? Optional.empty() : Settings.limitOf(sources);
+        fleet = Optional.ofNullable(projectLimit)
+                .map(pattern -> new Inventory.Limit(pattern, SettingKey.LIMIT.option()))
+                .or(() -> stored.map(setting -> new Inventory.Limit(setting.value(), setting.source())));
+        notes.addAll(
+                0,
+                settings.notices(Stream.of(named, policy, stored)
+                        .flatMap(Optional::stream)
+                        .toList()));
+        chosen = List.copyOf(notes);
         Inventory inventory = Inventory.load(sources, extraVars, policies, context);
+        outside = fleet.map(inventory::outside).orElse(List.of());
         untrustedPolicy =
                 untrustedPolicy || policy.filter(setting -> !setting.trusted()).isPresent();
         if ((untrusted || untrustedPolicy)
@@ -203,7 +243,28 @@ public final class InventoryOptions {
 
     /** Returns the selected hosts, or throws with the errors that must be fixed first. */
     public List<Host> select(Inventory inventory) {
-        return limit == null ? inventory.select() : inventory.select(expandFailedRun(limit));
+        return inventory.select(Stream.concat(
+                        fleet.stream(),
+                        Stream.ofNullable(limit).map(given -> new Inventory.Limit(expandFailedRun(given), "--limit")))
+                .toList());
+    }
+
+    /** Like {@link #select}, without {@code --limit}. */
+    public List<Host> selectFleet(Inventory inventory) {
+        return inventory.select(fleet.stream().toList());
+    }
+
+    /** Returns the names of the hosts that the project's limit leaves out of the loaded inventory. */
+    public List<String> outside() {
+        return outside.stream().map(Host::name).toList();
+    }
+
+    /** Returns the logins of those hosts. Only one that a cluster lists as its member may be contacted. */
+    public List<Assignment> outside(Login login) {
+        return outside.stream()
+                .filter(host -> host.errors().isEmpty() && host.unusable().isEmpty())
+                .map(host -> host.assignment(login))
+                .toList();
     }
 
     /**

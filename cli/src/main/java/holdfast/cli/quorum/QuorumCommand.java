@@ -61,6 +61,9 @@ public final class QuorumCommand implements Callable<Integer> {
     @Mixin
     private InventoryOptions inventory;
 
+    /** The hosts outside the project's limit, which are queried if they are members. */
+    private List<Assignment> outside = List.of();
+
     @Option(
             names = "--without",
             paramLabel = "NODE",
@@ -125,7 +128,9 @@ public final class QuorumCommand implements Callable<Integer> {
         List<Host> hosts = inventory.selectMembers(notices);
         QuorumRun run = ssh.urgentlyOn(hosts, notices, (sessions, nodes, progress) -> {
             QuorumPoll poll = new QuorumPoll(sessions, forks.reads(), ssh.askPassword, progress);
-            CephPoll ceph = new CephPoll(sessions, nodes);
+            outside = inventory.limit == null ? inventory.outside(ssh.login()) : List.of();
+            CephPoll ceph = new CephPoll(
+                    sessions, Stream.concat(nodes.stream(), outside.stream()).toList());
             return maxWait.isPresent() ? untilGo(poll, ceph, nodes, maxWait.get(), notices) : query(poll, ceph, nodes);
         });
         if (format.json()) {
@@ -143,7 +148,7 @@ public final class QuorumCommand implements Callable<Integer> {
     private QuorumRun query(QuorumPoll poll, CephPoll ceph, List<Assignment> nodes) throws InterruptedException {
         Instant queriedAt = environment.now();
         long start = System.nanoTime();
-        QuorumPoll.Result polled = poll.query(nodes);
+        QuorumPoll.Result polled = poll.query(nodes, outside);
         return ceph.query(QuorumRun.of(
                 queriedAt,
                 Duration.ofNanos(System.nanoTime() - start).toMillis(),

@@ -332,6 +332,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                             checks.stream().map(Check::id).toList(),
                             result.nodes(),
                             result.clusters())
+                    .withGroups(Inventory.groupsOf(hosts))
                     .withWaivers(Waivers.reviewed(registry, loaded, assignments, result, started));
             if (discover) {
                 run = run.withDiscovery(Comparison.of(Candidates.of(loaded.hosts(), result)));

@@ -2,6 +2,7 @@ package holdfast.cli.schedule;
 
 import holdfast.cli.console.Environment;
 import holdfast.cli.settings.CheckDirectories;
+import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.output.schedule.Schedule;
@@ -140,6 +141,17 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
                             .formatted(key.label()));
                 }
             }
+        }
+        List<String> limit = values(SettingKey.LIMIT);
+        limit.forEach(pattern -> lines.add("limit       " + pattern));
+        if (settings.get(SettingKey.INVENTORY)
+                .filter(own -> real(own.values()).equals(real(values(SettingKey.INVENTORY))))
+                .filter(own -> !Settings.limitOf(own.values())
+                        .map(Setting::values)
+                        .orElse(List.of())
+                        .equals(limit))
+                .isPresent()) {
+            lines.add("differs     the setting limit has changed since the timer was installed");
         }
         if (lines.stream().anyMatch(line -> line.startsWith("differs"))) {
             lines.add("action      to use the current settings: " + install);

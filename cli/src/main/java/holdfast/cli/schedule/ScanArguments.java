@@ -179,6 +179,10 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                     .filter(value -> !all.contains(option))
                     .ifPresent(value -> all.addAll(List.of(option, new Argument.Text(value))));
         }
+        if (!parsed.hasMatchedOption(SettingKey.LIMIT.option())) {
+            Settings.limitOf(sources.isEmpty() ? ansible.configuration().inventory() : sources)
+                    .ifPresent(limit -> add(all, parsed, limit));
+        }
         if (ansible.config == null && !ansible.noConfig) {
             ansible.ownFile().ifPresent(found -> {
                 all.add(new Argument.Text("--ansible-config"));

@@ -60,6 +60,7 @@ public record Setting(SettingKey key, List<String> values, Level level, String s
                         .filter(value -> !value.contains(",") && !Files.exists(Path.of(value)))
                         .toList();
             case SERIES,
+                    LIMIT,
                     USER,
                     FORKS,
                     TIME_FACTOR,

@@ -113,7 +113,7 @@ public enum SettingKey {
     }
 
     /** Whether the setting applies only to the inventory that is set with it. It has no environment variable. */
-    public boolean belongsToInventory() {
+    boolean belongsToInventory() {
         return this == SERIES || this == LIMIT;
     }
 

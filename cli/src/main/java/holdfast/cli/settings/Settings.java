@@ -80,29 +80,54 @@ public final class Settings {
      * the project that contains the files. An inventory thus has the same series and user from any directory.
      */
     public static Optional<String> ofInventory(List<String> sources, SettingKey key) {
+        if (key == SettingKey.LIMIT) {
+            return limitOf(sources).map(Setting::value);
+        }
         if (sources.isEmpty()
                 || sources.getFirst().contains(",")
                 || System.getProperty(PROPERTY, "").equals("none")) {
             return Optional.empty();
         }
-        SettingsLocations here = SettingsLocations.ofProcess();
-        return Stream.of(
-                        here,
-                        here.in(Path.of(sources.getFirst())
-                                .toAbsolutePath()
-                                .resolveSibling(".")
-                                .normalize()))
+        return around(sources)
                 .map(locations -> new SettingsReader(locations).read().effective)
                 .filter(settings -> Stream.ofNullable(settings.get(SettingKey.INVENTORY))
                         .anyMatch(inventory -> real(inventory.values()).equals(real(sources))))
                 .flatMap(settings -> Stream.ofNullable(settings.get(key))
                         // A variable or a more specific file can replace the inventory that a series was set for.
-                        .filter(value -> !key.belongsToInventory()
+                        .filter(value -> key != SettingKey.SERIES
                                 || value.level()
                                         == settings.getOrDefault(SettingKey.INVENTORY, value)
                                                 .level()))
                 .map(Setting::value)
                 .findFirst();
+    }
+
+    /**
+     * Returns the limit from the settings file that names exactly this inventory, however the command got the inventory.
+     *
+     * @throws holdfast.base.problem.ProblemsException if that project has errors, which may hide its limit
+     */
+    public static Optional<Setting> limitOf(List<String> sources) {
+        if (sources.isEmpty() || System.getProperty(PROPERTY, "").equals("none")) {
+            return Optional.empty();
+        }
+        return around(sources)
+                .flatMap(locations -> new SettingsReader(locations)
+                        .limit(inventory -> real(inventory.values()).equals(real(sources))).stream())
+                .findFirst();
+    }
+
+    /** Returns where settings for an inventory can be: here, and at its files. */
+    private static Stream<SettingsLocations> around(List<String> sources) {
+        SettingsLocations here = SettingsLocations.ofProcess();
+        return sources.getFirst().contains(",")
+                ? Stream.of(here)
+                : Stream.of(
+                        here,
+                        here.in(Path.of(sources.getFirst())
+                                .toAbsolutePath()
+                                .resolveSibling(".")
+                                .normalize()));
     }
 
     /** Returns inventory sources with their links resolved. */
@@ -157,11 +182,15 @@ public final class Settings {
         return ignored;
     }
 
-    /** Returns notes on the settings that were used and their sources. */
+    /** Returns one note for each source of these settings, except for the project in the working directory. */
     public List<String> notices(Collection<Setting> used) {
         Map<String, List<String>> bySource = new LinkedHashMap<>();
         for (Setting setting : used) {
-            bySource.computeIfAbsent(setting.source(), source -> new ArrayList<>())
+            String file = setting.source().replaceFirst(":\\d+$", "");
+            if (file.equals(Path.of(PROJECT).toAbsolutePath().toString())) {
+                continue;
+            }
+            bySource.computeIfAbsent(file, source -> new ArrayList<>())
                     .add("%s %s".formatted(setting.key().label(), String.join(", ", setting.values())));
         }
         List<String> notices = new ArrayList<>();

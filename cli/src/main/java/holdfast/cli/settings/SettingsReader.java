@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,9 @@ final class SettingsReader {
     private final SettingsLocations locations;
     private final Problems problems = new Problems();
     private final List<String> ignored = new ArrayList<>();
+
+    /** The settings of each file that was read. */
+    private final List<Map<SettingKey, Setting>> files = new ArrayList<>();
 
     SettingsReader(SettingsLocations locations) {
         this.locations = locations;
@@ -60,6 +65,21 @@ final class SettingsReader {
                 .forEach(file -> project(file, trusted).forEach(effective::putIfAbsent));
         userSettings.forEach(effective::putIfAbsent);
         return new Settings(effective, locations.userFile(), project, ignored, problems, trusted);
+    }
+
+    /** Reads the limit of the most specific file that names the inventory and has one. */
+    Optional<Setting> limit(Predicate<Setting> isInventory) {
+        read();
+        List<Map<SettingKey, Setting>> naming = files.stream()
+                .filter(file ->
+                        Stream.ofNullable(file.get(SettingKey.INVENTORY)).anyMatch(isInventory))
+                .toList();
+        if (!naming.isEmpty()) {
+            problems.throwIfAny();
+        }
+        return naming.stream()
+                .flatMap(file -> Stream.ofNullable(file.get(SettingKey.LIMIT)))
+                .min(Comparator.comparing(Setting::level));
     }
 
     /** Reads the user's file. As with ssh, it is ignored if others can write it, because it can run programs. */
@@ -227,6 +247,9 @@ final class SettingsReader {
                                                 : hint));
             } else if (key.get() == SettingKey.TRUST && level == Level.PROJECT) {
                 problems.add(entry.where(), "a project cannot trust itself; set trust in your own config.yml");
+            } else if (key.get() == SettingKey.LIMIT
+                    && map.get(SettingKey.INVENTORY.label()).isEmpty()) {
+                problems.add(entry.where(), "limit applies to the inventory in the same file; add \"inventory: FILE\"");
             } else {
                 List<String> values = values(key.get(), entry.value(), file);
                 if (!values.isEmpty()) {
@@ -235,6 +258,7 @@ final class SettingsReader {
                 }
             }
         });
+        files.add(settings);
         return settings;
     }
 

@@ -67,6 +67,15 @@ final class ShortPlanTest {
     }
 
     @Test
+    void summaryNamesHostsThatAreNotProxmox() throws IOException {
+        try (SimulatedCluster cluster = fresh()) {
+            cluster.node(3).without("/bin/pmxcfs").without("/state/packages").without("/etc/pve/.members");
+
+            assertThat(run(cluster, 400, "fix", "--check").out()).contains("not Proxmox VE, but in this plan: pve3;");
+        }
+    }
+
+    @Test
     void firstPlanIsShortAndDetailsAreOnRequest() throws IOException {
         try (SimulatedCluster cluster = fresh()) {
             assertShort(cluster, "fix", "--check");

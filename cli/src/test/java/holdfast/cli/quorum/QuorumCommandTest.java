@@ -84,6 +84,13 @@ final class QuorumCommandTest {
     }
 
     @Test
+    void onlyMembersAreQueriedOutsideTheProjectLimit() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            golden("healthy", cluster, "-i", "localhost:1,", "--project-limit", "pve1");
+        }
+    }
+
+    @Test
     void twoNodeClusterOutputMatchesGoldenFiles() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             golden("two", cluster, "--plan");

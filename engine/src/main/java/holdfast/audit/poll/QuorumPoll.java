@@ -102,6 +102,22 @@ public final class QuorumPoll {
             standalone = List.copyOf(standalone);
             unplaced = List.copyOf(unplaced);
         }
+
+        /** Returns those of the hosts that a cluster lists as members, and that were not queried. */
+        private List<Assignment> membersAmong(List<Assignment> hosts) {
+            return clusters.stream()
+                    .map(Polled::state)
+                    .flatMap(state -> state.names().entrySet().stream()
+                            .filter(member -> state.queried(member.getKey()).isEmpty())
+                            .flatMap(member -> Assignment.ofMember(
+                                    member.getValue(),
+                                    state.addresses()
+                                            .getOrDefault(member.getValue().toLowerCase(Locale.ROOT), Set.of()),
+                                    hosts)
+                                    .stream()))
+                    .distinct()
+                    .toList();
+        }
     }
 
     /**
@@ -226,6 +242,15 @@ public final class QuorumPoll {
                         .map(QueriedNode::name)
                         .toList(),
                 unplaced);
+    }
+
+    /** Also queries those of the other hosts that the clusters list as members, and contacts none of the rest. */
+    public Result query(List<Assignment> nodes, List<Assignment> others) throws InterruptedException {
+        Result result = query(nodes);
+        List<Assignment> members = result.membersAmong(others);
+        return members.isEmpty()
+                ? result
+                : query(Stream.concat(nodes.stream(), members.stream()).toList());
     }
 
     private static Polled polled(Placement.Cluster<QueriedNode> cluster, Placement<QueriedNode> placement) {

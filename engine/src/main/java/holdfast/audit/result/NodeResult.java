@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param durationMillis the total time spent on the node
  * @param findings the findings in catalog order
  * @param changes the changes that a fix planned or applied; empty after a scan
+ * @param groups its inventory groups, without {@code all} and {@code ungrouped}
  */
 public record NodeResult(
         String name,
@@ -28,21 +29,42 @@ public record NodeResult(
         Optional<NodeFacts> facts,
         long durationMillis,
         List<Finding> findings,
-        List<AppliedChange> changes) {
+        List<AppliedChange> changes,
+        List<String> groups) {
+
+    /** Creates the result of a node without groups. */
+    public NodeResult(
+            String name,
+            String address,
+            Optional<String> cluster,
+            State state,
+            Optional<NodeError> error,
+            Optional<NodeFacts> facts,
+            long durationMillis,
+            List<Finding> findings,
+            List<AppliedChange> changes) {
+        this(name, address, cluster, state, error, facts, durationMillis, findings, changes, List.of());
+    }
 
     public NodeResult {
+        groups = List.copyOf(groups);
         findings = List.copyOf(findings);
         changes = List.copyOf(changes);
     }
 
     /** Returns a copy with these changes. */
     public NodeResult withChanges(List<AppliedChange> made) {
-        return new NodeResult(name, address, cluster, state, error, facts, durationMillis, findings, made);
+        return new NodeResult(name, address, cluster, state, error, facts, durationMillis, findings, made, groups);
     }
 
     /** Returns a copy with these findings. */
     public NodeResult withFindings(List<Finding> found) {
-        return new NodeResult(name, address, cluster, state, error, facts, durationMillis, found, changes);
+        return new NodeResult(name, address, cluster, state, error, facts, durationMillis, found, changes, groups);
+    }
+
+    /** Returns a copy with these inventory groups. */
+    public NodeResult withGroups(List<String> names) {
+        return new NodeResult(name, address, cluster, state, error, facts, durationMillis, findings, changes, names);
     }
 
     /** Whether the node could be read. */

@@ -7,6 +7,7 @@ import holdfast.model.policy.PolicySummary;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -138,6 +139,15 @@ public record Run(
     public Run with(List<NodeResult> otherNodes, List<ClusterResult> otherClusters) {
         return new Run(
                 id, command, startedAt, finishedAt, context, checks, otherNodes, otherClusters, waivers, discovery);
+    }
+
+    /** Returns a copy whose nodes have these inventory groups, by node name. */
+    public Run withGroups(Map<String, List<String>> groups) {
+        return with(
+                nodes.stream()
+                        .map(node -> node.withGroups(groups.getOrDefault(node.name(), List.of())))
+                        .toList(),
+                clusters);
     }
 
     /** Returns a copy limited to these nodes and their clusters. */

@@ -8,9 +8,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates the templates used in connection settings: other variables, environment lookups, and the filters
+ * Evaluates the templates used in logins and policies: other variables, environment lookups, and the filters
  * {@code default}, {@code lower}, {@code upper}, {@code trim} and {@code int}. Everything else is rejected, so a
- * template can only produce text.
+ * template can only produce data.
  *
  * <p>Values are {@code String}, {@code Boolean}, {@code Long}, {@code Double}, {@code List}, {@code Map}, or null for
  * Python's None.
@@ -90,6 +90,18 @@ public final class Jinja {
                 at++;
             }
         }
+    }
+
+    /** Like {@link #evaluate(String, int)}, but a template that is a single expression keeps its type, as in Ansible. */
+    public @Nullable Object value(String text, int limit) throws UnreadableValueException {
+        if (text.startsWith("{{") && !text.startsWith("{{-")) {
+            Expression expression = new Expression(text, 2);
+            Object value = expression.value();
+            if (expression.take("}}") && expression.at == text.length() && !(value instanceof Undefined)) {
+                return value;
+            }
+        }
+        return evaluate(text, limit);
     }
 
     /** Renders an expression's value. Ansible renders None as an empty string. */

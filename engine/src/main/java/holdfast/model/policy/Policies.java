@@ -129,6 +129,17 @@ public final class Policies {
         return merge(new Scalar(SourceLocation.in("built-in"), "", Kind.NULL), new Problems());
     }
 
+    /** Returns where the policy files set a key for a host, lowest precedence first. */
+    public Stream<SourceLocation> origins(PolicyKeys.Key key, String host, List<String> groups) {
+        List<String> names = Stream.concat(Stream.of(host), groups.stream()).toList();
+        return layers.stream()
+                .filter(layer -> layer.appliesTo(names))
+                .flatMap(layer -> layer.settings().entrySet().stream())
+                .filter(entry -> (entry.getKey() + ".").startsWith(key.path() + "."))
+                .map(entry -> entry.getValue().where())
+                .distinct();
+    }
+
     /** Reports the errors in one {@code holdfast:} map, even if another map overrides it. */
     public void check(Value holdfast, Problems problems) {
         PolicyReader.read(holdfast, "holdfast.", problems);

@@ -18,7 +18,6 @@ import holdfast.operation.access.AccessHistory;
 import holdfast.operation.access.AccessState;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.node.NodeException;
-import holdfast.remote.node.Target;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Change;
@@ -36,7 +35,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -131,13 +129,7 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
         scanned.seen().get(index).membership().ifKnown(membership -> {
             for (String member : membership.memberNames()) {
                 List<String> addresses = membership.memberAddresses().getOrDefault(member, List.of());
-                members.put(
-                        member,
-                        Stream.<Predicate<Target>>of(
-                                        target -> addresses.contains(target.host()),
-                                        target -> (target.name() + ".").startsWith(member + "."))
-                                .flatMap(test -> others.stream().filter(other -> test.test(other.target())))
-                                .findFirst());
+                members.put(member, Assignment.ofMember(member, addresses, others));
             }
             scanned.seen().stream()
                     .filter(seen -> selected.contains(seen.assignment().target().name()))

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Queries clusters for maintenance, with the same rules as {@code holdfast quorum}. */
 public final class ClusterReader {
@@ -34,16 +35,22 @@ public final class ClusterReader {
     private static final int FORKS = 100;
 
     private final Sessions sessions;
+    private final List<Assignment> fleet;
+    private final List<Assignment> outside;
     private final Map<String, Assignment> inventory = new LinkedHashMap<>();
 
     /**
      * Creates a reader.
      *
-     * @param inventory all hosts, because the members that are not maintained must also be queried
+     * @param fleet all hosts of the fleet, because the members that are not maintained must also be queried
+     * @param outside the inventory's other hosts, which are queried only if a cluster lists them
      */
-    public ClusterReader(Sessions sessions, List<Assignment> inventory) {
+    public ClusterReader(Sessions sessions, List<Assignment> fleet, List<Assignment> outside) {
         this.sessions = sessions;
-        inventory.forEach(node -> this.inventory.put(node.target().name(), node));
+        this.fleet = fleet;
+        this.outside = outside;
+        Stream.concat(fleet.stream(), outside.stream())
+                .forEach(node -> inventory.put(node.target().name(), node));
     }
 
     /**
@@ -60,7 +67,7 @@ public final class ClusterReader {
         if (names.size() < inventory.size()
                 && polled.clusters().stream()
                         .anyMatch(cluster -> !unlisted(cluster.state()).isEmpty())) {
-            polled = poll(List.copyOf(inventory.values()));
+            polled = new QuorumPoll(sessions, FORKS, false, Progress.NONE).query(fleet, outside);
         }
         List<MaintainedNode> nodes = new ArrayList<>();
         List<NodePlan> refused = new ArrayList<>();

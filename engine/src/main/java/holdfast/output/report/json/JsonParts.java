@@ -142,7 +142,8 @@ public final class JsonParts {
                 read.facts(),
                 durationMillis,
                 findings,
-                read.changes());
+                read.changes(),
+                read.groups());
     }
 
     /**

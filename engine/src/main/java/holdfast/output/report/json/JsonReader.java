@@ -263,7 +263,8 @@ public final class JsonReader {
                 facts(node.at("facts")),
                 node.number("durationMs"),
                 node.list("findings", JsonReader::finding),
-                node.list("changes", JsonReader::change));
+                node.list("changes", JsonReader::change),
+                optionalTexts(node, "groups"));
     }
 
     private static Optional<NodeFacts> facts(Value facts) {

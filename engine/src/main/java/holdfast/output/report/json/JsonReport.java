@@ -193,6 +193,7 @@ public final class JsonReport {
         json.put("name", node.name());
         json.put("address", node.address());
         json.put("cluster", node.cluster().orElse(null));
+        unlessEmpty(json, "groups", node.groups());
         json.put("status", node.state().label());
         if (node.error().isPresent()) {
             JsonObject error = json.putObject("error");

@@ -1,0 +1,84 @@
+package holdfast.inventory;
+
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Clean;
+import holdfast.base.yaml.Value;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.PolicyKeys;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Describes the policy of a host, with the place that sets each key. */
+final class EffectivePolicy {
+
+    private final Policies policies;
+    private final Set<String> encryptedFiles;
+
+    /** The {@code holdfast:} maps of each host, lowest precedence first. */
+    private final Map<String, List<Value>> layers = new HashMap<>();
+
+    EffectivePolicy(Policies policies, Set<String> encryptedFiles) {
+        this.policies = policies;
+        this.encryptedFiles = encryptedFiles;
+    }
+
+    /** Records the next layer of a host's variables. */
+    void add(String host, Map<String, Value> vars) {
+        Value layer = vars.get(Variables.HOLDFAST);
+        if (layer != null) {
+            layers.computeIfAbsent(host, name -> new ArrayList<>()).add(layer);
+        }
+    }
+
+    List<String> describe(Host host) {
+        List<String> values = Policies.canonical(host.policy());
+        return IntStream.range(0, values.size())
+                .mapToObj(i -> Clean.line(line(host, PolicyKeys.all().get(i), values.get(i)), 100_000))
+                .toList();
+    }
+
+    private String line(Host host, PolicyKeys.Key key, String value) {
+        // An empty section discards the maps below it.
+        boolean isOverridden = find(Optional.ofNullable(host.vars().get(Variables.HOLDFAST)), key)
+                .isPresent();
+        List<SourceLocation> places = Stream.concat(
+                        policies.origins(key, host.name(), host.groups()),
+                        layers.getOrDefault(host.name(), List.of()).stream()
+                                .filter(layer -> isOverridden)
+                                .flatMap(layer -> find(Optional.of(layer), key).stream()))
+                .toList();
+        if (places.isEmpty()) {
+            return value;
+        }
+        List<String> lower = places.subList(0, places.size() - 1).stream()
+                .map(Object::toString)
+                .toList();
+        String effect = switch (key.get().apply(host.policy())) {
+            case Collection<?> list -> "; replaces the list in ";
+            case Map<?, ?> map -> "; merged over ";
+            default -> "; overrides ";
+        };
+        return "%s  # %s%s"
+                .formatted(
+                        places.stream().anyMatch(place -> encryptedFiles.contains(place.file()))
+                                ? key.path() + ": (encrypted)"
+                                : value,
+                        places.getLast(),
+                        lower.isEmpty() ? "" : effect + String.join(", ", lower));
+    }
+
+    private static Optional<SourceLocation> find(Optional<Value> layer, PolicyKeys.Key key) {
+        Optional<Value> found = layer;
+        for (String name : key.path().split("\\.", 2)) {
+            found = found.flatMap(value -> value instanceof Value.Mapping map ? map.get(name) : Optional.empty());
+        }
+        return found.map(Value::where);
+    }
+}
