@@ -300,6 +300,7 @@ final class InitCommand implements Callable<Integer> {
         Fleet fleet = fleet(project, inventory.sources, selected.stream().filter(host -> !survey.others().contains(host.name())).toList());
         String limit = inventory.limitFor(loaded, fleet.hosts());
         println("The project is limited to: " + Clean.line(limit));
+        survey.partialClusters().forEach(name -> println("warning: that omits members of the cluster %s, and a cluster-wide fix needs all of them; add them to the inventory and the limit".formatted(name)));
         if (isMissing(project.policy())) {
             decide(project, fleet, survey, /* isNew= */ true, prompts);
         }
@@ -426,7 +427,7 @@ final class InitCommand implements Callable<Integer> {
 
     private int finish(Project project, Fleet fleet, boolean needsBaseline) {
         println("");
-        if (needsBaseline && fleet.isAdopted() && !Settings.ofInventory(fleet.sources(), SettingKey.LIMIT).equals(Settings.in(project.directory()).get(SettingKey.LIMIT).map(Setting::value))) {
+        if (needsBaseline && fleet.isAdopted() && !Settings.limitOf(fleet.sources()).map(Setting::value).equals(Settings.in(project.directory()).get(SettingKey.LIMIT).map(Setting::value))) {
             println("next: record the baseline in the project's directory, where its limit applies:");
             println("  cd %s && %s init --trust".formatted(Shell.word(project.directory().toString()), RunOptions.program()));
             return ExitCode.INCOMPLETE;

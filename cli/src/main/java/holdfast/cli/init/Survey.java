@@ -169,6 +169,13 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
                 .values().stream().map(Survey::joined).toList();
     }
 
+    /** Returns the clusters that have members which were not selected. */
+    public List<String> partialClusters() {
+        return clusters().stream()
+                .filter(cluster -> cluster.nodes.getFirst().place().members() > cluster.nodes.size() + cluster.errors.size())
+                .map(Survey::name).toList();
+    }
+
     public boolean isEmpty() {
         return nodes.isEmpty();
     }
