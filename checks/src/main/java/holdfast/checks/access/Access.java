@@ -462,7 +462,8 @@ final class Access {
         if (!user.isActive(now())
                 || realm.isEmpty()
                 || realm.get().type().equals("openid")
-                || lacksLinuxAccount(user)) {
+                || lacksLinuxAccount(user)
+                || lacksLinuxPassword(user)) {
             return false;
         }
         return !realm.get().type().equals("pve")
@@ -494,6 +495,24 @@ final class Access {
                 .allMatch(one -> one.files()
                         .withoutLinuxAccount()
                         .matches(withoutAccount -> withoutAccount.contains(user.id())));
+    }
+
+    /** Each member has its own passwords, so one that was not read may accept the user. */
+    private boolean lacksLinuxPassword(User user) {
+        return cluster.unreadable().isEmpty()
+                && facts.values().stream()
+                        .allMatch(one -> one.membership().members().isKnown())
+                && facts.values().stream()
+                        .allMatch(one -> Stream.of(
+                                        one.files().withoutLinuxAccount(),
+                                        one.files().withoutLinuxPassword())
+                                .anyMatch(users -> users.matches(ids -> ids.contains(user.id()))))
+                && facts.values().stream()
+                        .map(one -> one.membership().nodeName())
+                        .collect(Collectors.toSet())
+                        .containsAll(facts.values().stream()
+                                .flatMap(one -> one.membership().memberNames().stream())
+                                .toList());
     }
 
     /**

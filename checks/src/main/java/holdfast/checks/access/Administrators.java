@@ -318,6 +318,22 @@ public final class Administrators implements AccessCheck {
         };
     }
 
+    /** The name of a custom role does not show why its holder is an administrator. */
+    private static String decisivePrivileges(Access access, List<HeldRole> roles) {
+        return roles.stream()
+                .filter(held -> !access.config().release().isBuiltIn(held.role()))
+                .map(held -> " (role %s has %s)"
+                        .formatted(
+                                held.role(),
+                                access.config().role(held.role()).stream()
+                                        .flatMap(role -> role.privileges().stream())
+                                        .filter(privilege ->
+                                                Privileges.areAdministrativeOnRoot(Set.of(privilege), held.propagate()))
+                                        .sorted()
+                                        .collect(Collectors.joining(" and "))))
+                .collect(Collectors.joining());
+    }
+
     private static Violation violationOf(Access access, Principal subject, String members, String remark) {
         List<HeldRole> administratorRoles = administratorRoles(access, subject);
         Optional<Token> unseparated = access.config().token(subject.id()).filter(token -> !token.separated());
@@ -338,15 +354,16 @@ public final class Administrators implements AccessCheck {
                     .forEach(
                             grant -> advice.add("replace the entry with a narrower one: " + PveumAdvice.narrow(grant)));
             if (subject.kind() == Principal.Kind.USER && !isOnlyDirect(administratorRoles, subject)) {
-                advice.add("or remove the user from the administrator groups: "
-                        + leaveAdministratorGroups(access, subject));
+                advice.add(
+                        "remove the user from the administrator groups: " + leaveAdministratorGroups(access, subject));
             }
         }
-        advice.add("or, if this is intended, approve the account in the policy: access: { administrators: [%s] }"
-                .formatted(PveumAdvice.quote(subject.toString())));
+        advice.add(
+                "or, if this is intended, approve the account with 'holdfast init' or in the policy: access: { administrators: [%s] }"
+                        .formatted(PveumAdvice.quote(subject.toString())));
         return new Violation(
                 fault(access, subject, administratorRoles),
-                subject + members + remark,
+                subject + members + remark + decisivePrivileges(access, administratorRoles),
                 "%s: %s%s"
                         .formatted(
                                 subject,

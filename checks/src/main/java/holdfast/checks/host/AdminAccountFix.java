@@ -2,6 +2,7 @@ package holdfast.checks.host;
 
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
+import holdfast.model.accounts.AdminSudoRule;
 import holdfast.model.accounts.KeyAccess;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -105,10 +106,11 @@ final class AdminAccountFix {
             esac
             """;
 
-    private static final String RULE_FILE = """
-            file=/etc/sudoers.d/holdfast-$user
-            rule() { printf '%s\\n' '# Written by holdfast for the check host.admin-account.' "$user ALL=(ALL:ALL) NOPASSWD: ALL"; }
-            """;
+    private static final String RULE_FILE =
+            """
+            file=%s$user
+            rule() { printf '%%s\\n' '%s' "%s"; }
+            """.formatted(AdminSudoRule.FILE, AdminSudoRule.COMMENT, AdminSudoRule.line("$user"));
 
     /** sudo ignores a file whose name contains a dot, so the rule has no effect until it is validated. */
     private static final String ADD_RULE = RULE_FILE + """
@@ -233,8 +235,8 @@ final class AdminAccountFix {
 
     private static Change rule(String user) {
         return run(user, "", ADD_RULE, REMOVE_RULE, "allow %s to use sudo without a password".formatted(user), LIMIT)
-                .manual("echo '%1$s ALL=(ALL:ALL) NOPASSWD: ALL' | EDITOR=tee visudo -f /etc/sudoers.d/holdfast-%1$s"
-                        .formatted(user));
+                .manual("echo '%s' | EDITOR=tee visudo -f %s"
+                        .formatted(AdminSudoRule.line(user), AdminSudoRule.FILE + user));
     }
 
     private static Change.Run run(

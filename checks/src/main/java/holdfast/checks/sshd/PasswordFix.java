@@ -9,6 +9,7 @@ import holdfast.checks.sshd.RecentLogins.Login;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Lockout;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +66,7 @@ record PasswordFix(PasswordSources sources, Policy policy) implements RecentLogi
                 : Remedy.refused(
                                 "holdfast logged in with a password, so this fix would lock it out",
                                 facts.login().user().equals("root")
-                                        ? RootLoginFix.ACCOUNT_ADVICE
+                                        ? Lockout.ADD_ACCOUNT
                                         : "add this machine's SSH key to the authorized_keys of %s, then run again without -k"
                                                 .formatted(facts.login().user()))
                         .then(steps);

@@ -15,6 +15,7 @@ import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.MemberAddresses;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Lockout;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +27,6 @@ final class RootLoginFix {
 
     static final String TUNNEL_ADVICE =
             "run the tunnel on each node with the destination 127.0.0.1, or on a machine that is not a member";
-
-    static final String ACCOUNT_ADVICE =
-            "list your name and public key in host.admins, as holdfast init proposes; the fix then creates that account first";
 
     private static final String KEYWORD = "permitrootlogin";
 
@@ -303,7 +301,7 @@ final class RootLoginFix {
                             .formatted(facts.client()
                                     .map(client -> " from " + client.address())
                                     .orElse("")),
-                    ACCOUNT_ADVICE,
+                    Lockout.ADD_ACCOUNT,
                     "or run the fix as an existing user who can become root: -e ansible_user=USER -b",
                     "or keep root's key login for this machine in the policy, and add a break-glass user: sshd: { root_login_from: %s, break_glass: [USER] }"
                             .formatted(Policy.yaml(Stream.concat(

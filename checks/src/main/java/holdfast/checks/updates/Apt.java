@@ -24,6 +24,8 @@ import java.util.regex.Pattern;
  * @param pending the first of them
  * @param withheld the packages whose pins exclude such an update
  * @param historyStart the first scan of the node in the history
+ * @param lacksKeyring whether the keyring that the fix refers to is missing
+ * @param lacksCredentials whether apt cannot log in to the enterprise repository
  */
 record Apt(
         List<Repository> repositories,
@@ -33,7 +35,9 @@ record Apt(
         int pendingCount,
         List<Update> pending,
         List<String> withheld,
-        Optional<Instant> historyStart) {
+        Optional<Instant> historyStart,
+        boolean lacksKeyring,
+        boolean lacksCredentials) {
 
     /**
      * A pending update.
@@ -83,7 +87,9 @@ record Apt(
                 sections.section("withheld").stream()
                         .flatMap(section -> section.text().lines())
                         .toList(),
-                times.stream().findFirst());
+                times.stream().findFirst(),
+                sections.section("no-keyring").stream().findAny().isPresent(),
+                sections.section("no-credentials").stream().findAny().isPresent());
     }
 
     /** Returns Debian's own repository for the same release, if apt prefers its versions to the updates in this one. */

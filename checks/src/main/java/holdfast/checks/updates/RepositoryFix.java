@@ -21,6 +21,18 @@ public final class RepositoryFix {
     /** Status 100 can be another repository's error, so the check verifies the result. Errors can contain tokens. */
     private static final String UPDATE = "apt-get -qq update >/dev/null 2>&1 || [ $? -eq 100 ]";
 
+    private static final String NO_CREDENTIALS = "apt has no credentials for the enterprise repository";
+    private static final String SUBSCRIBE = "upload a subscription key: pvesubscription set KEY";
+    private static final String NO_KEYRING = KEYRING + " is missing";
+    private static final String INSTALL_KEYRING = "install the package proxmox-archive-keyring";
+
+    private static final Change HAS_CREDENTIALS = new Change.Precondition(
+            "cat /etc/apt/auth.conf /etc/apt/auth.conf.d/*.conf 2>/dev/null | grep -q enterprise.proxmox.com",
+            NO_CREDENTIALS,
+            SUBSCRIBE);
+    private static final Change HAS_KEYRING =
+            new Change.Precondition("test -s " + KEYRING, NO_KEYRING, INSTALL_KEYRING);
+
     /** A suite, or the name of a Ceph repository. */
     public record Name(String text) implements Printable {
         public Name {
@@ -73,6 +85,12 @@ public final class RepositoryFix {
             return Optional.of(Remedy.refused("releases are mixed, so an upgrade may be in progress"));
         }
         List<Change> changes = switches ? switchTo(apt, release, channel, others) : new ArrayList<>();
+        if (apt.lacksCredentials() && changes.contains(HAS_CREDENTIALS)) {
+            return Optional.of(Remedy.refused(NO_CREDENTIALS, SUBSCRIBE));
+        }
+        if (apt.lacksKeyring() && changes.contains(HAS_KEYRING)) {
+            return Optional.of(Remedy.refused(NO_KEYRING, INSTALL_KEYRING));
+        }
         changes.add(new Change.Run(
                         UPDATE, "update apt's package lists", switches ? UPDATE : "", List.of(), Duration.ofMinutes(3))
                 .manual("apt-get update"));
@@ -101,14 +119,10 @@ public final class RepositoryFix {
         List<Change> changes = new ArrayList<>();
         boolean adds = sources.pve() || !sources.ceph().isEmpty();
         if (adds && isEnterprise) {
-            changes.add(new Change.Precondition(
-                    "cat /etc/apt/auth.conf /etc/apt/auth.conf.d/*.conf 2>/dev/null | grep -q enterprise.proxmox.com",
-                    "apt has no credentials for the enterprise repository",
-                    "upload a subscription key: pvesubscription set KEY"));
+            changes.add(HAS_CREDENTIALS);
         }
         if (adds && !isList) {
-            changes.add(new Change.Precondition(
-                    "test -s " + KEYRING, KEYRING + " is missing", "install the package proxmox-archive-keyring"));
+            changes.add(HAS_KEYRING);
         }
         if (adds || others.stream().map(Repository::file).anyMatch(file::equals)) {
             changes.add(

@@ -31,7 +31,7 @@ my @tasks = (slurp("/var/log/pve/tasks/index") // "") =~ /^(UPID:\S+:aptupdate:.
 my $task = $tasks[-1] // "";
 my $stale = grep { /Release$/ && time - ((lstat)[10] // 0) > 3 * 86_400 } entries($lists);
 inputs(\$task, \$stale, $lists, "$lists/partial", "/var/lib/dpkg/status", "/etc/apt/sources.list", "/etc/apt/preferences", "/etc/apt/apt.conf",
-    "/etc/apt/trusted.gpg", (map { entries("/etc/apt/$_.d") } qw(sources.list preferences apt.conf trusted.gpg)),
+    "/etc/apt/trusted.gpg", "/etc/apt/auth.conf", (map { entries("/etc/apt/$_.d") } qw(sources.list preferences apt.conf trusted.gpg auth.conf)),
     map { entries($_) } "/etc/apt/keyrings", "/usr/share/keyrings");
 
 my $now = time;
@@ -151,6 +151,8 @@ for (@packages) {
     push @pending, "$name $installed\t$candidate\n" if grep { $relevant{$_} } ($below // "") =~ /^ {6,}-?\d+ (.+)/mg;
     push @withheld, $name if grep { $relevant{$_} && ($priority{$_} // 0) >= 500 } $above =~ /^ {6,}-?\d+ (.+)/mg;
 }
+section("no-keyring") if !-s "/usr/share/keyrings/proxmox-archive-keyring.gpg";
+section("no-credentials") if !grep { (slurp($_) // "") =~ /enterprise\.proxmox\.com/ } "/etc/apt/auth.conf", grep { /\.conf\z/ } entries("/etc/apt/auth.conf.d");
 section("withheld", join "\n", sort @withheld);
 @pending = sort @pending;
 section("pending", scalar @pending);

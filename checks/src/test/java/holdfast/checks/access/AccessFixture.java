@@ -209,6 +209,11 @@ public final class AccessFixture {
         return this;
     }
 
+    AccessFixture withoutLinuxPassword(String lines) {
+        sections.put("passwordless", section("passwordless", lines));
+        return this;
+    }
+
     AccessFixture storages(String lines) {
         sections.put("storages", section("storages", lines));
         return this;

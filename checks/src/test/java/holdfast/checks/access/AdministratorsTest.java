@@ -131,4 +131,13 @@ final class AdministratorsTest {
                         AccessFixture.with(AccessFixture.USERS + group.replace("alice@pve", "carol@corp") + ops + bob)
                                 .source());
     }
+
+    @Test
+    void customRoleIsShownWithItsAdministrativePrivilege() {
+        bench(
+                        new Administrators(),
+                        with("user:tf@pve:1:0::::::\nrole:Deploy:VM.Allocate,Sys.Modify:\nacl:1:/:tf@pve:Deploy:\n")
+                                .source())
+                .fails("tf@pve (role Deploy has Sys.Modify)");
+    }
 }

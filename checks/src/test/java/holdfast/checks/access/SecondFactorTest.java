@@ -84,6 +84,21 @@ final class SecondFactorTest {
     }
 
     @Test
+    void pamUserCannotLogInIfEveryMemberLacksItsPassword() {
+        String cfg = "user:kim@pam:1:0::::::\nacl:1:/:kim@pam:Administrator:\n";
+        String policy = "access: { without_second_factor: [root@pam] }";
+        var first =
+                with(cfg).factors("").withoutLinuxPassword("kim\n").member(1, 2).source();
+        var second =
+                with(cfg).factors("").withoutLinuxPassword("kim\n").member(2, 2).source();
+        bench(new SecondFactor(), first, second).under(policy).passes();
+        bench(new SecondFactor(), first).under(policy).fails("kim@pam");
+        bench(new SecondFactor(), first, with(cfg).factors("").member(2, 2).source())
+                .under(policy)
+                .fails("kim@pam");
+    }
+
+    @Test
     void pamUserWithoutLinuxAccountCannotLogIn() {
         String cfg = "user:kim@pam:1:0::::::\nacl:1:/:kim@pam:Administrator:\n";
         String policy = "access: { without_second_factor: [root@pam] }";

@@ -56,6 +56,12 @@ final class PossibleTest {
     }
 
     @Test
+    void missingKeyringIsKnownBeforeThePlan() {
+        String apt = recorded("pve9-installed").replace("#: sources\n", "#: no-keyring\n#= 0\n#: sources\n");
+        check(pve(9, apt)).under(PUBLIC).fails("subscription").advising("install the package proxmox-archive-keyring");
+    }
+
+    @Test
     void newInstallationIsFixedOnlyWithChannel() {
         CheckBench installed = check(pve(9, recorded("pve9-installed")));
         installed

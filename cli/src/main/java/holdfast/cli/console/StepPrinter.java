@@ -35,9 +35,10 @@ public final class StepPrinter {
     /**
      * Prints one step.
      *
-     * @param step a sentence, a command, or both separated by a colon
+     * @param text a sentence, a command, or both separated by a colon
      */
-    public void print(String step) {
+    public void print(String text) {
+        String step = Advice.forExistingPolicy(text);
         Advice parsed = Advice.of(step);
         Advice advice = new Advice(parsed.instruction(), typed.completed(parsed.command()));
         String oneLine =

@@ -1,8 +1,12 @@
 package holdfast.cli.console;
 
+import holdfast.base.text.Advice;
+import holdfast.base.text.Shell;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The command line that produced a result, used to suggest follow-up commands for the same nodes.
@@ -10,8 +14,13 @@ import java.util.stream.Collectors;
  * @param program how the user invokes holdfast
  * @param line the complete command line, shell-quoted; empty to suppress suggestions
  * @param targetOptions its inventory and connection options, shell-quoted
+ * @param lacksProject whether the command ran without a project and without any policy
  */
-public record TypedCommand(String program, String line, String targetOptions) {
+public record TypedCommand(String program, String line, String targetOptions, boolean lacksProject) {
+
+    public TypedCommand(String program, String line, String targetOptions) {
+        this(program, line, targetOptions, false);
+    }
 
     /** Suppresses follow-up suggestions. */
     public static final TypedCommand NOTHING = new TypedCommand("", "", "");
@@ -25,6 +34,28 @@ public record TypedCommand(String program, String line, String targetOptions) {
 
     private static final Pattern SELECTION = Pattern.compile(
             " (?:'--(?:checks|tags|skip-tags)=[^']*+'|(?:--(?:checks|tags|skip-tags)[= ]|-t )(?:'[^']*+'|[^\\s'])++)");
+
+    private static final Pattern NOT_FOR_INIT = Pattern.compile(" (?:-l|-e|--policy) (?:'[^']*+'|\\\\'|[^\\s'])++");
+    private static final Pattern HOST_LIST = Pattern.compile(" -i ('?)([^\\s'/]*,[^\\s'/]*)\\1(?= |$)");
+
+    public TypedCommand withoutProject() {
+        return new TypedCommand(program, line, targetOptions, !line.isEmpty());
+    }
+
+    public boolean selectsChecks() {
+        return SELECTION.matcher(line).find();
+    }
+
+    /** init takes hosts as arguments, and asks for the selection and the policy. */
+    private String initOptions() {
+        return HOST_LIST
+                .matcher(NOT_FOR_INIT.matcher(targetOptions).replaceAll(""))
+                .replaceAll(
+                        list -> Matcher.quoteReplacement(Stream.of(list.group(2).split(",", -1))
+                                .filter(host -> !host.isEmpty())
+                                .map(host -> " " + Shell.word(host))
+                                .collect(Collectors.joining())));
+    }
 
     /** Creates a command line that selects no nodes. */
     public static TypedCommand of(String program, String rest) {
@@ -46,6 +77,9 @@ public record TypedCommand(String program, String line, String targetOptions) {
 
     /** Adds the program path and connection options to a holdfast command. Other commands are returned unchanged. */
     public String completed(String command) {
+        if (!line.isEmpty() && command.equals(Advice.INIT)) {
+            return program + " init" + initOptions();
+        }
         return line.isEmpty() || !command.startsWith("holdfast ")
                 ? command
                 : program

@@ -58,7 +58,7 @@ final class AnsibleAdvice {
                         sentences(problems),
                         sentences(effects),
                         ended.entrySet().stream()
-                                .map(entry -> "to keep Ansible's login instead, first add this to the policy:\n"
+                                .map(entry -> "to keep Ansible's login instead, set this under the policy's sshd:\n"
                                         + policyEntry(entry.getKey(), entry.getValue())))
                 .flatMap(texts -> texts)
                 .map(text -> new PlanLine(LABEL, text))
@@ -207,7 +207,7 @@ final class AnsibleAdvice {
                                     "{ user: %s, from: %s }".formatted(entry.user(), addresses(entry.from().stream())))
                             .toList());
         }
-        return "sshd: { %s }".formatted(String.join(", ", keys));
+        return String.join("\n", keys);
     }
 
     private static List<String> addresses(Stream<Cidr> sources) {

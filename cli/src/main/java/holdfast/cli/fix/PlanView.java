@@ -2,6 +2,7 @@ package holdfast.cli.fix;
 
 import holdfast.audit.result.Causes;
 import holdfast.audit.scan.Alias;
+import holdfast.base.text.Advice;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.StepPrinter;
@@ -95,7 +96,7 @@ public final class PlanView {
             PlanGroups groups = parts.computeIfAbsent(part(target), unused -> new PlanGroups());
             List<PlanLine> lines =
                     new ArrayList<>(exact ? PlanSteps.exact(target, diffs, confirm) : PlanSteps.brief(target));
-            lines.removeIf(line -> isOne && line.label().equals("ends"));
+            lines.removeIf(line -> isOne && List.of("grants", "ends").contains(line.label()));
             if (exact) {
                 groups.add(heading(target), lines);
             } else {
@@ -112,7 +113,7 @@ public final class PlanView {
         }
     }
 
-    /** For one node or cluster, only the summary lists what ends. */
+    /** For one node or cluster, only the summary lists the changes of access. */
     private static boolean isOne(List<TargetPlan> targets) {
         return targets.stream().map(PlanView::heading).distinct().count() == 1;
     }
@@ -223,7 +224,7 @@ public final class PlanView {
                     refusal.target(),
                     Stream.concat(
                                     Stream.of(LongPlan.checks(refusal.check()) + "  " + reasons(refusal)),
-                                    refusal.instead().stream())
+                                    shownSteps(refusal).stream())
                             .map(text -> new PlanLine("", text))
                             .toList());
         }
@@ -246,7 +247,20 @@ public final class PlanView {
             }
             group.lines().stream().skip(1).forEach(step -> steps.print(Clean.block(step.text())));
         }
+        if (refusals.stream().anyMatch(refusal -> !shownSteps(refusal).equals(refusal.instead()))) {
+            out.println("  -v shows all steps and alternatives");
+        }
         out.println();
+    }
+
+    /** Redesigning permissions takes many steps, which a fix of everything would repeat on each run. */
+    private List<String> shownSteps(Refusal refusal) {
+        if (exact || !typed.line().matches("\\S+ fix\\b.*")) {
+            return refusal.instead();
+        }
+        return refusal.check().startsWith("access.") && refusal.instead().size() > 1 && !typed.selectsChecks()
+                ? List.of()
+                : Advice.recommended(refusal.instead());
     }
 
     private static String reasons(Refusal refusal) {

@@ -347,7 +347,13 @@ public final class ConsoleView {
     }
 
     /** Prints a step without wrapping its command, so that it can be copied. */
-    private void step(String label, String step) {
+    private void step(String label, String text) {
+        String step = Advice.forExistingPolicy(text);
+        if (!step.equals(text)) {
+            labelled(label, Advice.of(step).instruction() + ":");
+            out.println(Advice.of(step).command());
+            return;
+        }
         String copy = Advice.of(step).command();
         String head = " ".repeat(INDENT) + Text.pad(label.isEmpty() ? "" : label + ":", 10);
         Text.wrap(head, step.substring(0, step.length() - copy.length()) + copy.replace(' ', '\0'), terminal.columns())

@@ -1,7 +1,9 @@
 package holdfast.cli.scan;
 
+import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
+import holdfast.base.text.Advice;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.TypedCommand;
@@ -47,6 +49,13 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
         if (crowded) {
             return forManyFailures(run, fixable, isShard);
         }
+        if (!isShard && needsInit(run)) {
+            lines.add("next: " + typed.completed(Advice.INIT));
+            if (hasMore) {
+                lines.add("to see the evidence and the manual steps: " + withoutReports() + " -v");
+            }
+            return lines;
+        }
         if (fixable && run.findings().anyMatch(Finding::fixable) && fix().isPresent()) {
             lines.add((isShard ? "next (covers all shards): " : "next: ") + fix().get());
             if (hasMore) {
@@ -73,6 +82,20 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
         return lines;
     }
 
+    private boolean needsInit(Run run) {
+        return typed.lacksProject() && run.findings().anyMatch(NextSteps::isResolvedByInit);
+    }
+
+    /** Whether the fix lacks only a decision that the first init asks for. */
+    static boolean isResolvedByInit(Finding finding) {
+        return finding.status() == Finding.Status.FAIL
+                && finding.refusal().isPresent()
+                && (finding.check().equals("backup.cluster-config")
+                        // A weak key has a higher severity, and an approval does not resolve it.
+                        || (finding.check().equals("sshd.authorized-keys") && finding.severity() == Severity.LOW)
+                        || finding.advice().stream().anyMatch(Advice::isInit));
+    }
+
     /** The evidence and the diffs of so many failures fill many screens, so these steps start smaller. */
     private List<String> forManyFailures(Run run, boolean fixable, boolean isShard) {
         List<String> lines = new ArrayList<>();
@@ -87,7 +110,9 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
             lines.add("to see every finding: " + withoutReports() + " --all");
             lines.add("to see how to fix one: %s checks %s%s".formatted(typed.program(), worst, typed.checkOptions()));
         }
-        if (fixable && run.findings().anyMatch(Finding::fixable)) {
+        if (!isShard && needsInit(run)) {
+            lines.add("next: " + typed.completed(Advice.INIT));
+        } else if (fixable && run.findings().anyMatch(Finding::fixable)) {
             fix().ifPresent(fix ->
                     lines.add((isShard ? "next (covers all shards): " : "next: ") + fix.replaceFirst(" --diff$", "")));
         }

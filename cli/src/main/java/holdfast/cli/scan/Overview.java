@@ -10,12 +10,14 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
+import holdfast.base.text.Advice;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
+import holdfast.remote.remedy.Lockout;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,6 +65,7 @@ final class Overview {
     private final StatusSymbols symbols;
     private final StepPrinter steps;
     private final Predicate<String> inFull;
+    private final boolean lacksProject;
 
     /**
      * Creates the view.
@@ -75,6 +78,7 @@ final class Overview {
         this.out = terminal.out();
         this.symbols = new StatusSymbols(terminal);
         this.inFull = inFull;
+        this.lacksProject = typed.lacksProject();
         this.steps = new StepPrinter(terminal, out, INDENT + StepPrinter.bullet(terminal), typed);
     }
 
@@ -90,7 +94,10 @@ final class Overview {
         }
 
         /** What resolves these failures, in brackets; empty if the run did not record it. */
-        String resolution() {
+        String resolution(boolean lacksProject) {
+            if (lacksProject && reasons.stream().map(FindingGroup::finding).allMatch(NextSteps::isResolvedByInit)) {
+                return "  [fixable after init]";
+            }
             List<String> kinds = reasons.stream()
                     .flatMap(reason -> reason.finding().resolution().stream())
                     .distinct()
@@ -308,7 +315,7 @@ final class Overview {
                         symbols.of(group.severity()),
                         Clean.line(group.reasons().get(0).finding().check(), 80),
                         group.everywhere().names(NAMES),
-                        group.resolution()));
+                        group.resolution(lacksProject)));
         List<FindingGroup> shown = group.reasons()
                 .subList(0, Math.min(MAX_MESSAGES, group.reasons().size()));
         boolean sameAdvice = group.reasons().stream()
@@ -346,7 +353,7 @@ final class Overview {
                                         Clean.line(
                                                 group.reasons().get(0).finding().check(), 80),
                                         group.everywhere().names(2),
-                                        group.resolution()),
+                                        group.resolution(lacksProject)),
                         terminal.columns())
                 .forEach(out::println);
         related.accept(group);
@@ -373,15 +380,28 @@ final class Overview {
             steps.print("fix it, or add -v for the manual steps: holdfast fix");
             return;
         }
+        if (lacksProject && NextSteps.isResolvedByInit(finding)) {
+            steps.print("set up a project, in which 'holdfast fix' resolves this: " + Advice.INIT);
+            return;
+        }
         finding.refusal().ifPresent(why -> wrapped("not fixed automatically: " + Clean.line(why)));
-        List<String> advice = finding.advice();
+        List<String> advice = new ArrayList<>(Advice.recommended(finding.advice()));
+        boolean hasAlternatives = advice.size() < finding.advice().size();
+        boolean omitsFiles =
+                hasAlternatives && finding.advice().stream().anyMatch(step -> step.startsWith(Advice.MANUALLY));
+        if (advice.stream().anyMatch(Advice::isInit)) {
+            advice.remove(Lockout.KEEP_SESSION);
+        }
         for (int i = 0; i < advice.size(); i++) {
-            if (i == advice.size() - 1) {
+            if (i == advice.size() - 1 && !omitsFiles) {
                 finding.files()
                         .forEach(file -> steps.print(
                                 "write %s (use -v to show its content)".formatted(Clean.line(file.path()))));
             }
             steps.print(Clean.block(advice.get(i)));
+        }
+        if (hasAlternatives) {
+            wrapped("-v shows the alternatives");
         }
     }
 

@@ -19,6 +19,7 @@ import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OnInterrupt;
 import holdfast.cli.console.Terminal;
+import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.UsageErrorListener;
 import holdfast.cli.history.Archive;
@@ -222,12 +223,15 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                 ReportFormat format = options.printed().get();
                 RunOptions.print(screen, format, reported.apply(format));
             } else {
+                TypedCommand typed = named.asOption(options.typed(spec), spec);
+                boolean hasPolicy = !inventory.policyFiles().isEmpty()
+                        || hosts.stream().anyMatch(host -> host.vars().containsKey("holdfast"));
                 new ConsoleView(
                                 screen,
                                 registry,
                                 options.verbose(),
                                 options.all,
-                                named.asOption(options.typed(spec), spec))
+                                hasPolicy ? typed : typed.withoutProject())
                         .show(run, drift, scanned.omitted());
             }
             // The shard that finishes last sends the notifications for the entire run.

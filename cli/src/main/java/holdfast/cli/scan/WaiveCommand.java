@@ -1,6 +1,5 @@
 package holdfast.cli.scan;
 
-import holdfast.cli.console.EditedFile;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.ClusterResult;
@@ -13,6 +12,7 @@ import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
 import holdfast.checks.TemplatesIndex;
+import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
@@ -295,10 +295,15 @@ public final class WaiveCommand implements Callable<Integer> {
                         result.nodes().stream()
                                 .filter(node -> node.error().isEmpty())
                                 .flatMap(node -> node.findings().stream()
-                                        .map(finding -> new Place(node.name(), List.of(), faults(finding)))),
+                                        .map(finding ->
+                                                new Place(node.name(), List.of(), faults(finding), finding.message()))),
                         result.clusters().stream()
                                 .flatMap(cluster -> cluster.findings().stream()
-                                        .map(finding -> new Place(cluster.name(), cluster.members(), faults(finding)))))
+                                        .map(finding -> new Place(
+                                                cluster.name(),
+                                                cluster.members(),
+                                                faults(finding),
+                                                finding.message()))))
                 .toList();
     }
 

@@ -12,6 +12,7 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -166,7 +167,7 @@ record WaiverChanges(
         return lines;
     }
 
-    private static void describe(String action, Waiver waiver, String file, List<String> lines) {
+    private void describe(String action, Waiver waiver, String file, List<String> lines) {
         lines.add("%s %s on %s until %s (owner: %s) in %s"
                 .formatted(
                         action,
@@ -175,7 +176,22 @@ record WaiverChanges(
                         waiver.expires(),
                         waiver.owner(),
                         file));
-        (waiver.isEntire() ? List.of("the entire check, including future faults") : waiver.subjects())
+        (waiver.isEntire() ? List.of("the entire check, including future faults") : covered(waiver))
                 .forEach(subject -> lines.add("  covers: " + subject));
+    }
+
+    /** Returns the messages of the findings, or the subjects if the waiver covers more or less than those. */
+    private List<String> covered(Waiver waiver) {
+        List<Place> named = places.stream()
+                .filter(place -> place.isNamedBy(waiver) && !place.faults().isEmpty())
+                .toList();
+        Set<String> faults = Set.copyOf(
+                named.stream().flatMap(place -> place.faults().stream()).toList());
+        return faults.equals(Set.copyOf(waiver.subjects())) && !faults.contains(Waiver.UNKNOWN)
+                ? named.stream()
+                        .map(place -> Clean.line(place.message()))
+                        .distinct()
+                        .toList()
+                : waiver.subjects();
     }
 }

@@ -167,15 +167,18 @@ record StatusView(Terminal terminal, Status status) {
         if (failures.size() > 1) {
             rows(
                     "trend",
-                    List.of("%s from %d to %s in the last %s%s"
+                    List.of("%sfrom %d to %s in the last %s%s"
                             .formatted(
-                                    Sparkline.of(
-                                            failures.stream()
-                                                    .map(Integer::doubleValue)
-                                                    .toList(),
-                                            0,
-                                            Collections.max(failures),
-                                            terminal.unicode()),
+                                    !terminal.unicode()
+                                            ? ""
+                                            : Sparkline.of(
+                                                            failures.stream()
+                                                                    .map(Integer::doubleValue)
+                                                                    .toList(),
+                                                            0,
+                                                            Collections.max(failures),
+                                                            true)
+                                                    + " ",
                                     failures.getFirst(),
                                     Plural.count(failures.getLast(), "failure"),
                                     TrendPoint.count(

@@ -32,4 +32,11 @@ final class TypedCommandTest {
         assertThat(scan.completed("holdfast fix")).isEqualTo("holdfast fix --checks 'certificate.*' -t tls");
         assertThat(scan.completed("holdfast fix --checks a.b")).isEqualTo("holdfast fix --checks a.b");
     }
+
+    @Test
+    void initTakesHostsAsArguments() {
+        assertThat(new TypedCommand("holdfast", "holdfast scan", " -k -i root@a,root@b, -l 'a*' --policy p.yml")
+                        .completed("holdfast init"))
+                .isEqualTo("holdfast init -k root@a root@b");
+    }
 }

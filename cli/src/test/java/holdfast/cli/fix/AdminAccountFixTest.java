@@ -208,4 +208,24 @@ final class AdminAccountFixTest {
         assertExits(1, fix());
         assertThat(node.read("/home/ann/.ssh/authorized_keys")).contains(key, newKey);
     }
+
+    @Test
+    void adviceSelectsTheAccountCheck() throws IOException {
+        Path policy = Files.writeString(
+                directory.resolve("policy.yml"), "host: { admins: [{ name: admin, keys: ['%s'] }] }".formatted(key));
+        Invocation plan = Program.of(cluster)
+                .run(
+                        "fix",
+                        "--check",
+                        "--checks=sshd.root-login",
+                        "--policy=" + policy,
+                        "-i",
+                        cluster.inventory().toString(),
+                        "-F",
+                        cluster.sshConfig().toString());
+        assertThat(plan.out())
+                .as(plan.err())
+                .contains("fix --checks host.admin-account,sshd.root-login")
+                .doesNotContain("ssh-copy-id");
+    }
 }

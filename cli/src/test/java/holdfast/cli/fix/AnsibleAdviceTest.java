@@ -103,7 +103,7 @@ final class AnsibleAdviceTest {
                         "Ansible's login as root.",
                         "%s=ops".formatted(name),
                         hosts.toString(),
-                        "sshd: { root_login_from: [192.0.2.9, 127.0.0.1] }");
+                        "policy's sshd:\n           root_login_from: [192.0.2.9, 127.0.0.1]");
     }
 
     @ParameterizedTest

@@ -45,6 +45,32 @@ final class ForeseenRefusalsTest {
     }
 
     @Test
+    void withoutAProjectTheOnlyAdviceIsInit() {
+        assertThat(withPasswords()
+                        .loggedInAs("root")
+                        .program()
+                        .run("scan", "root@pve2", "--checks", "sshd.password-authentication")
+                        .out())
+                .contains("[fixable after init]")
+                .containsPattern("next: \\S+ init root@pve2")
+                .doesNotContain("break_glass", "manually");
+    }
+
+    @Test
+    void alternativesNeedTheVerboseOption() throws IOException {
+        Replay cluster = withPasswords().loggedInAs("root");
+        String policy = "--policy=" + Files.writeString(directory.resolve("policy.yml"), "{}");
+
+        assertThat(cluster.run("scan", "--checks=sshd.password-authentication", policy)
+                        .out())
+                .contains("host.admins", "-v shows the alternatives")
+                .doesNotContain("[USER]", "manually", "write /etc");
+        assertThat(cluster.run("scan", "--checks=sshd.password-authentication", policy, "-v")
+                        .out())
+                .contains("sshd:\n  break_glass: [USER]\n", "or manually");
+    }
+
+    @Test
     void clusterWideFixNeedsEveryMember() throws IOException {
         Replay cluster = Replay.of(Replay.PVE9, directory);
         Stream.of("pve1", "pve2", "pve3")
@@ -90,5 +116,18 @@ final class ForeseenRefusalsTest {
                         .get("refusal")
                         .asString())
                 .contains("would lose quorum");
+    }
+
+    @Test
+    void planShowsTheStepsForPermissionsOnRequest() {
+        Replay cluster = Replay.of(Replay.PVE9, directory)
+                .only("pve1")
+                .section("access.files", "users", "user:tf@pve:1:0::::::\nacl:1:/:tf@pve:Administrator:\n");
+        assertThat(cluster.run("fix", "--check").out())
+                .contains("-v shows all steps")
+                .doesNotContain("ROLE");
+        assertThat(cluster.run("fix", "--check", "--checks", "access.administrators")
+                        .out())
+                .contains("ROLE");
     }
 }

@@ -215,4 +215,9 @@ final class WaiverSubjectsTest {
         assertThat(waive("--until 9d --why mount").err()).contains("--widen");
         assertThat(waivers()).extracting(Waiver::reason).containsExactly("stick");
     }
+
+    @Test
+    void confirmationShowsTheMessageInsteadOfTheStoredSubject() {
+        assertThat(waive("--until 30d --why stick").out()).contains("covers: ").doesNotContain("host-access");
+    }
 }

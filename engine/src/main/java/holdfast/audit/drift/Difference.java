@@ -33,13 +33,17 @@ public record Difference(
         return cluster ? "cluster " + subject : subject;
     }
 
-    /** Whether a changed failure has only lost faults. It still counts as drift. */
+    /** Whether a changed failure has only lost faults, or a skipped check now passes. It still counts as drift. */
     public boolean improved() {
         return kind == Kind.CHANGED
                 && before.isPresent()
                 && after.isPresent()
-                && after.get().severity().compareTo(before.get().severity()) <= 0
-                && new FaultChange(before.get().basis(), after.get().basis()).isImprovement();
+                && ((before.get().status() == Finding.Status.SKIP && after.get().status() == Finding.Status.PASS)
+                        || (after.get().severity().compareTo(before.get().severity()) <= 0
+                                && new FaultChange(
+                                                before.get().basis(),
+                                                after.get().basis())
+                                        .isImprovement()));
     }
 
     /** Returns the words that reports show for this difference. */

@@ -5,6 +5,7 @@ import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.FixRisk;
+import holdfast.remote.remedy.Lockout;
 import holdfast.remote.remedy.Remedy;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -61,8 +62,8 @@ public final class FixObstacles {
         return Remedy.refused(
                 "no break-glass login was verified on %s: sshd.break_glass names no user except root, and root's authorized_keys is on /etc/pve, which is unavailable if pve-cluster stops or hangs"
                         .formatted(node),
-                "if the node has no other administrator, create one with an SSH key under /home and sudo access without a password, or list one in host.admins and fix host.admin-account",
-                "name that user in the policy (--policy FILE): sshd: { break_glass: [ops] }");
+                Lockout.ADD_ACCOUNT,
+                "or name an existing user with an SSH key under /home and sudo access without a password in the policy: sshd: { break_glass: [USER] }");
     }
 
     /** A cluster-wide change is verified on every member; one that is not queried could be locked out unnoticed. */

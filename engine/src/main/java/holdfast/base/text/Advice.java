@@ -14,6 +14,12 @@ import java.util.regex.Pattern;
  */
 public record Advice(String instruction, String command) {
 
+    /** The command of a step that the set-up of a project performs. */
+    public static final String INIT = "holdfast init";
+
+    /** Starts an alternative that includes all later steps. */
+    public static final String MANUALLY = "or manually: ";
+
     private static final Pattern POLICY = Pattern.compile("[a-z_]+: \\{[^{}]*}");
 
     private static final Pattern RULE =
@@ -124,6 +130,35 @@ public record Advice(String instruction, String command) {
             }
         }
         return new Advice(step, "");
+    }
+
+    /** Omits the alternatives, which start with "or". A step for another situation starts with "or," and remains. */
+    public static List<String> recommended(List<String> steps) {
+        List<String> kept = new ArrayList<>();
+        for (String step : steps) {
+            if (step.startsWith(MANUALLY) && !kept.isEmpty()) {
+                break;
+            }
+            if (kept.isEmpty() || !step.startsWith("or ")) {
+                kept.add(step);
+            }
+        }
+        return kept;
+    }
+
+    public static boolean isInit(String step) {
+        return of(step).command().equals(INIT);
+    }
+
+    /** Turns a policy snippet into the lines of its section, because a policy cannot have a section twice. */
+    public static String forExistingPolicy(String step) {
+        Advice advice = of(step);
+        if (advice.instruction.isEmpty() || !POLICY.matcher(advice.command).matches()) {
+            return step;
+        }
+        String[] parts = advice.command.split(" ?[{}] ?", -1);
+        return "%s, in the section %s\n  %s"
+                .formatted(advice.instruction, parts[0], parts[1].replaceAll(", (?=[a-z_]+: )", "\n  "));
     }
 
     private static int after(String step, int at) {

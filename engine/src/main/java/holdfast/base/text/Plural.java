@@ -43,6 +43,8 @@ public final class Plural {
     public static String duration(Duration span) {
         return span.toDays() > 1
                 ? count(span.toDays(), "day")
-                : span.toHours() > 1 ? count(span.toHours(), "hour") : count(span.toMinutes(), "minute");
+                : span.toHours() > 1
+                        ? count(span.toHours(), "hour")
+                        : span.toMinutes() == 0 ? "less than a minute" : count(span.toMinutes(), "minute");
     }
 }

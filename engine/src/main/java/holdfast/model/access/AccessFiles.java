@@ -31,6 +31,7 @@ import java.util.regex.Pattern;
  * @param secrets the ids of the tokens that have a secret in {@code priv/token.cfg}
  * @param passwords the ids of the {@code pve} users that have a password
  * @param withoutLinuxAccount the ids of the {@code pam} users that have no Linux account on this node
+ * @param withoutLinuxPassword the ids of the {@code pam} users for which this node is known to accept no password
  * @param guests all guests of the cluster
  * @param storages the names in {@code storage.cfg}
  * @param backupStorages the backup storages and their types
@@ -46,6 +47,7 @@ public record AccessFiles(
         Reading<SortedSet<String>> secrets,
         Reading<SortedSet<String>> passwords,
         Reading<SortedSet<String>> withoutLinuxAccount,
+        Reading<SortedSet<String>> withoutLinuxPassword,
         Reading<List<Guest>> guests,
         Reading<SortedSet<String>> storages,
         Reading<SortedMap<String, String>> backupStorages,
@@ -63,6 +65,7 @@ public record AccessFiles(
                 secrets,
                 passwords,
                 withoutLinuxAccount,
+                withoutLinuxPassword,
                 guests,
                 storages,
                 backupStorages,
@@ -77,7 +80,7 @@ public record AccessFiles(
             "access.files",
             Perl.command(
                     ClusterFiles.COMMON
-                            + SourceReader.code(SourceReader.DATACENTER)
+                            + SourceReader.code(SourceReader.DATACENTER, SourceReader.ACCOUNT_FILES, SourceReader.PAM)
                             + ScriptFile.beside(AccessFiles.class, "files.pl"),
                     String.join(" ", Realm.COLLECTED_OPTIONS),
                     String.join(" ", Realm.TYPES)),
@@ -130,6 +133,7 @@ public record AccessFiles(
                 names(sections, "secrets", spelling::readable),
                 names(sections, "passwords", name -> spelling.readable(name + "@pve")),
                 names(sections, "strangers", name -> name + "@pam"),
+                names(sections, "passwordless", name -> name + "@pam"),
                 sections.text("guests").then(text -> tryParse(() -> Guest.list(text))),
                 names(sections, "storages", name -> name).then(AccessFiles::withLocal),
                 sections.file("backups").map(text -> types(text.orElse("local\tdir\n"))),

@@ -1,5 +1,5 @@
 # Prints the access configuration in /etc/pve, without secrets. Arguments: the non-secret realm options, and the realm
-# types (both space-separated). Requires sections.pl and etc-pve.pl.
+# types (both space-separated). Requires sections.pl, etc-pve.pl, account-files.pl and pam.pl.
 my ($reported_options, $types) = map { { map { $_ => 1 } split ' ' } } @ARGV;
 
 # Proxmox VE reads each byte of its files as one character, and the output preserves that: see Spelling.
@@ -107,6 +107,30 @@ sub missing_users {
     return $missing_users;
 }
 
+# "CONTROL MODULE" for each PAM rule of a service that can accept a login.
+sub auth_rules {
+    my ($service, $depth) = @_;
+    my $file = pam_file($service);
+    return "unknown" if !defined $file || $depth > 8;
+    return map {
+        my (undef, $type, $control, $module) = @$_;
+        $type !~ /^(?:auth|\@include)\z/ || ($control =~ /^(?:optional|required)\z/ && $module =~ /^pam_(?:cap|env|faildelay)\.so\z/) ? ()
+            : $control eq "include" ? auth_rules($module, $depth + 1) : "$control $module";
+    } pam_rules($file);
+}
+
+# The pam users whose local account has no usable password. None if anything but /etc/shadow could accept one.
+sub passwordless_users {
+    my ($text) = @_;
+    my @names = grep { $_ ne "root" } $text =~ /^user:([a-z_][a-z0-9_.-]*)\@pam:/mga or return "";
+    my $rules = join ",", auth_rules(pam_file("proxmox-ve-auth") ? "proxmox-ve-auth" : "other", 0);
+    return "" if $rules !~ /^(?:required pam_unix\.so|\[success=1 default=ignore\] pam_unix\.so,requisite pam_deny\.so,required pam_permit\.so)\z/;
+    return "" if (slurp("/etc/nsswitch.conf") // "") =~ /^\s*(?:passwd|shadow)\s*:(?!\s*(?:files|compat)\b)/m;
+    my %passwd = by_account(account_entries("/etc/passwd"));
+    my %shadow = by_account(account_entries("/etc/shadow"));
+    return join "", map { "$_\n" } grep { ($passwd{$_}[2] // "") eq "x" && ($shadow{$_}[2] // "") =~ /^[!*]/ } @names;
+}
+
 # Equivalent to dpkg-query(1), which would parse and sort the entire file.
 sub installed_package {
     my ($name) = @_;
@@ -149,6 +173,7 @@ contents("factors", "/etc/pve/priv/tfa.cfg", \&factors);
 contents("secrets", "/etc/pve/priv/token.cfg", sub { ids(qr/^([^\s:\/]+\@[A-Za-z][A-Za-z0-9._-]+![A-Za-z][A-Za-z0-9._-]+) \S*$/a, @_) });
 contents("passwords", "/etc/pve/priv/shadow.cfg", sub { ids(qr/^([^\s:\/]+):\$/a, @_) });
 contents("strangers", "/etc/pve/user.cfg", \&missing_users);
+contents("passwordless", "/etc/pve/user.cfg", \&passwordless_users);
 contents("guests", "/etc/pve/.vmlist");
 contents("storages", "/etc/pve/storage.cfg", sub { join "", map { /^[a-z0-9][a-z0-9_-]*:\s*([A-Za-z][A-Za-z0-9._-]*)\s*$/a ? "$1\n" : () } split /\n/, $_[0] });
 contents("backups", "/etc/pve/storage.cfg", \&backups);

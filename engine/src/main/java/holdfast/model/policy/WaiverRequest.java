@@ -27,7 +27,7 @@ public record WaiverRequest(
      * @param members empty for a node
      * @param faults its faults, or {@link Waiver#UNKNOWN}
      */
-    public record Place(String name, List<String> members, List<String> faults) {
+    public record Place(String name, List<String> members, List<String> faults, String message) {
 
         public boolean isNamedBy(Waiver waiver) {
             return waiver.namesCluster(name, members);

@@ -53,14 +53,11 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
         Map<String, AdminHandover> all = new LinkedHashMap<>();
         Parallel.map(forks, indexes, index -> {
                     String name = scanned.nodes().get(index).name();
-                    Optional<Finding> finding = scanned.nodes().get(index).findings().stream()
-                            .filter(one -> one.check().equals(CHECK))
-                            .findFirst();
                     return Map.entry(
                             name,
                             of(
                                     scanned.seen().get(index),
-                                    finding,
+                                    scanned.nodes().get(index).findings(),
                                     planned.contains(name),
                                     aliased.contains(name),
                                     logins,
@@ -73,18 +70,20 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
     /**
      * Decides for one node.
      *
-     * @param finding the result of {@link #CHECK}; empty if that check is not selected
+     * @param findings the results of the selected checks
      * @param isPlanned whether this run creates or completes the account
      * @param hasAlias whether the inventory has another name for the node, which would still log in as root
      */
     private static AdminHandover of(
             Scan.Seen seen,
-            Optional<Finding> finding,
+            List<Finding> findings,
             boolean isPlanned,
             boolean hasAlias,
             Logins logins,
             InventoryLogins editor)
             throws InterruptedException {
+        Optional<Finding> finding =
+                findings.stream().filter(one -> one.check().equals(CHECK)).findFirst();
         Assignment node = seen.assignment();
         String admin = node.policy()
                 .host()
@@ -104,10 +103,14 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
                 return blocked(
                         Optional.empty(),
                         "the account %s is not ready".formatted(admin),
-                        "fix the check " + CHECK + " first");
+                        finding.isEmpty() ? selectToo(findings) : "fix the check " + CHECK + " first");
             }
             Optional<String> problem =
                     logins.breakGlass(node.target(), admin, source.login().user(), System.nanoTime());
+            if (problem.isPresent() && finding.isEmpty()) {
+                // Without the check, it is unknown whether the account exists.
+                return blocked(Optional.empty(), "the account %s is not ready".formatted(admin), selectToo(findings));
+            }
             if (problem.isPresent()) {
                 return blocked(
                         Optional.empty(),
@@ -123,7 +126,7 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
             return blocked(
                     Optional.of(admin),
                     "switching the inventory to %s requires the check %s in the same run".formatted(admin, CHECK),
-                    "select the check " + CHECK + " too");
+                    selectToo(findings));
         }
         String name = node.target().name();
         try {
@@ -164,6 +167,13 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
                 .read(source)
                 .then(accounts -> accounts.named(admin))
                 .equals(Reading.known(Optional.empty()));
+    }
+
+    private static String selectToo(List<Finding> findings) {
+        return Stream.concat(
+                        Stream.of(CHECK),
+                        findings.stream().filter(Finding::fixable).map(Finding::check))
+                .collect(Collectors.joining(",", "include the account in the fix: holdfast fix --checks ", ""));
     }
 
     private static AdminHandover blocked(Optional<String> ready, String why, String... instead) {

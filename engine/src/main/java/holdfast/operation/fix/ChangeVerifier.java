@@ -112,7 +112,7 @@ final class ChangeVerifier {
         attempt.requireTimeLeft();
     }
 
-    /** Returns an error if this run's user or a break-glass user can no longer log in to the node. */
+    /** Returns an error if this run's user or a break-glass user cannot log in to the node. */
     private Optional<String> loginFailure(Assignment assignment, long until) throws InterruptedException {
         Target target = assignment.target();
         Optional<String> problem = logins.asRunUser(target, until);
@@ -126,7 +126,7 @@ final class ChangeVerifier {
             Optional<String> denied =
                     logins.breakGlass(target, user, target.user().orElse(""), until);
             if (denied.isPresent()) {
-                return Optional.of("break-glass user %s can no longer log in to %s: %s"
+                return Optional.of("break-glass user %s cannot log in to %s: %s"
                         .formatted(user, target.name(), Clean.line(denied.get(), 500)));
             }
         }

@@ -2,6 +2,7 @@ package holdfast.operation.fix;
 
 import holdfast.base.text.Digests;
 import holdfast.base.text.Shell;
+import holdfast.model.accounts.AdminSudoRule;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.ConfigFiles;
 import holdfast.model.proxmox.Membership;
@@ -33,14 +34,6 @@ record ConfigWatch(TargetPlan plan, String cluster, Map<String, String> before) 
     private static final Pattern HOST_FIREWALL = Pattern.compile("/etc/pve/nodes/([^/]+)/host\\.fw");
     private static final Pattern INSTALLATION =
             Pattern.compile("(?:\\binstall_package '| -y (?:--\\S+ )*install )([a-z0-9][a-z0-9.+-]+)");
-
-    private static final String RULE_FILE = "/etc/sudoers.d/holdfast-";
-
-    /** A command writes this file, so the plan lacks its text. */
-    private static final String RULE = """
-            # Written by holdfast for the check host.admin-account.
-            $user ALL=(ALL:ALL) NOPASSWD: ALL
-            """;
 
     /** Tests whether a file is an unmodified configuration file of these packages or their dependencies. */
     private static final String PACKAGED = """
@@ -114,13 +107,13 @@ record ConfigWatch(TargetPlan plan, String cluster, Map<String, String> before) 
         if (before.containsKey(item)) {
             return false;
         }
-        if (path.startsWith(RULE_FILE)) {
-            String user = path.substring(RULE_FILE.length());
+        if (path.startsWith(AdminSudoRule.FILE)) {
+            String user = path.substring(AdminSudoRule.FILE.length());
             return plan.commands().stream()
                             .map(PlannedCommand::command)
-                            .anyMatch(command ->
-                                    command.startsWith("user=" + Shell.quote(user)) && command.contains(RULE_FILE))
-                    && hasText(session, path, RULE.replace("$user", user));
+                            .anyMatch(command -> command.startsWith("user=" + Shell.quote(user))
+                                    && command.contains(AdminSudoRule.FILE))
+                    && hasText(session, path, AdminSudoRule.text(user));
         }
         String packages = INSTALLATION
                 .matcher(commands(plan))

@@ -164,8 +164,15 @@ final class Preconditions {
                 .map(Admin::name)
                 .filter(admin -> handover(seen).isReady()
                         || (admin.equals(self) && login(seen).byKey()));
+        Optional<String> own = policy.host().accountOf(login(seen)).map(Admin::name);
+        Optional<RefusalReason> unready = own.flatMap(admin -> handover(seen)
+                .obstacle()
+                .map(obstacle -> new RefusalReason(
+                        "no break-glass login was verified on %s: the account %s is not ready"
+                                .formatted(target.name(), admin),
+                        obstacle.instead())));
         if (verified.isEmpty() && users.stream().allMatch("root"::equals)) {
-            return Optional.of(RefusalReason.of(FixObstacles.onlyRoot(target.name())));
+            return unready.or(() -> Optional.of(RefusalReason.of(FixObstacles.onlyRoot(target.name()))));
         }
         for (String user : users) {
             if (user.equals("root") || verified.equals(Optional.of(user))) {
@@ -177,6 +184,9 @@ final class Preconditions {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 problem = Optional.of("interrupted");
+            }
+            if (problem.isPresent() && unready.isPresent() && own.equals(Optional.of(user))) {
+                return unready;
             }
             if (problem.isPresent()) {
                 return Optional.of(new RefusalReason(

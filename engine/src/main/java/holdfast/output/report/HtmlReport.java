@@ -340,11 +340,21 @@ public final class HtmlReport {
     /** Groups differences with the same check, severity and message. */
     private record DifferenceKey(Optional<String> check, Optional<Severity> severity, String message) {}
 
+    /** A severity beside a check that does not fail would look like a failure. */
+    private static Optional<Severity> openSeverity(Difference difference) {
+        return difference
+                .severity()
+                .filter(severity -> difference
+                        .after()
+                        .filter(now -> now.failing() || now.undetermined())
+                        .isPresent());
+    }
+
     private void differences(String label, List<Difference> differences) {
         Map<DifferenceKey, List<Difference>> grouped = differences.stream()
                 .collect(Collectors.groupingBy(
                         difference ->
-                                new DifferenceKey(difference.check(), difference.severity(), difference.message()),
+                                new DifferenceKey(difference.check(), openSeverity(difference), difference.message()),
                         LinkedHashMap::new,
                         Collectors.toList()));
         String title = label.substring(0, 1).toUpperCase(Locale.ROOT) + label.substring(1);

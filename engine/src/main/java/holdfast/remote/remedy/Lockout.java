@@ -1,5 +1,6 @@
 package holdfast.remote.remedy;
 
+import holdfast.base.text.Advice;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -28,6 +29,10 @@ public final class Lockout {
     /** Manual steps have no rollback. A multiplexed connection would reuse the old login and verify nothing. */
     public static final String KEEP_SESSION =
             "keep a root session open during these steps, and revert them there unless a new login can still become root: ssh -o ControlPath=none USER@NODE";
+
+    public static final String ADD_ACCOUNT =
+            "list your name and public key in host.admins, so that the fix creates that account first; init proposes both: "
+                    + Advice.INIT;
 
     private Lockout() {}
 

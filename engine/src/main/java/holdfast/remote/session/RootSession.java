@@ -308,7 +308,7 @@ public final class RootSession implements AutoCloseable {
     private NodeException notRoot(int uid) {
         return new NodeException(
                 Phase.BECOME,
-                "logged in as %s (UID %d), but root is required: use -b to become root with sudo, or use -u root",
+                "logged in as %s (UID %d), but root is required: to use sudo, set ansible_become: true in the inventory, or add -e ansible_become=true",
                 connection.user(),
                 uid);
     }

@@ -6,6 +6,7 @@ import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
 import holdfast.testkit.FakeSource;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -76,6 +77,7 @@ final class AccessFilesTest {
                 command.replace("/etc/pve", root + "/etc/pve")
                         .replace("/etc/logrotate.d", root + "/etc/logrotate.d")
                         .replace("/etc/passwd", root + "/etc/passwd")
+                        .replaceAll("/etc/(shadow|pam\\.d|nsswitch)", root + "$0")
                         .replace("/var/lib/dpkg", root + "/var/lib/dpkg")
                         .replace("/var/log", root + "/var/log"));
         builder.environment().put("PATH", root + "/bin:/usr/sbin:/usr/bin:/sbin:/bin");
@@ -236,6 +238,24 @@ final class AccessFilesTest {
                 .isEqualTo(Reading.known(true));
         assertThat(files.passwords()).isEqualTo(Reading.known(new java.util.TreeSet<>(List.of("j\u00e6rn@pve"))));
         assertThat(files.withoutLinuxAccount()).isEqualTo(Reading.known(new java.util.TreeSet<>(List.of("lee@pam"))));
+    }
+
+    @Test
+    void lockedPasswordCountsOnlyWithPamUnixAlone() throws Exception {
+        write("etc/pve/user.cfg", "user:kim@pam:1:0::::::\nuser:lee@pam:1:0::::::\nuser:max@pam:1:0::::::\n");
+        write("etc/passwd", "kim:x:1:1:::\nlee:x:2:2:::\nmax:x:3:3:::\n");
+        write("etc/shadow", "kim:!:1:\nlee:$y$" + SECRET + ":1:\nmax::1:\n");
+        write("etc/pam.d/other", "@include common-auth\n");
+        write(
+                "etc/pam.d/common-auth",
+                "auth [success=1 default=ignore] pam_unix.so nullok\nauth requisite pam_deny.so\nauth required pam_permit.so\n");
+        String output = run(AccessFiles.PROBE).stdout();
+        assertThat(output).doesNotContain(SECRET);
+        assertThat(Sections.parse(output).required("passwordless").strip()).isEqualTo("kim");
+
+        write("etc/pam.d/proxmox-ve-auth", "auth sufficient pam_sss.so\n@include common-auth\n");
+        assertThat(Sections.parse(run(AccessFiles.PROBE).stdout()).required("passwordless"))
+                .isBlank();
     }
 
     @Test

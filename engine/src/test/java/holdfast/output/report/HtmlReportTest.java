@@ -170,6 +170,10 @@ class HtmlReportTest {
                         "▲ Removed: 1",
                         "▼ Newly fixed: 1",
                         "▼ Accepted: 1");
+        assertThat(page(ReportSamples.reported()).select("h3:contains(Newly fixed) + ul .severity"))
+                .isEmpty();
+        assertThat(page(ReportSamples.reported()).select("h3:contains(Newly failing) + ul .severity"))
+                .isNotEmpty();
         assertThat(page(ReportSamples.clean()).select("#changes").text()).contains("no changes");
         assertThat(page(ReportSamples.first()).select("#changes").text()).contains("no earlier run to compare");
     }
