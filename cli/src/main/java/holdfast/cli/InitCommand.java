@@ -1,20 +1,10 @@
 package holdfast.cli;
 
-import holdfast.cli.init.ClusterDiscovery;
-import holdfast.base.text.Clean;
-import holdfast.cli.console.EditedFile;
-import holdfast.cli.init.FirstScan;
-import holdfast.inventory.Host;
-import holdfast.inventory.Inventory;
-import holdfast.cli.init.InventoryChoice;
-import java.time.LocalDate;
-import java.util.OptionalInt;
-import java.util.stream.Stream;
-import java.time.ZoneOffset;
-import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
+import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.LoginPrompts;
 import holdfast.cli.console.Notices;
@@ -23,7 +13,10 @@ import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Baseline;
+import holdfast.cli.init.ClusterDiscovery;
+import holdfast.cli.init.FirstScan;
 import holdfast.cli.init.Fleet;
+import holdfast.cli.init.InventoryChoice;
 import holdfast.cli.init.MailOptions;
 import holdfast.cli.init.PolicyOptions;
 import holdfast.cli.init.Project;
@@ -39,14 +32,13 @@ import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.cli.settings.Trust;
-import holdfast.remote.session.TimeFactor;
-import java.io.ByteArrayOutputStream;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -54,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -89,7 +82,8 @@ final class InitCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "[USER@]HOST[:PORT]",
-            description = "One member of each cluster, and each standalone node: host name, address or SSH config alias")
+            description =
+                    "One member of each cluster, and each standalone node: host name, address or SSH config alias")
     private List<String> members = new ArrayList<>();
 
     @Mixin
@@ -192,18 +186,27 @@ final class InitCommand implements Callable<Integer> {
         }
         stored = force || !Files.isRegularFile(project.settings()) ? Settings.NONE : Settings.in(project.directory());
         List<String> sources = stored(SettingKey.INVENTORY);
-        if (members.isEmpty() && !sources.isEmpty() && !stored(SettingKey.POLICY).isEmpty()) {
+        if (members.isEmpty()
+                && !sources.isEmpty()
+                && !stored(SettingKey.POLICY).isEmpty()) {
             return repeat(project, sources, prompts);
         }
         if (members.isEmpty() && (!inventory.sources.isEmpty() || inventory.ansible.namesInventoryHere())) {
             return adopt(project, prompts);
         }
-        if (!sources.isEmpty() && !project.hasForeignSettings() && !Files.exists(project.inventory()) && !isOwn(project, sources)) {
-            throw new UsageError("this project uses the inventory %s, which init does not edit; add the hosts there and to the limit in %s, then run: holdfast init"
-                    .formatted(String.join(", ", sources), project.settings()));
+        if (!sources.isEmpty()
+                && !project.hasForeignSettings()
+                && !Files.exists(project.inventory())
+                && !isOwn(project, sources)) {
+            throw new UsageError(
+                    "this project uses the inventory %s, which init does not edit; add the hosts there and to the limit in %s, then run: holdfast init"
+                            .formatted(String.join(", ", sources), project.settings()));
         }
         if (members.isEmpty()) {
-            members = List.of(prompts.enabled() ? prompts.value("SSH address of any cluster member ([USER@]HOST)", "", InitCommand::host) : host(""));
+            members = List.of(
+                    prompts.enabled()
+                            ? prompts.value("SSH address of any cluster member ([USER@]HOST)", "", InitCommand::host)
+                            : host(""));
         }
         return discoverAll(project, prompts);
     }
@@ -214,7 +217,8 @@ final class InitCommand implements Callable<Integer> {
         List<String> sources = List.of(project.inventory().toString());
         boolean continues = !force && project.isStarted();
         boolean isComplete = continues && Files.exists(project.policy()) && Files.exists(project.settings());
-        boolean approved = continues && Files.exists(project.policy()) && baseline().exists(sources);
+        boolean approved =
+                continues && Files.exists(project.policy()) && baseline().exists(sources);
         List<String> seeds = new ArrayList<>();
         for (String member : members) {
             // After a fix, a known member's address may name a user that can no longer log in.
@@ -223,7 +227,8 @@ final class InitCommand implements Callable<Integer> {
             }
         }
         // A script can rely on the error to detect a directory that is already set up.
-        boolean replace = force || (continues && (!seeds.isEmpty() || prompts.enabled() || trust != null || !isComplete));
+        boolean replace =
+                force || (continues && (!seeds.isEmpty() || prompts.enabled() || trust != null || !isComplete));
         new OutputFile("--directory", project.policy()).check(replace);
         new OutputFile("--directory", project.inventory()).check(replace);
         int found = continues ? ExitCode.OK : discovery(project).start(seeds.removeFirst(), force);
@@ -244,7 +249,11 @@ final class InitCommand implements Callable<Integer> {
                     return cluster.exitCode();
                 }
             } else if (!project.hasCluster(cluster.inventory(), present)) {
-                added.add(project.add(cluster.inventory(), present, userOf(seed).filter(name -> !user.equals(Optional.of(name))), policies(project)));
+                added.add(project.add(
+                        cluster.inventory(),
+                        present,
+                        userOf(seed).filter(name -> !user.equals(Optional.of(name))),
+                        policies(project)));
                 project.recordSeed(DiscoverCommand.hostOf(seed));
                 println("added %s to %s".formatted(added.getLast(), project.inventory()));
             }
@@ -262,15 +271,23 @@ final class InitCommand implements Callable<Integer> {
         } else if (isComplete && prompts.enabled()) {
             decide(project, fleet, survey(fleet.hosts(), prompts), /* isNew= */ false, prompts);
         } else if (isMissing(project.policy())) {
-            decide(project, fleet, policy.needsSurvey(prompts) ? survey(fleet.hosts(), prompts) : Survey.NONE, /* isNew= */ true, prompts);
+            decide(
+                    project,
+                    fleet,
+                    policy.needsSurvey(prompts) ? survey(fleet.hosts(), prompts) : Survey.NONE,
+                    /* isNew= */ true,
+                    prompts);
         }
         if (!isExtended || !isComplete) {
-        writeSettings(project, fleet, Map.of(SettingKey.KNOWN_HOSTS, project.relative(project.knownHosts())), prompts);
+            writeSettings(
+                    project, fleet, Map.of(SettingKey.KNOWN_HOSTS, project.relative(project.knownHosts())), prompts);
         } else {
             writePersonal(project);
             offerTrust(project, /* isOwn= */ false, prompts);
-            println("The baseline is unchanged. After the fix, review the differences of all clusters, and approve them:");
-            println("  %1$s scan --since approved\n  %1$s approve last --why %2$s".formatted(RunOptions.program(), Shell.quote("added " + String.join(", ", added))));
+            println(
+                    "The baseline is unchanged. After the fix, review the differences of all clusters, and approve them:");
+            println("  %1$s scan --since approved\n  %1$s approve last --why %2$s"
+                    .formatted(RunOptions.program(), Shell.quote("added " + String.join(", ", added))));
         }
         int code = finish(project, fleet, !approved && !(isExtended && isComplete));
         return code == ExitCode.OK && found == ExitCode.INCOMPLETE ? found : code;
@@ -280,7 +297,9 @@ final class InitCommand implements Callable<Integer> {
     private int adopt(Project project, Prompts prompts) throws IOException, InterruptedException {
         inventory.confirmSources(project, prompts);
         if (project.hasForeignSettings()) {
-            throw new UsageError("init did not create %s, so it cannot store the inventory and the limit there; rename that file, then run init again".formatted(project.settings()));
+            throw new UsageError(
+                    "init did not create %s, so it cannot store the inventory and the limit there; rename that file, then run init again"
+                            .formatted(project.settings()));
         }
         project.create();
         new OutputFile("--directory", project.policy()).check(force || project.hasOwnPolicy());
@@ -294,13 +313,23 @@ final class InitCommand implements Callable<Integer> {
         Survey survey = survey(selected, prompts);
         if (survey.isEmpty()) {
             survey.errors().forEach(error -> terminal.err().println(Clean.line(error, 1000)));
-            terminal.err().println("holdfast: no Proxmox VE node could be read; correct the selection or the login, then run init again");
+            terminal.err()
+                    .println(
+                            "holdfast: no Proxmox VE node could be read; correct the selection or the login, then run init again");
             return ExitCode.INCOMPLETE;
         }
-        Fleet fleet = fleet(project, inventory.sources, selected.stream().filter(host -> !survey.others().contains(host.name())).toList());
+        Fleet fleet = fleet(
+                project,
+                inventory.sources,
+                selected.stream()
+                        .filter(host -> !survey.others().contains(host.name()))
+                        .toList());
         String limit = inventory.limitFor(loaded, fleet.hosts());
         println("The project is limited to: " + Clean.line(limit));
-        survey.partialClusters().forEach(name -> println("warning: that omits members of the cluster %s, and a cluster-wide fix needs all of them; add them to the inventory and the limit".formatted(name)));
+        survey.partialClusters()
+                .forEach(name -> println(
+                        "warning: that omits members of the cluster %s, and a cluster-wide fix needs all of them; add them to the inventory and the limit"
+                                .formatted(name)));
         if (isMissing(project.policy())) {
             decide(project, fleet, survey, /* isNew= */ true, prompts);
         }
@@ -309,22 +338,35 @@ final class InitCommand implements Callable<Integer> {
     }
 
     /** Offers the decisions that are still open in a project, and completes its first baseline. */
-    private int repeat(Project project, List<String> sources, Prompts prompts) throws IOException, InterruptedException {
+    private int repeat(Project project, List<String> sources, Prompts prompts)
+            throws IOException, InterruptedException {
         if (!inventory.sources.isEmpty() && !isSame(inventory.sources, sources)) {
-            throw new UsageError("%s already uses the inventory %s; omit -i, or use --force to write the policy and the settings again".formatted(project.settings(), String.join(", ", sources)));
+            throw new UsageError(
+                    "%s already uses the inventory %s; omit -i, or use --force to write the policy and the settings again"
+                            .formatted(project.settings(), String.join(", ", sources)));
         }
         boolean approved = baseline().exists(sources);
         if (!prompts.enabled() && trust == null && (approved || inventory.sources.isEmpty())) {
-            throw new UsageError("%s already exists; to decide what it leaves open, run init in a terminal without --yes".formatted(stored(SettingKey.POLICY).getFirst()));
+            throw new UsageError(
+                    "%s already exists; to decide what it leaves open, run init in a terminal without --yes"
+                            .formatted(stored(SettingKey.POLICY).getFirst()));
         }
         offerTrust(project, /* isOwn= */ false, prompts);
         isTrusted = !inventory.sources.isEmpty() || Trust.covers(project.settings());
         Inventory loaded = load(project, sources);
-        Fleet fleet = fleet(project, sources, loaded.select(stored(SettingKey.LIMIT).stream().findFirst().orElse("all")));
+        Fleet fleet = fleet(
+                project,
+                sources,
+                loaded.select(stored(SettingKey.LIMIT).stream().findFirst().orElse("all")));
         if (prompts.enabled()) {
-            List<Host> hosts = inventory.limit == null ? fleet.hosts() : loaded.select(inventory.limit).stream().filter(fleet.hosts()::contains).toList();
+            List<Host> hosts = inventory.limit == null
+                    ? fleet.hosts()
+                    : loaded.select(inventory.limit).stream()
+                            .filter(fleet.hosts()::contains)
+                            .toList();
             if (hosts.isEmpty()) {
-                throw new UsageError("--limit selects no host of this project; to add hosts, edit the limit in " + project.settings());
+                throw new UsageError("--limit selects no host of this project; to add hosts, edit the limit in "
+                        + project.settings());
             }
             if (fleet.isAdopted() && confirmsHostKeys()) {
                 ssh.confirmHostKeys();
@@ -336,7 +378,10 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private List<String> stored(SettingKey key) {
-        return stored.get(key).filter(setting -> setting.level() == Setting.Level.PROJECT).map(Setting::values).orElse(List.of());
+        return stored.get(key)
+                .filter(setting -> setting.level() == Setting.Level.PROJECT)
+                .map(Setting::values)
+                .orElse(List.of());
     }
 
     /** Returns the policy files that exist and are kept. */
@@ -352,7 +397,11 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private Fleet fleet(Project project, List<String> sources, List<Host> hosts) {
-        return new Fleet(sources, policies(project).isEmpty() ? List.of(project.policy()) : policies(project), hosts, !isOwn(project, sources));
+        return new Fleet(
+                sources,
+                policies(project).isEmpty() ? List.of(project.policy()) : policies(project),
+                hosts,
+                !isOwn(project, sources));
     }
 
     private static boolean isOwn(Project project, List<String> sources) {
@@ -360,7 +409,9 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private Optional<String> userOf(String member) {
-        return DiscoverCommand.userOf(member).or(() -> Optional.ofNullable(ssh.user)).filter(user -> !user.equals("root"));
+        return DiscoverCommand.userOf(member)
+                .or(() -> Optional.ofNullable(ssh.user))
+                .filter(user -> !user.equals("root"));
     }
 
     private Baseline baseline() {
@@ -383,23 +434,37 @@ final class InitCommand implements Callable<Integer> {
             survey.errors().forEach(error -> println(Clean.line(error, 1000)));
             return;
         }
-        PolicyOptions.Chosen chosen = policy.policy(fleet, survey, file.map(EditedFile::text), isNew, prompts, LocalDate.ofInstant(environment.now(), ZoneOffset.UTC));
+        PolicyOptions.Chosen chosen = policy.policy(
+                fleet,
+                survey,
+                file.map(EditedFile::text),
+                isNew,
+                prompts,
+                LocalDate.ofInstant(environment.now(), ZoneOffset.UTC));
         if (file.isEmpty()) {
             write(project.policy(), chosen.text());
         } else if (file.get().text().equals(chosen.text())) {
             println("added nothing to " + project.relative(file.get().path()));
         } else if (!file.get().equals(EditedFile.read(file.get().path()))) {
-            throw new UsageError("%s was modified during the prompts, and is left unchanged; run init again".formatted(file.get().path()));
+            throw new UsageError("%s was modified during the prompts, and is left unchanged; run init again"
+                    .formatted(file.get().path()));
         } else {
             file.get().write(chosen.text());
             println("updated " + project.relative(file.get().path()));
         }
         // In an Ansible inventory, this setting would replace remote_user before the account exists.
-        chosen.administrator().filter(name -> !fleet.isAdopted() && (file.isEmpty() || stored(SettingKey.USER).isEmpty()))
+        chosen.administrator()
+                .filter(name -> !fleet.isAdopted()
+                        && (file.isEmpty() || stored(SettingKey.USER).isEmpty()))
                 .ifPresent(name -> personal.put(SettingKey.USER, name));
         for (List<String> waive : chosen.waivers()) {
-            if (run(environment, Stream.concat(waive.stream(), options(fleet).stream()).toList()) != ExitCode.OK) {
-                println("warning: the tokens are not waived, so holdfast fix sets their expiry date; resolve the error, then run init again");
+            if (run(
+                            environment,
+                            Stream.concat(waive.stream(), options(fleet).stream())
+                                    .toList())
+                    != ExitCode.OK) {
+                println(
+                        "warning: the tokens are not waived, so holdfast fix sets their expiry date; resolve the error, then run init again");
                 isIncomplete = true;
             }
         }
@@ -420,20 +485,32 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private void offerTrust(Project project, boolean isOwn, Prompts prompts) throws IOException {
-        if (!Trust.covers(project.settings()) && (trust != null ? trust : prompts.confirm(Trust.question(project.settings()), isOwn))) {
+        if (!Trust.covers(project.settings())
+                && (trust != null ? trust : prompts.confirm(Trust.question(project.settings()), isOwn))) {
             println(Trust.add(project.settings()));
         }
     }
 
     private int finish(Project project, Fleet fleet, boolean needsBaseline) {
         println("");
-        if (needsBaseline && fleet.isAdopted() && !Settings.limitOf(fleet.sources()).map(Setting::value).equals(Settings.in(project.directory()).get(SettingKey.LIMIT).map(Setting::value))) {
+        if (needsBaseline
+                && fleet.isAdopted()
+                && !Settings.limitOf(fleet.sources())
+                        .map(Setting::value)
+                        .equals(Settings.in(project.directory())
+                                .get(SettingKey.LIMIT)
+                                .map(Setting::value))) {
             println("next: record the baseline in the project's directory, where its limit applies:");
-            println("  cd %s && %s init --trust".formatted(Shell.word(project.directory().toString()), RunOptions.program()));
+            println("  cd %s && %s init --trust"
+                    .formatted(Shell.word(project.directory().toString()), RunOptions.program()));
             return ExitCode.INCOMPLETE;
         }
-        int scanned = needsBaseline ? new FirstScan(baseline(), words -> run(environment, words), terminal.out()).run(fleet, options(fleet), why) : ExitCode.OK;
-        if (scanned != ExitCode.OK && !(scanned == ExitCode.INCOMPLETE && baseline().exists(fleet.sources()))) {
+        int scanned = needsBaseline
+                ? new FirstScan(baseline(), words -> run(environment, words), terminal.out())
+                        .run(fleet, options(fleet), why)
+                : ExitCode.OK;
+        if (scanned != ExitCode.OK
+                && !(scanned == ExitCode.INCOMPLETE && baseline().exists(fleet.sources()))) {
             return scanned;
         }
         if (terminal.canPrompt() && fleet.dependsOnRoot()) {
@@ -464,7 +541,8 @@ final class InitCommand implements Callable<Integer> {
         }
     }
 
-    private void writeSettings(Project project, Fleet fleet, Map<SettingKey, String> more, Prompts prompts) throws IOException, InterruptedException {
+    private void writeSettings(Project project, Fleet fleet, Map<SettingKey, String> more, Prompts prompts)
+            throws IOException, InterruptedException {
         // Settings that were already there may come from another person.
         boolean isOwn = !project.hasForeignSettings() && (force || !Files.exists(project.settings()));
         if (project.hasForeignSettings()) {
@@ -489,7 +567,9 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private void writePersonal(Project project) throws IOException {
-        Optional.ofNullable(ssh.user).filter(user -> !stored(SettingKey.USER).contains(user)).ifPresent(user -> personal.put(SettingKey.USER, user));
+        Optional.ofNullable(ssh.user)
+                .filter(user -> !stored(SettingKey.USER).contains(user))
+                .ifPresent(user -> personal.put(SettingKey.USER, user));
         if (!personal.isEmpty()) {
             PersonalFile file = PersonalFile.of(project.settings());
             file.set(personal);
@@ -537,12 +617,18 @@ final class InitCommand implements Callable<Integer> {
     /** Only the first login prompts for a host key. The keys of the other members must match the cluster's. */
     private ClusterDiscovery discovery(Project project) {
         Environment prompting = environment.with(new LoginPrompts(logins.secrets(), confirmsHostKeys()));
-        return new ClusterDiscovery(project, knownHosts, Stream.concat(addresses.arguments().stream(), connectionOptions().stream()).toList(), terminal,
+        return new ClusterDiscovery(
+                project,
+                knownHosts,
+                Stream.concat(addresses.arguments().stream(), connectionOptions().stream())
+                        .toList(),
+                terminal,
                 (screen, words) -> run(prompting.with(screen), words));
     }
 
     private boolean confirmsHostKeys() {
-        return !spec.commandLine().getParseResult().hasMatchedOption("--host-keys") && Prompts.of(terminal, yes).enabled();
+        return !spec.commandLine().getParseResult().hasMatchedOption("--host-keys")
+                && Prompts.of(terminal, yes).enabled();
     }
 
     private void next(Project project, Fleet fleet) {
@@ -564,11 +650,17 @@ final class InitCommand implements Callable<Integer> {
             println("  cd " + Shell.word(project.directory().toString()));
         }
         if (!trusted && fleet.isAdopted()) {
-            println("  %s config --trust    # until then, ansible.cfg and the vault are ignored".formatted(RunOptions.program()));
+            println("  %s config --trust    # until then, ansible.cfg and the vault are ignored"
+                    .formatted(RunOptions.program()));
         }
         println("  %s %s"
                 .formatted(RunOptions.program(), fix.stream().map(Shell::word).collect(Collectors.joining(" "))));
-        println("  %s schedule install%s".formatted(RunOptions.program(), unstored.isEmpty() ? "" : unstored.stream().map(Shell::word).collect(Collectors.joining(" ", " -- ", ""))));
+        println("  %s schedule install%s"
+                .formatted(
+                        RunOptions.program(),
+                        unstored.isEmpty()
+                                ? ""
+                                : unstored.stream().map(Shell::word).collect(Collectors.joining(" ", " -- ", ""))));
     }
 
     private static String absolute(Path file) {

@@ -1,6 +1,5 @@
 package holdfast.cli;
 
-import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.problem.Problems;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,17 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class InitTest extends OwnState {
 
-    private static final String[] DECLINED = {"--no-approve-access", "--admin-network", "192.0.2.0/24", "--admin-user", "none", "--backup-to", "none", "--update-channel", "none"};
+    private static final String[] DECLINED = {
+        "--no-approve-access",
+        "--admin-network",
+        "192.0.2.0/24",
+        "--admin-user",
+        "none",
+        "--backup-to",
+        "none",
+        "--update-channel",
+        "none"
+    };
 
     private Invocation init(SimulatedCluster cluster, String... more) {
         return program().run(words(cluster, more));
@@ -79,11 +89,17 @@ class InitTest extends OwnState {
             assertThat(since.out()).contains("since the approved run").contains(": no changes");
             assertThat(since.code()).isZero();
             String[] repeated = words(cluster, DECLINED);
-            assertThat(program().answering(Collections.nCopies(9, "n"), repeated).out())
-                    .contains("next: ").doesNotContain("no administrator account", "approved run");
+            assertThat(program()
+                            .answering(Collections.nCopies(9, "n"), repeated)
+                            .out())
+                    .contains("next: ")
+                    .doesNotContain("no administrator account", "approved run");
             Files.writeString(policy, "profile: baseline\n");
             Files.writeString(inventory, "# \n# Written by holdfast 1\nall: {hosts: {pve1: {ansible_user: root}}}\n");
-            assertThat(program().answering(Collections.nCopies(9, "n"), repeated).out()).contains("init --admin-user");
+            assertThat(program()
+                            .answering(Collections.nCopies(9, "n"), repeated)
+                            .out())
+                    .contains("init --admin-user");
             Invocation again = init(cluster, "--yes");
             assertThat(again.code()).isEqualTo(2);
             assertThat(again.err()).contains("already exists");
@@ -96,7 +112,8 @@ class InitTest extends OwnState {
             String[] words = words(cluster, "--admin-network", "192.0.2.0/24", "-u", "root");
             Path file = directory.resolve("fleet/policy.yml");
             Invocation ended = program()
-                    .answering(List.of("perhaps", "", "root", "anna", "nas", "/mnt/pve/nas/holdfast", "none", "n"), words);
+                    .answering(
+                            List.of("perhaps", "", "root", "anna", "nas", "/mnt/pve/nas/holdfast", "none", "n"), words);
             assertThat(ended.code()).as(ended.out() + ended.err()).isEqualTo(2);
             assertThat(ended.out()).contains("SSH key        SHA256:", "your key");
             assertThat(ended.err())
@@ -151,11 +168,25 @@ class InitTest extends OwnState {
             OrdinaryUser.give(cluster.directory());
             String hosts = "[proxmox]\npve1\n[guests]\nweb ansible_host=127.0.0.1 ansible_port=1\n";
             Files.writeString(directory.resolve("hosts.ini"), hosts);
-            Files.writeString(directory.resolve("ansible.cfg"), "[defaults]\ninventory = hosts.ini\nremote_user = root\n");
+            Files.writeString(
+                    directory.resolve("ansible.cfg"), "[defaults]\ninventory = hosts.ini\nremote_user = root\n");
             assertThat(Launched.in(directory, "", "init").output()).contains("-i hosts.ini -l proxmox");
 
-            Launched made = Launched.in(directory, "", "init", "-i", "hosts.ini", "-l", "pve*", "-F", cluster.sshConfig().toString(),
-                    "--admin-user", "anna", "--root-login-from", "192.0.2.7", "--trust");
+            Launched made = Launched.in(
+                    directory,
+                    "",
+                    "init",
+                    "-i",
+                    "hosts.ini",
+                    "-l",
+                    "pve*",
+                    "-F",
+                    cluster.sshConfig().toString(),
+                    "--admin-user",
+                    "anna",
+                    "--root-login-from",
+                    "192.0.2.7",
+                    "--trust");
 
             // The guest is unreachable, so a scan that included it would not be approved.
             assertThat(made.code()).as(made.output()).isZero();
@@ -169,12 +200,14 @@ class InitTest extends OwnState {
 
     @Test
     void inventoryScriptRunsOnlyAfterConfirmation() throws IOException {
-        Path script = Files.writeString(directory.resolve("hosts.sh"), "#!/bin/sh\ntouch \"$0.ran\"\necho '{\"proxmox\": [\"pve1\"]}'\n");
+        Path script = Files.writeString(
+                directory.resolve("hosts.sh"), "#!/bin/sh\ntouch \"$0.ran\"\necho '{\"proxmox\": [\"pve1\"]}'\n");
         assertThat(script.toFile().setExecutable(true)).isTrue();
         String[] words = {"init", "-i", script.toString(), "-d", directory.toString()};
         assertThat(program().answering(List.of(""), words).code()).isEqualTo(2);
         assertThat(directory.resolve("hosts.sh.ran")).doesNotExist();
-        assertThat(program().answering(List.of("y", "nosuch", "", "n"), words).err()).contains("nosuch", "no host was contacted");
+        assertThat(program().answering(List.of("y", "nosuch", "", "n"), words).err())
+                .contains("nosuch", "no host was contacted");
         assertThat(directory.resolve("hosts.sh.ran")).exists();
     }
 

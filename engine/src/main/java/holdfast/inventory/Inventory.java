@@ -168,7 +168,9 @@ public final class Inventory {
                 .forEach(name -> draft.notices.add(name + " is used as both a host name and a group name"));
         policies.overridden().stream()
                 .filter(name -> !hosts.containsKey(name) && !groups.containsKey(name))
-                .forEach(name -> draft.notices.add("the policy has overrides for '%s', which is neither a group nor a host of the inventory; correct or remove that name".formatted(Clean.line(name, 80))));
+                .forEach(name -> draft.notices.add(
+                        "the policy has overrides for '%s', which is neither a group nor a host of the inventory; correct or remove that name"
+                                .formatted(Clean.line(name, 80))));
         conflicts.forEach((names, host) -> draft.notices.add(
                 "%s have different values (first seen for host %s): holdfast uses the former and Ansible the latter; remove one of them"
                         .formatted(names, host)));

@@ -1,9 +1,10 @@
 package holdfast.checks.access;
 
-import java.util.List;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import java.util.List;
+
 /**
  * The API accounts that {@code init} prompts for.
  *
@@ -20,14 +21,22 @@ public record ApiAccounts(List<Administrator> administrators, List<String> longL
     public record Administrator(String id, String name, String roles) {}
 
     public static Probe<Reading<ApiAccounts>> probe(Policy policy) {
-        return Probe.both(Access.FILES, new Probe.Login(), (facts, login) -> Access.of(facts).map(access -> of(access, policy)));
+        return Probe.both(
+                Access.FILES,
+                new Probe.Login(),
+                (facts, login) -> Access.of(facts).map(access -> of(access, policy)));
     }
 
     private static ApiAccounts of(Access access, Policy policy) {
         return new ApiAccounts(
                 Administrators.violations(access, policy).entrySet().stream()
-                        .map(one -> new Administrator(one.getKey().toString(), one.getValue().name(), one.getValue().evidence()))
+                        .map(one -> new Administrator(
+                                one.getKey().toString(),
+                                one.getValue().name(),
+                                one.getValue().evidence()))
                         .toList(),
-                TokenExpiry.longLived(access, policy.access().tokenMaxDays()).stream().map(token -> token.id()).toList());
+                TokenExpiry.longLived(access, policy.access().tokenMaxDays()).stream()
+                        .map(token -> token.id())
+                        .toList());
     }
 }

@@ -41,8 +41,13 @@ public final class RecentLogins {
     private static final String ACCEPTED = Perl.command(SCRIPT, "accepted", "35", "10");
 
     /** The logins as root, which {@code init} offers to keep. */
-    public static final Probe<List<Login>> OF_ROOT = Probe.command("sshd.accepted-logins", ACCEPTED, Duration.ofSeconds(20),
-            output -> logins(Sections.parse(output.stdout()).finished()).stream().filter(login -> login.user().equals("root")).toList());
+    public static final Probe<List<Login>> OF_ROOT = Probe.command(
+            "sshd.accepted-logins",
+            ACCEPTED,
+            Duration.ofSeconds(20),
+            output -> logins(Sections.parse(output.stdout()).finished()).stream()
+                    .filter(login -> login.user().equals("root"))
+                    .toList());
 
     private static final String ROW = "\\S{1,64}\t[0-9a-f.:]+\t\\S{1,64}\t\\d{1,11}";
 
@@ -140,10 +145,13 @@ public final class RecentLogins {
     }
 
     private static List<Login> logins(Sections sections) {
-        return sections.text("logins").orElse("").lines()
+        return sections.text("logins")
+                .orElse("")
+                .lines()
                 .filter(line -> line.matches(ROW))
                 .map(line -> line.split("\t"))
-                .flatMap(row -> Cidr.parse(row[1]).map(source -> new Login(row[0], source, row[2], day(row[3]))).stream())
+                .flatMap(row ->
+                        Cidr.parse(row[1]).map(source -> new Login(row[0], source, row[2], day(row[3]))).stream())
                 .toList();
     }
 

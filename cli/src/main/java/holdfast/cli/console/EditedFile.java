@@ -41,8 +41,7 @@ public record EditedFile(Path path, String text, Charset charset, String mark, S
 
     public void write(String content) {
         if (!Files.isWritable(path)) {
-            throw new UsageError(
-                    "%s is not writable; change its permissions, or edit it manually".formatted(path));
+            throw new UsageError("%s is not writable; change its permissions, or edit it manually".formatted(path));
         }
         new OutputFile("file", path).check(true).edit((mark + content.replace("\n", newline)).getBytes(charset));
     }

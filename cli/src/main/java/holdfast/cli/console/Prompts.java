@@ -57,7 +57,8 @@ public record Prompts(Terminal terminal, boolean enabled) {
     }
 
     private boolean confirm(String prompt, String proposed) {
-        return enabled && repeat(prompt, answer -> switch (answer.isEmpty() ? proposed : answer.toLowerCase(Locale.ROOT)) {
+        return enabled
+                && repeat(prompt, answer -> switch (answer.isEmpty() ? proposed : answer.toLowerCase(Locale.ROOT)) {
                     case "y", "yes" -> true;
                     case "n", "no" -> false;
                     default -> throw new UsageError("type 'yes' or 'no'");

@@ -1,19 +1,20 @@
 package holdfast.cli.init;
 
-import holdfast.operation.access.AccessHistory;
-import holdfast.model.policy.Admin;
 import holdfast.base.text.Clean;
-import java.util.stream.Collectors;
-import java.util.function.Function;
+import holdfast.base.text.PublicKeyLine;
+import holdfast.checks.sshd.RootAccess;
+import holdfast.cli.console.Prompts;
+import holdfast.model.policy.Admin;
+import holdfast.model.policy.Policy;
+import holdfast.operation.access.AccessHistory;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import holdfast.model.policy.Policy;
-import holdfast.cli.console.Prompts;
-import holdfast.base.text.PublicKeyLine;
-import holdfast.checks.sshd.RootAccess;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
 /**
  * Decides which of the SSH keys and accounts with root access the policy approves.
  *
@@ -30,14 +31,26 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
     /** Prompts for each cluster, and restores {@code host.admins}. */
     List<Approved> decide() {
         List<Approved> all = found.clusters().stream().map(this::decide).toList();
-        all.stream().collect(Collectors.groupingBy(Approved::restored, LinkedHashMap::new, Collectors.mapping(Approved::cluster, Collectors.toList())))
+        all.stream()
+                .collect(Collectors.groupingBy(
+                        Approved::restored,
+                        LinkedHashMap::new,
+                        Collectors.mapping(Approved::cluster, Collectors.toList())))
                 .forEach((admins, clusters) -> addAdmins(draft, Survey.joined(clusters), admins));
         return all;
     }
 
     static void addAdmins(PolicyDraft draft, Survey part, List<Admin> admins) {
-        draft.add(part, ADMINS, admins.stream()
-                .map(admin -> Map.of("name", admin.name(), "keys", admin.keys().stream().map(PublicKeyLine::text).toList())).toList());
+        draft.add(
+                part,
+                ADMINS,
+                admins.stream()
+                        .map(admin -> Map.of(
+                                "name",
+                                admin.name(),
+                                "keys",
+                                admin.keys().stream().map(PublicKeyLine::text).toList()))
+                        .toList());
     }
 
     /** Records an approval, once the administrator accounts are known. */
@@ -46,7 +59,8 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
         for (RootAccess.Key key : approved.keys()) {
             // A second entry would keep the key approved after its removal from host.admins.
             boolean isPersonal = draft.has(approved.cluster(), policy -> isAdminKey(policy, key));
-            entries.putIfAbsent(isPersonal ? ADMINS : key.fingerprint(), isPersonal ? "the administrators' keys" : key.comment());
+            entries.putIfAbsent(
+                    isPersonal ? ADMINS : key.fingerprint(), isPersonal ? "the administrators' keys" : key.comment());
         }
         draft.approve(approved.cluster(), "sshd.authorized_keys", List.copyOf(entries.keySet()), entries);
         draft.approve(approved.cluster(), "host.root_users", approved.users(), Map.of());
@@ -57,48 +71,65 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
     }
 
     private static boolean isAdminKey(Policy policy, RootAccess.Key key) {
-        return policy.host().allAdminKeys().stream().anyMatch(own -> own.fingerprint().equals(key.fingerprint()));
+        return policy.host().allAdminKeys().stream()
+                .anyMatch(own -> own.fingerprint().equals(key.fingerprint()));
     }
 
     private Approved decide(Survey cluster) {
         if (!cluster.errors().isEmpty()) {
-            println("No keys or users of %s are proposed because some nodes could not be read.".formatted(cluster.name()));
+            println("No keys or users of %s are proposed because some nodes could not be read."
+                    .formatted(cluster.name()));
         }
         List<RootAccess.Key> keys = cluster.keys().stream()
                 .filter(key -> isNew || !draft.has(cluster, policy -> approves(policy, key)))
                 .filter(key -> isOffered(describe(key), setup -> setup.ended(key)))
                 .toList();
         List<String> users = cluster.users().stream()
-                .filter(user -> isNew || !draft.has(cluster, policy -> policy.host().rootUsers().contains(user) || policy.loginUsers().contains(user)))
+                .filter(user -> isNew
+                        || !draft.has(
+                                cluster,
+                                policy -> policy.host().rootUsers().contains(user)
+                                        || policy.loginUsers().contains(user)))
                 .filter(user -> isOffered(user, setup -> setup.history().offboarded(user)))
                 .toList();
         Approved none = new Approved(cluster, List.of(), List.of(), List.of());
         if (keys.isEmpty() && users.isEmpty()) {
             return none;
         }
-        List<Admin> managed = cluster.nodes().stream().flatMap(node -> node.earlier().accounts().stream()).toList();
+        List<Admin> managed = cluster.nodes().stream()
+                .flatMap(node -> node.earlier().accounts().stream())
+                .toList();
         println("");
-        println("Keys and accounts with root access to %s (%s):".formatted(cluster.name(), isNew ? "not counting the members' own keys" : "not yet approved"));
+        println("Keys and accounts with root access to %s (%s):"
+                .formatted(cluster.name(), isNew ? "not counting the members' own keys" : "not yet approved"));
         keys.forEach(key -> println("  SSH key        " + describe(key)));
         users.forEach(user -> println("  sudo user      " + user));
         if (prompts.enabled() && option.orElse(true) && (!isNew || !managed.isEmpty())) {
             return singly(cluster, keys, users, managed);
         }
         if (!managed.isEmpty() && !prompts.enabled()) {
-            println("holdfast has set up accounts here before. To restore host.admins, run init in a terminal with --force.");
+            println(
+                    "holdfast has set up accounts here before. To restore host.admins, run init in a terminal with --force.");
         }
-        return option.orElseGet(() -> prompts.confirm("Approve this access in the policy?", true)) ? new Approved(cluster, keys, users, List.of()) : none;
+        return option.orElseGet(() -> prompts.confirm("Approve this access in the policy?", true))
+                ? new Approved(cluster, keys, users, List.of())
+                : none;
     }
 
     /** After a loss of the project, any of the keys may have been lost with it. */
     private Approved singly(Survey cluster, List<RootAccess.Key> keys, List<String> users, List<Admin> managed) {
         List<String> names = managed.stream().map(Admin::name).distinct().toList();
         // In a project with administrators, a missing one has been removed on purpose.
-        List<String> lost = names.stream().filter(users::contains)
-                .filter(name -> !draft.has(cluster, policy -> policy.host().accounts().stream().anyMatch(admin -> !isNew || admin.name().equals(name))))
+        List<String> lost = names.stream()
+                .filter(users::contains)
+                .filter(name -> !draft.has(
+                        cluster,
+                        policy -> policy.host().accounts().stream()
+                                .anyMatch(admin -> !isNew || admin.name().equals(name))))
                 .toList();
         if (!lost.isEmpty()) {
-            println("holdfast has set up the accounts %s. They return to host.admins with the keys that you approve.".formatted(String.join(", ", lost)));
+            println("holdfast has set up the accounts %s. They return to host.admins with the keys that you approve."
+                    .formatted(String.join(", ", lost)));
         } else if (keys.stream().anyMatch(key -> names.contains(key.user()))) {
             println("To approve a key of an administrator account, add it to host.admins.");
         }
@@ -106,19 +137,31 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
         Map<String, Boolean> answers = new HashMap<>();
         List<RootAccess.Key> kept = keys.stream()
                 .filter(key -> lost.contains(key.user()) || !names.contains(key.user()))
-                .filter(key -> answers.computeIfAbsent(key.fingerprint(), first -> confirm("Approve the key %s?".formatted(describe(key)), found.isLoginKey(key))))
+                .filter(key -> answers.computeIfAbsent(
+                        key.fingerprint(),
+                        first -> confirm("Approve the key %s?".formatted(describe(key)), found.isLoginKey(key))))
                 .toList();
         List<Admin> restored = lost.stream()
-                .map(name -> new Admin(name, kept.stream().filter(key -> key.user().equals(name))
-                        .map(RootAccess.Key::fingerprint).distinct()
-                        .flatMap(fingerprint -> managed.stream().filter(admin -> admin.name().equals(name))
-                                .flatMap(admin -> admin.keys().stream()).filter(key -> key.fingerprint().equals(fingerprint)).limit(1))
-                        .toList()))
+                .map(name -> new Admin(
+                        name,
+                        kept.stream()
+                                .filter(key -> key.user().equals(name))
+                                .map(RootAccess.Key::fingerprint)
+                                .distinct()
+                                .flatMap(fingerprint -> managed.stream()
+                                        .filter(admin -> admin.name().equals(name))
+                                        .flatMap(admin -> admin.keys().stream())
+                                        .filter(key -> key.fingerprint().equals(fingerprint))
+                                        .limit(1))
+                                .toList()))
                 .filter(admin -> !admin.keys().isEmpty())
                 .toList();
         List<String> others = users.stream()
                 .filter(user -> !names.contains(user))
-                .filter(user -> confirm("Approve the sudo user %s?".formatted(user), cluster.nodes().stream().anyMatch(node -> node.login().user().equals(user))))
+                .filter(user -> confirm(
+                        "Approve the sudo user %s?".formatted(user),
+                        cluster.nodes().stream()
+                                .anyMatch(node -> node.login().user().equals(user))))
                 .toList();
         return new Approved(cluster, kept, others, restored);
     }
@@ -129,14 +172,23 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
 
     /** The records of all nodes count, because one that was down has none of its own. */
     private boolean isOffered(String what, Function<EarlierSetup, Optional<AccessHistory.Run>> ended) {
-        Optional<AccessHistory.Run> run = found.nodes().stream().flatMap(node -> ended.apply(node.earlier()).stream()).findFirst();
+        Optional<AccessHistory.Run> run = found.nodes().stream()
+                .flatMap(node -> ended.apply(node.earlier()).stream())
+                .findFirst();
         run.ifPresent(one -> println("%s is not proposed: %s ended that access.".formatted(what, one.describe())));
         return run.isEmpty();
     }
 
     private String describe(RootAccess.Key key) {
-        return Clean.line("%s %s (%s%s%s)".formatted(key.fingerprint(), Clean.line(key.comment(), 60), key.user(),
-                found.isLoginKey(key) ? ", your key" : "", key.isWeak() ? ", weak: replace it" : ""), 200);
+        return Clean.line(
+                "%s %s (%s%s%s)"
+                        .formatted(
+                                key.fingerprint(),
+                                Clean.line(key.comment(), 60),
+                                key.user(),
+                                found.isLoginKey(key) ? ", your key" : "",
+                                key.isWeak() ? ", weak: replace it" : ""),
+                200);
     }
 
     private void println(String line) {

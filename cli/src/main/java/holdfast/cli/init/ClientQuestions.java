@@ -1,25 +1,25 @@
 package holdfast.cli.init;
 
-import holdfast.checks.access.ApiAccounts;
 import holdfast.base.text.Clean;
-import java.util.Comparator;
 import holdfast.base.text.Glob;
-import java.util.HashSet;
-import holdfast.inventory.Host;
-import java.util.List;
-import java.time.LocalDate;
-import holdfast.model.policy.LoginExceptions;
-import java.util.Map;
-import java.util.Optional;
 import holdfast.base.text.Plural;
-import holdfast.model.policy.Policy;
-import holdfast.cli.console.Prompts;
-import holdfast.remote.probe.Reading;
+import holdfast.checks.access.ApiAccounts;
 import holdfast.checks.sshd.RecentLogins;
 import holdfast.checks.sshd.RootAccess;
+import holdfast.cli.console.Prompts;
+import holdfast.inventory.Host;
+import holdfast.model.policy.LoginExceptions;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.RootLogin;
+import holdfast.remote.probe.Reading;
+import java.time.LocalDate;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import holdfast.model.policy.RootLogin;
 
 /** Prompts for the root logins and API accounts of one cluster. No option approves them. */
 record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
@@ -34,7 +34,9 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
      * @param isOwnDecided whether the login from this machine had its own prompt
      */
     void rootLogins(boolean isOwnDecided) {
-        cluster.nodes().forEach(node -> reportUnknown(node, "recent logins", node.clients().logins()));
+        cluster.nodes()
+                .forEach(node ->
+                        reportUnknown(node, "recent logins", node.clients().logins()));
         Set<List<?>> seen = new HashSet<>();
         List<RecentLogins.Login> open = cluster.nodes().stream()
                 .flatMap(node -> node.clients().logins().orElse(List.of()).stream())
@@ -46,49 +48,86 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
                 .toList();
         if (!open.isEmpty()) {
             println("");
-            println("holdfast fix ends these recent SSH logins as root to %s. Keep one if a tool such as Ansible or a backup job needs it.".formatted(cluster.name()));
+            println(
+                    "holdfast fix ends these recent SSH logins as root to %s. Keep one if a tool such as Ansible or a backup job needs it."
+                            .formatted(cluster.name()));
         }
         for (RecentLogins.Login login : open.subList(0, Math.min(open.size(), MAX_LOGINS))) {
             List<String> from = List.of(login.source().shortest());
-            if (prompts.confirm("Keep root's login from %s%s (%s, last on %s)?".formatted(
-                    isOwn(login) ? "this machine at " : "", from.getFirst(),
-                    key(login).map(key -> "key " + Clean.line(key.comment().isBlank() ? key.fingerprint() : key.comment(), 60)).orElse("password"), login.last()), false)) {
-                draft.approve(cluster, login.byPassword() ? LoginExceptions.PASSWORD_KEY : LoginExceptions.ROOT_KEY,
-                        login.byPassword() ? List.of(Map.of("user", "root", "from", from)) : from, Map.of());
+            if (prompts.confirm(
+                    "Keep root's login from %s%s (%s, last on %s)?"
+                            .formatted(
+                                    isOwn(login) ? "this machine at " : "",
+                                    from.getFirst(),
+                                    key(login)
+                                            .map(key -> "key "
+                                                    + Clean.line(
+                                                            key.comment().isBlank() ? key.fingerprint() : key.comment(),
+                                                            60))
+                                            .orElse("password"),
+                                    login.last()),
+                    false)) {
+                draft.approve(
+                        cluster,
+                        login.byPassword() ? LoginExceptions.PASSWORD_KEY : LoginExceptions.ROOT_KEY,
+                        login.byPassword() ? List.of(Map.of("user", "root", "from", from)) : from,
+                        Map.of());
             }
         }
         if (open.size() > MAX_LOGINS) {
-            println("To show the %d older ones, run on a node: journalctl -g '^Accepted .* root'".formatted(open.size() - MAX_LOGINS));
+            println("To show the %d older ones, run on a node: journalctl -g '^Accepted .* root'"
+                    .formatted(open.size() - MAX_LOGINS));
         }
     }
 
     void apiAdministrators() {
         if (api().findAny().isEmpty()) {
-            reportUnknown(cluster.nodes().getFirst(), "API accounts", cluster.nodes().getFirst().clients().api());
+            reportUnknown(
+                    cluster.nodes().getFirst(),
+                    "API accounts",
+                    cluster.nodes().getFirst().clients().api());
         }
-        List<ApiAccounts.Administrator> open = api().flatMap(accounts -> accounts.administrators().stream()).distinct().toList();
+        List<ApiAccounts.Administrator> open = api().flatMap(accounts -> accounts.administrators().stream())
+                .distinct()
+                .toList();
         if (!open.isEmpty()) {
             println("");
             println("API accounts with administrator privileges on %s:".formatted(cluster.name()));
             open.forEach(account -> println("  " + account.roles()));
         }
-        draft.approve(cluster, "access.administrators", open.stream()
-                .filter(account -> prompts.confirm("Approve %s as an administrator?".formatted(Clean.line(account.name(), 300)), false))
-                .map(ApiAccounts.Administrator::id).toList(), Map.of());
+        draft.approve(
+                cluster,
+                "access.administrators",
+                open.stream()
+                        .filter(account -> prompts.confirm(
+                                "Approve %s as an administrator?".formatted(Clean.line(account.name(), 300)), false))
+                        .map(ApiAccounts.Administrator::id)
+                        .toList(),
+                Map.of());
     }
 
     /** Returns whether the tokens are to stay without an expiry date. */
     boolean waivesTokenExpiry(LocalDate today) {
-        List<String> tokens = api().flatMap(accounts -> accounts.longLivedTokens().stream()).distinct().toList();
+        List<String> tokens = api().flatMap(accounts -> accounts.longLivedTokens().stream())
+                .distinct()
+                .toList();
         List<String> hosts = cluster.hosts().stream().map(Host::name).toList();
-        if (tokens.isEmpty() || draft.has(cluster, policy -> policy.waivers().stream().anyMatch(waiver ->
-                Glob.matches(waiver.check(), TOKEN_EXPIRY) && waiver.namesCluster(cluster.name(), hosts) && !waiver.expires().isBefore(today)))) {
+        if (tokens.isEmpty()
+                || draft.has(
+                        cluster,
+                        policy -> policy.waivers().stream()
+                                .anyMatch(waiver -> Glob.matches(waiver.check(), TOKEN_EXPIRY)
+                                        && waiver.namesCluster(cluster.name(), hosts)
+                                        && !waiver.expires().isBefore(today)))) {
             return false;
         }
         println("");
-        println("holdfast fix gives these API tokens of %s an expiry date: %s".formatted(cluster.name(), Plural.list(tokens, 10)));
-        println("They stop working after %s unless you rotate them. With 'no', init waives that check for these tokens for one year."
-                .formatted(Plural.count(draft.of(cluster.hosts().getFirst()).access().tokenMaxDays(), "day")));
+        println("holdfast fix gives these API tokens of %s an expiry date: %s"
+                .formatted(cluster.name(), Plural.list(tokens, 10)));
+        println(
+                "They stop working after %s unless you rotate them. With 'no', init waives that check for these tokens for one year."
+                        .formatted(Plural.count(
+                                draft.of(cluster.hosts().getFirst()).access().tokenMaxDays(), "day")));
         return !prompts.confirm("Let these tokens expire?");
     }
 
@@ -100,23 +139,27 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
     private Optional<RootAccess.Key> key(RecentLogins.Login login) {
         return cluster.keys().stream()
                 .filter(key -> key.fingerprint().equals(login.key()))
-                .filter(key -> cluster.isLoginKey(key) || draft.has(cluster, policy -> AccessQuestions.approves(policy, key)))
+                .filter(key ->
+                        cluster.isLoginKey(key) || draft.has(cluster, policy -> AccessQuestions.approves(policy, key)))
                 .findFirst();
     }
 
     private boolean isOwn(RecentLogins.Login login) {
-        return cluster.clients().contains(login.source().shortest() + "/" + login.source().prefix());
+        return cluster.clients()
+                .contains(login.source().shortest() + "/" + login.source().prefix());
     }
 
     private static boolean keeps(Policy policy, RecentLogins.Login login) {
         RootLogin needed = login.byPassword() ? RootLogin.YES : RootLogin.PROHIBIT_PASSWORD;
         return policy.sshd().exceptions().rootLogin(login.source()).compareTo(needed) >= 0
-                || (policy.sshd().rootLogin().compareTo(needed) >= 0 && (!login.byPassword() || policy.sshd().passwordAuthentication()));
+                || (policy.sshd().rootLogin().compareTo(needed) >= 0
+                        && (!login.byPassword() || policy.sshd().passwordAuthentication()));
     }
 
     private void reportUnknown(Survey.Node node, String what, Reading<?> reading) {
         if (reading instanceof Reading.Unknown<?>(var why)) {
-            println("The %s of %s could not be read: %s".formatted(what, node.place().host().name(), why));
+            println("The %s of %s could not be read: %s"
+                    .formatted(what, node.place().host().name(), why));
         }
     }
 

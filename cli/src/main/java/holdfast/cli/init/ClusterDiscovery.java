@@ -1,19 +1,19 @@
 package holdfast.cli.init;
 
-import java.util.ArrayList;
-import java.io.ByteArrayOutputStream;
-import holdfast.cli.inventory.DiscoverCommand;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.inventory.DiscoverCommand;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.ToIntBiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes and extends a project's own inventory with {@code inventory discover}.
@@ -21,7 +21,12 @@ import java.util.function.ToIntBiFunction;
  * @param options the connection options of that command
  * @param command runs it with the given terminal, and returns its exit code
  */
-public record ClusterDiscovery(Project project, @Nullable Path knownHosts, List<String> options, Terminal terminal, ToIntBiFunction<Terminal, List<String>> command) {
+public record ClusterDiscovery(
+        Project project,
+        @Nullable Path knownHosts,
+        List<String> options,
+        Terminal terminal,
+        ToIntBiFunction<Terminal, List<String>> command) {
 
     /**
      * The result of a discovery.
@@ -49,12 +54,14 @@ public record ClusterDiscovery(Project project, @Nullable Path knownHosts, List<
     /** Adds the host keys of a cluster, and leaves the inventory as it is. */
     public Found read(String member) throws IOException {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
-        int found = command.applyAsInt(terminal.withOut(new PrintStream(output, true, StandardCharsets.UTF_8)), words(member));
+        int found = command.applyAsInt(
+                terminal.withOut(new PrintStream(output, true, StandardCharsets.UTF_8)), words(member));
         return new Found(found, output.toString(StandardCharsets.UTF_8));
     }
 
     private List<String> words(String member) throws IOException {
-        List<String> words = new ArrayList<>(List.of("inventory", "discover", member, "--known-hosts", keys().toString()));
+        List<String> words =
+                new ArrayList<>(List.of("inventory", "discover", member, "--known-hosts", keys().toString()));
         words.addAll(List.of("--project-keys", project.knownHosts().toString()));
         words.addAll(options);
         return words;

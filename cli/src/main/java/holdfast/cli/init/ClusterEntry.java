@@ -1,15 +1,16 @@
 package holdfast.cli.init;
 
-import java.util.ArrayList;
-import holdfast.inventory.discovery.Discovered;
-import holdfast.cli.console.EditedFile;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.Set;
-import holdfast.cli.console.UsageError;
 import holdfast.base.yaml.YamlEditor;
+import holdfast.cli.console.EditedFile;
+import holdfast.cli.console.UsageError;
+import holdfast.inventory.discovery.Discovered;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * A discovered cluster or standalone node, as it is added to the inventory that {@code init} wrote.
  *
@@ -44,9 +45,14 @@ record ClusterEntry(String name, String inventory) {
             }
             names.add(name);
             block.add(key.group(1) + Discovered.scalar(name) + ":");
-            user.filter(login -> isHost).ifPresent(login -> block.add(hostIndent + "  ansible_user: " + Discovered.scalar(login)));
+            user.filter(login -> isHost)
+                    .ifPresent(login -> block.add(hostIndent + "  ansible_user: " + Discovered.scalar(login)));
         }
-        return new ClusterEntry(names.getFirst(), YamlEditor.add(file.text(), List.of("all", section), String.join("\n", block))
-                .orElseThrow(() -> new UsageError("cannot edit %s safely; add the output of 'holdfast inventory discover HOST' to it, then run: holdfast init".formatted(file.path()))));
+        return new ClusterEntry(
+                names.getFirst(),
+                YamlEditor.add(file.text(), List.of("all", section), String.join("\n", block))
+                        .orElseThrow(() -> new UsageError(
+                                "cannot edit %s safely; add the output of 'holdfast inventory discover HOST' to it, then run: holdfast init"
+                                        .formatted(file.path()))));
     }
 }

@@ -1,20 +1,21 @@
 package holdfast.cli.init;
 
-import holdfast.operation.access.AccessHistory;
-import holdfast.model.policy.Admin;
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.List;
-import holdfast.checks.host.ManagedAccounts;
 import holdfast.base.text.Names;
-import holdfast.remote.node.NodeException;
-import java.util.Optional;
 import holdfast.base.text.PublicKeyLine;
-import holdfast.remote.probe.Reading;
-import holdfast.checks.sshd.RootAccess;
-import holdfast.remote.session.RootSession;
 import holdfast.base.text.Shell;
+import holdfast.checks.host.ManagedAccounts;
+import holdfast.checks.sshd.RootAccess;
+import holdfast.model.policy.Admin;
+import holdfast.operation.access.AccessHistory;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.session.RootSession;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+
 /**
  * What earlier fixes left on a node.
  *
@@ -37,14 +38,20 @@ record EarlierSetup(List<Admin> accounts, AccessHistory history) {
         for (String name : managed.stream()
                 .flatMap(known -> Stream.concat(known.created().stream(), known.withRule().stream()))
                 .filter(name -> Names.isLinuxUser(name) && !name.equals("root"))
-                .distinct().sorted().limit(MAX_ACCOUNTS).toList()) {
-            RootSession.ScriptResult keys = session.query(KEYS.formatted(Shell.quote(name)), Duration.ofSeconds(10), 1 << 20);
+                .distinct()
+                .sorted()
+                .limit(MAX_ACCOUNTS)
+                .toList()) {
+            RootSession.ScriptResult keys =
+                    session.query(KEYS.formatted(Shell.quote(name)), Duration.ofSeconds(10), 1 << 20);
             if (!keys.ok()) {
                 return Reading.unknown("the keys of %s could not be read", name);
             }
             accounts.add(new Admin(name, PublicKeyLine.in(keys.output())));
         }
-        return accounts.isEmpty() ? managed.map(known -> NONE) : AccessHistory.read(session).map(history -> new EarlierSetup(accounts, history));
+        return accounts.isEmpty()
+                ? managed.map(known -> NONE)
+                : AccessHistory.read(session).map(history -> new EarlierSetup(accounts, history));
     }
 
     /** Returns the run that ended this access. A key that an administrator has lost is not approved for root either. */
@@ -53,8 +60,11 @@ record EarlierSetup(List<Admin> accounts, AccessHistory history) {
                 .or(() -> history.removed(key.user(), key.fingerprint()))
                 .or(() -> accounts.stream()
                         .filter(admin -> key.user().equals("root"))
-                        .flatMap(admin -> history.removed(admin.name(), key.fingerprint())
-                                .or(() -> history.offboarded(admin.name()).filter(run -> admin.fingerprints().contains(key.fingerprint()))).stream())
+                        .flatMap(admin -> history
+                                .removed(admin.name(), key.fingerprint())
+                                .or(() -> history.offboarded(admin.name())
+                                        .filter(run -> admin.fingerprints().contains(key.fingerprint())))
+                                .stream())
                         .findFirst());
     }
 }

@@ -1,14 +1,14 @@
 package holdfast.cli.init;
 
-import java.util.ArrayList;
-import holdfast.base.problem.ExitCode;
-import java.util.List;
-import holdfast.base.text.Plural;
-import java.io.PrintStream;
-import holdfast.remote.session.TimeFactor;
-import holdfast.cli.console.UsageError;
 import holdfast.audit.result.Run;
+import holdfast.base.problem.ExitCode;
+import holdfast.base.text.Plural;
+import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Baseline;
+import holdfast.remote.session.TimeFactor;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
@@ -41,7 +41,8 @@ public record FirstScan(Baseline baseline, ToIntFunction<List<String>> command, 
                 out.println("  If one of these hosts is no Proxmox VE node, remove it from the limit in holdfast.yml.");
                 return ExitCode.INCOMPLETE;
             }
-            out.println("  If this machine reaches a member only at another address, add: --force --address NODE=ADDRESS");
+            out.println(
+                    "  If this machine reaches a member only at another address, add: --force --address NODE=ADDRESS");
             out.println("  --force writes the policy and the settings again too.");
             return ExitCode.INCOMPLETE;
         }

@@ -1,13 +1,13 @@
 package holdfast.cli.init;
 
+import holdfast.base.problem.Problems;
 import holdfast.inventory.Host;
+import holdfast.inventory.Login;
+import holdfast.model.policy.Policies;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
-import holdfast.model.policy.Policies;
-import holdfast.base.problem.Problems;
 import java.util.stream.Stream;
-import holdfast.inventory.Login;
 
 /**
  * The inventory and policy of a project.
@@ -20,14 +20,22 @@ public record Fleet(List<String> sources, List<Path> policies, List<Host> hosts,
 
     /** Returns the options that name these files. */
     public List<String> arguments() {
-        return Stream.concat(sources.stream().flatMap(source -> Stream.of("-i", source)),
-                policies.stream().flatMap(file -> Stream.of("--policy", file.toString()))).toList();
+        return Stream.concat(
+                        sources.stream().flatMap(source -> Stream.of("-i", source)),
+                        policies.stream().flatMap(file -> Stream.of("--policy", file.toString())))
+                .toList();
     }
 
     /** Whether a host is reached as root, and its policy names no other account that a fix of sshd can verify. */
     public boolean dependsOnRoot() {
         Policies written = Policies.read(policies, new Problems());
-        return hosts.stream().anyMatch(host -> host.target(Login.NONE).user().equals(Optional.of("root"))
-                && Stream.of(host.policy(), written.forHost(host.name(), host.groups()).base()).flatMap(policy -> policy.loginUsers().stream()).allMatch("root"::equals));
+        return hosts.stream()
+                .anyMatch(host -> host.target(Login.NONE).user().equals(Optional.of("root"))
+                        && Stream.of(
+                                        host.policy(),
+                                        written.forHost(host.name(), host.groups())
+                                                .base())
+                                .flatMap(policy -> policy.loginUsers().stream())
+                                .allMatch("root"::equals));
     }
 }

@@ -1,13 +1,14 @@
 package holdfast.cli.init;
 
+import holdfast.inventory.Host;
 import java.util.ArrayList;
 import java.util.Comparator;
-import holdfast.inventory.Host;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+
 /** Names a set of hosts by inventory group, so that the name also covers the hosts that are added later. */
 final class HostGroups {
 
@@ -18,7 +19,8 @@ final class HostGroups {
         Map<String, List<String>> groups = new LinkedHashMap<>();
         hosts.forEach(host -> host.groups().stream()
                 .filter(group -> !group.matches("all|ungrouped"))
-                .forEach(group -> groups.computeIfAbsent(group, first -> new ArrayList<>()).add(host.name())));
+                .forEach(group -> groups.computeIfAbsent(group, first -> new ArrayList<>())
+                        .add(host.name())));
         // In a pattern, the name of a host hides a group.
         hosts.forEach(host -> groups.remove(host.name()));
         return groups;
@@ -29,7 +31,9 @@ final class HostGroups {
         List<String> names = new ArrayList<>();
         Set<String> all = Set.copyOf(selected);
         Set<String> rest = new LinkedHashSet<>(selected);
-        for (Map.Entry<String, List<String>> group : groups.entrySet().stream().sorted(Comparator.comparing(one -> -one.getValue().size())).toList()) {
+        for (Map.Entry<String, List<String>> group : groups.entrySet().stream()
+                .sorted(Comparator.comparing(one -> -one.getValue().size()))
+                .toList()) {
             if (all.containsAll(group.getValue()) && rest.removeAll(Set.copyOf(group.getValue()))) {
                 names.add(group.getKey());
             }

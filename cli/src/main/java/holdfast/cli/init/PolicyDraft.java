@@ -22,10 +22,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /** The policy file while {@code init} adds its decisions. The keys are documented in docs/reference/policy.md. */
 final class PolicyDraft {
 
-    static final String HEADER = "# Policy for this fleet. List only what differs from the profile; see docs/reference/policy.md for all keys.\n";
+    static final String HEADER =
+            "# Policy for this fleet. List only what differs from the profile; see docs/reference/policy.md for all keys.\n";
 
     static final String FOOTER = """
 
@@ -45,9 +47,20 @@ final class PolicyDraft {
 
     /** What was decided for one cluster, and must not apply to one that is added. */
     private static final List<String> LOCAL_KEYS = List.of(
-            "sshd.authorized_keys", LoginExceptions.ROOT_KEY, LoginExceptions.PASSWORD_KEY, "host.root_users", "host.accepted_sudo_commands",
-            "firewall.public_ports", PrivateService.KEY, "guests.unconfined", "guests.without_firewall",
-            "access.administrators", "access.without_second_factor", "updates.channel", "backup.to", "backup.guests_without");
+            "sshd.authorized_keys",
+            LoginExceptions.ROOT_KEY,
+            LoginExceptions.PASSWORD_KEY,
+            "host.root_users",
+            "host.accepted_sudo_commands",
+            "firewall.public_ports",
+            PrivateService.KEY,
+            "guests.unconfined",
+            "guests.without_firewall",
+            "access.administrators",
+            "access.without_second_factor",
+            "updates.channel",
+            "backup.to",
+            "backup.guests_without");
 
     private final Fleet fleet;
     private final List<String> manual = new ArrayList<>();
@@ -71,12 +84,15 @@ final class PolicyDraft {
 
     /** Whether the policy of each of these hosts has a decision, in the inventory or in this file. */
     boolean has(Survey part, Predicate<Policy> decision) {
-        return !part.nodes().isEmpty() && part.hosts().stream().allMatch(host -> decision.test(host.policy()) || decision.test(of(host)));
+        return !part.nodes().isEmpty()
+                && part.hosts().stream().allMatch(host -> decision.test(host.policy()) || decision.test(of(host)));
     }
 
     /** Returns the clusters that lack a decision. Without a survey, that is the entire fleet. */
     Optional<Survey> lacking(Survey found, Predicate<Policy> decision) {
-        return found.groupedBy(cluster -> has(cluster, decision)).stream().filter(part -> !has(part, decision)).findFirst();
+        return found.groupedBy(cluster -> has(cluster, decision)).stream()
+                .filter(part -> !has(part, decision))
+                .findFirst();
     }
 
     /**
@@ -98,7 +114,8 @@ final class PolicyDraft {
      * @param comments by item
      */
     void approve(Survey cluster, String key, List<?> items, Map<String, String> comments) {
-        boolean isOnlyCluster = !fleet.isAdopted() && isFleet(cluster) && policies.overridden().isEmpty();
+        boolean isOnlyCluster =
+                !fleet.isAdopted() && isFleet(cluster) && policies.overridden().isEmpty();
         edit(isOnlyCluster ? List.of() : scope(cluster), cluster.hosts(), key, items, comments);
     }
 
@@ -115,22 +132,43 @@ final class PolicyDraft {
 
     /** Members that could not be read count, because they need the settings of their cluster. */
     private boolean isFleet(Survey part) {
-        return part.nodes().isEmpty() || part.clusters().stream()
-                .mapToInt(cluster -> Math.max(cluster.nodes().size(), cluster.errors().isEmpty() ? 0 : cluster.nodes().getFirst().place().members()))
-                .sum() >= fleet.hosts().size();
+        return part.nodes().isEmpty()
+                || part.clusters().stream()
+                                .mapToInt(cluster -> Math.max(
+                                        cluster.nodes().size(),
+                                        cluster.errors().isEmpty()
+                                                ? 0
+                                                : cluster.nodes()
+                                                        .getFirst()
+                                                        .place()
+                                                        .members()))
+                                .sum()
+                        >= fleet.hosts().size();
     }
 
     private List<String> scope(Survey cluster) {
         List<String> hosts = cluster.hosts().stream().map(Host::name).toList();
-        int members = cluster.errors().isEmpty() ? hosts.size() : cluster.nodes().getFirst().place().members();
-        return List.of(Policies.OVERRIDES, HostGroups.of(fleet.hosts()).entrySet().stream()
-                .filter(group -> cluster.nodes().getFirst().place().cluster().name().isPresent())
-                .filter(group -> group.getValue().size() == members && group.getValue().containsAll(hosts))
-                .map(Map.Entry::getKey)
-                // A group of all Proxmox VE hosts would also get the next cluster.
-                .filter(group -> members < fleet.hosts().size() || !fleet.isAdopted() || group.equalsIgnoreCase(cluster.name()))
-                .reduce((general, specific) -> policies.overridden().contains(general) ? general : specific)
-                .orElse(String.join(", ", hosts)));
+        int members = cluster.errors().isEmpty()
+                ? hosts.size()
+                : cluster.nodes().getFirst().place().members();
+        return List.of(
+                Policies.OVERRIDES,
+                HostGroups.of(fleet.hosts()).entrySet().stream()
+                        .filter(group -> cluster.nodes()
+                                .getFirst()
+                                .place()
+                                .cluster()
+                                .name()
+                                .isPresent())
+                        .filter(group -> group.getValue().size() == members
+                                && group.getValue().containsAll(hosts))
+                        .map(Map.Entry::getKey)
+                        // A group of all Proxmox VE hosts would also get the next cluster.
+                        .filter(group -> members < fleet.hosts().size()
+                                || !fleet.isAdopted()
+                                || group.equalsIgnoreCase(cluster.name()))
+                        .reduce((general, specific) -> policies.overridden().contains(general) ? general : specific)
+                        .orElse(String.join(", ", hosts)));
     }
 
     private void edit(List<String> scope, List<Host> hosts, String key, Object value, Map<String, String> comments) {
@@ -139,35 +177,56 @@ final class PolicyDraft {
         String yaml = YamlWriter.line(value);
         if (value instanceof List<?> items) {
             List<?> added = items.stream()
-                    .filter(item -> before.isEmpty() || !before.stream().allMatch(list -> ((List<?>) list).contains(item)))
+                    .filter(item ->
+                            before.isEmpty() || !before.stream().allMatch(list -> ((List<?>) list).contains(item)))
                     .toList();
             if (added.isEmpty()) {
                 return;
             }
             // A new list replaces the inherited one.
-            Stream<?> inherited = YamlEditor.find(text, path).isPresent() ? Stream.empty() : before.stream().flatMap(list -> ((List<?>) list).stream());
+            Stream<?> inherited = YamlEditor.find(text, path).isPresent()
+                    ? Stream.empty()
+                    : before.stream().flatMap(list -> ((List<?>) list).stream());
             yaml = list(Stream.concat(inherited, added.stream()).distinct().toList(), comments);
         }
         Optional<Value> inInventory = hosts.stream()
                 .flatMap(host -> Stream.ofNullable(host.vars().get("holdfast")))
                 .flatMap(map -> YamlEditor.find(map, path(List.of(), key)).stream())
                 .findFirst();
-        if (write(path, yaml) && (inInventory.isPresent() || (!hosts.isEmpty() && hosts.stream().map(host -> value(of(host), key)).toList().equals(before)))) {
-            manual.add("%s sets %s and takes precedence; add there:\n%s".formatted(
-                    inInventory.map(found -> found.where().file()).orElse("a later override or policy file"), key, yaml));
+        if (write(path, yaml)
+                && (inInventory.isPresent()
+                        || (!hosts.isEmpty()
+                                && hosts.stream()
+                                        .map(host -> value(of(host), key))
+                                        .toList()
+                                        .equals(before)))) {
+            manual.add("%s sets %s and takes precedence; add there:\n%s"
+                    .formatted(
+                            inInventory.map(found -> found.where().file()).orElse("a later override or policy file"),
+                            key,
+                            yaml));
         }
     }
 
     private boolean write(List<String> path, String yaml) {
         Optional<String> edited = Optional.of(text)
-                .flatMap(old -> path.getFirst().equals(Policies.OVERRIDES) && YamlEditor.find(old, path.subList(0, 1)).isEmpty()
-                        ? YamlEditor.add(old, List.of(), OVERRIDES) : Optional.of(old))
+                .flatMap(old -> path.getFirst().equals(Policies.OVERRIDES)
+                                && YamlEditor.find(old, path.subList(0, 1)).isEmpty()
+                        ? YamlEditor.add(old, List.of(), OVERRIDES)
+                        : Optional.of(old))
                 .flatMap(old -> YamlEditor.add(old, path, yaml));
         Problems problems = new Problems();
         Policies after = parse(fleet, edited.orElse(text), problems);
         if (edited.isEmpty() || !problems.isEmpty()) {
-            manual.add("cannot edit %s safely%s; add this manually:\n%s".formatted(
-                    fleet.policies().getFirst(), problems.isEmpty() ? "" : " (%s)".formatted(problems.list().getFirst().message()), YamlEditor.nested(path, yaml)));
+            manual.add("cannot edit %s safely%s; add this manually:\n%s"
+                    .formatted(
+                            fleet.policies().getFirst(),
+                            problems.isEmpty()
+                                    ? ""
+                                    : " (%s)"
+                                            .formatted(
+                                                    problems.list().getFirst().message()),
+                            YamlEditor.nested(path, yaml)));
             return false;
         }
         text = edited.get();
@@ -179,9 +238,11 @@ final class PolicyDraft {
         if (comments.isEmpty() && items.stream().allMatch(String.class::isInstance)) {
             return YamlWriter.line(items);
         }
-        return items.stream().map(item -> {
+        return items.stream()
+                .map(item -> {
                     // A comment comes from a node, and YAML rejects some characters even there.
-                    String comment = Clean.line(comments.getOrDefault(item.toString(), ""), 60).replaceAll("[^ -~]", "?");
+                    String comment = Clean.line(comments.getOrDefault(item.toString(), ""), 60)
+                            .replaceAll("[^ -~]", "?");
                     return "- " + item(item) + (comment.isBlank() ? "" : "  # " + comment);
                 })
                 .collect(Collectors.joining("\n"));
@@ -206,7 +267,12 @@ final class PolicyDraft {
     }
 
     private static Object value(Policy policy, String key) {
-        return PolicyKeys.all().stream().filter(known -> known.path().equals(key)).findFirst().orElseThrow().get().apply(policy);
+        return PolicyKeys.all().stream()
+                .filter(known -> known.path().equals(key))
+                .findFirst()
+                .orElseThrow()
+                .get()
+                .apply(policy);
     }
 
     /** Returns a host's policy without the settings of the inventory. */
@@ -216,8 +282,17 @@ final class PolicyDraft {
 
     private static Policies parse(Fleet fleet, String text, Problems problems) {
         Path edited = fleet.policies().getFirst();
-        return Policies.of(fleet.policies().stream()
-                .flatMap(file -> TextFile.parse(file, file.equals(edited) ? text : EditedFile.read(file).text(), problems).stream())
-                .toList(), problems);
+        return Policies.of(
+                fleet.policies().stream()
+                        .flatMap(
+                                file -> TextFile.parse(
+                                        file,
+                                        file.equals(edited)
+                                                ? text
+                                                : EditedFile.read(file).text(),
+                                        problems)
+                                        .stream())
+                        .toList(),
+                problems);
     }
 }

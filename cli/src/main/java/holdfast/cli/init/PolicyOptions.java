@@ -1,12 +1,5 @@
 package holdfast.cli.init;
 
-import holdfast.model.policy.Admin;
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import holdfast.inventory.Host;
-import java.time.LocalDate;
-import holdfast.model.policy.LoginExceptions;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
@@ -16,11 +9,18 @@ import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
+import holdfast.inventory.Host;
+import holdfast.model.policy.Admin;
+import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.RootLogin;
 import java.io.PrintStream;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -48,8 +48,12 @@ public final class PolicyOptions {
             description = "User that must always be able to log in with an SSH key and become root (repeatable)")
     private List<String> breakGlass = new ArrayList<>();
 
-    @Option(names = "--root-login-from", paramLabel = "CIDR", split = ",",
-            description = "Address or network from which root keeps its login with a key, such as an Ansible controller (repeatable)")
+    @Option(
+            names = "--root-login-from",
+            paramLabel = "CIDR",
+            split = ",",
+            description =
+                    "Address or network from which root keeps its login with a key, such as an Ansible controller (repeatable)")
     private List<String> rootFrom = new ArrayList<>();
 
     // picocli's annotation processor does not accept a negatable field of type @Nullable Boolean.
@@ -126,23 +130,37 @@ public final class PolicyOptions {
      * @param present the existing policy, if there is one
      * @param isNew whether the surveyed hosts are new to the project
      */
-    public Chosen policy(Fleet fleet, Survey found, Optional<String> present, boolean isNew, Prompts prompts, LocalDate today) {
+    public Chosen policy(
+            Fleet fleet, Survey found, Optional<String> present, boolean isNew, Prompts prompts, LocalDate today) {
         PrintStream out = prompts.terminal().out();
-        PolicyDraft draft = new PolicyDraft(fleet, present.orElse(PolicyDraft.HEADER + "profile: %s\n".formatted(profile)));
+        PolicyDraft draft =
+                new PolicyDraft(fleet, present.orElse(PolicyDraft.HEADER + "profile: %s\n".formatted(profile)));
         withoutAccount(found, draft).ifPresent(part -> requireKey(part, prompts));
         found.errors().forEach(error -> out.println(Clean.line(error, 400)));
         draft.add(found, "sshd.break_glass", breakGlass);
         AccessQuestions access = new AccessQuestions(found, draft, prompts, Optional.ofNullable(approveAccess), isNew);
         List<AccessQuestions.Approved> approved = access.decide();
-        draft.lacking(found, policy -> networks.isEmpty() && !policy.firewall().adminNetworks().isEmpty())
+        draft.lacking(
+                        found,
+                        policy -> networks.isEmpty()
+                                && !policy.firewall().adminNetworks().isEmpty())
                 .ifPresent(part -> draft.add(part, "firewall.admin_networks", networks(part, prompts)));
         boolean isOwnDecided = rootLogin(found, draft, fleet.isAdopted(), prompts);
         Optional<String> administrator = withoutAccount(found, draft)
-                .flatMap(part -> account(part, approved.stream().anyMatch(one -> !one.keys().isEmpty()), draft, prompts));
+                .flatMap(part -> account(
+                        part, approved.stream().anyMatch(one -> !one.keys().isEmpty()), draft, prompts));
         approved.forEach(access::write);
-        setEach(found, draft.lacking(found, policy -> policy.backup().to().isPresent()), Survey::backupTarget, prompts,
+        setEach(
+                found,
+                draft.lacking(found, policy -> policy.backup().to().isPresent()),
+                Survey::backupTarget,
+                prompts,
                 part -> backup(part, prompts).ifPresent(target -> draft.add(part, "backup.to", target.text())));
-        setEach(found, draft.lacking(found, policy -> policy.updates().channel().isPresent()), Survey::channel, prompts,
+        setEach(
+                found,
+                draft.lacking(found, policy -> policy.updates().channel().isPresent()),
+                Survey::channel,
+                prompts,
                 part -> channel(part, prompts).ifPresent(name -> draft.add(part, "updates.channel", name)));
         List<List<String>> waivers = new ArrayList<>();
         for (Survey cluster : found.clusters()) {
@@ -151,8 +169,16 @@ public final class PolicyOptions {
                 clients.rootLogins(isOwnDecided);
                 clients.apiAdministrators();
                 if (clients.waivesTokenExpiry(today)) {
-                    waivers.add(List.of("waive", ClientQuestions.TOKEN_EXPIRY, "--on=" + cluster.name(), "--until", "365d", "--why", "expiry date declined in holdfast init",
-                            "-l", cluster.hosts().stream().map(Host::name).collect(Collectors.joining(","))));
+                    waivers.add(List.of(
+                            "waive",
+                            ClientQuestions.TOKEN_EXPIRY,
+                            "--on=" + cluster.name(),
+                            "--until",
+                            "365d",
+                            "--why",
+                            "expiry date declined in holdfast init",
+                            "-l",
+                            cluster.hosts().stream().map(Host::name).collect(Collectors.joining(","))));
                 }
             }
         }
@@ -161,8 +187,14 @@ public final class PolicyOptions {
     }
 
     /** Decides once for the clusters that have the same proposal. */
-    private static void setEach(Survey found, Optional<Survey> open, Function<Survey, ?> proposal, Prompts prompts, Consumer<Survey> decision) {
-        for (Survey part : open.map(all -> all.groupedBy(cluster -> prompts.enabled() ? proposal.apply(cluster) : "")).orElse(List.of())) {
+    private static void setEach(
+            Survey found,
+            Optional<Survey> open,
+            Function<Survey, ?> proposal,
+            Prompts prompts,
+            Consumer<Survey> decision) {
+        for (Survey part : open.map(all -> all.groupedBy(cluster -> prompts.enabled() ? proposal.apply(cluster) : ""))
+                .orElse(List.of())) {
             if (prompts.enabled() && part.nodes().size() < found.nodes().size()) {
                 prompts.terminal().out().println("For %s:".formatted(part.name()));
             }
@@ -171,13 +203,19 @@ public final class PolicyOptions {
     }
 
     private Optional<Survey> withoutAccount(Survey found, PolicyDraft draft) {
-        return draft.lacking(found, policy -> adminUser != null
-                ? policy.host().accounts().stream().anyMatch(admin -> admin.name().equals(adminUser))
-                : policy.loginUsers().stream().anyMatch(user -> !user.equals("root")));
+        return draft.lacking(
+                found,
+                policy -> adminUser != null
+                        ? policy.host().accounts().stream()
+                                .anyMatch(admin -> admin.name().equals(adminUser))
+                        : policy.loginUsers().stream().anyMatch(user -> !user.equals("root")));
     }
 
     private void requireKey(Survey found, Prompts prompts) {
-        if (found.usesPassword() && found.publicKeys().isEmpty() && found.ownKeys().isEmpty() && wantsAccount(found, prompts)) {
+        if (found.usesPassword()
+                && found.publicKeys().isEmpty()
+                && found.ownKeys().isEmpty()
+                && wantsAccount(found, prompts)) {
             prompts.terminal().out().println("""
 
                     holdfast fix replaces the password login with an account that accepts your SSH key. To create a key:
@@ -194,7 +232,9 @@ public final class PolicyOptions {
         if (!networks.isEmpty() || !Boolean.TRUE.equals(approveAccess)) {
             return networks;
         }
-        found.clients().forEach(network -> prompts.terminal().out().println("  admin network  %s (this machine)".formatted(network)));
+        found.clients()
+                .forEach(network ->
+                        prompts.terminal().out().println("  admin network  %s (this machine)".formatted(network)));
         warnOfSingleAddress(found.clients(), prompts.terminal().out());
         return found.clients();
     }
@@ -202,15 +242,26 @@ public final class PolicyOptions {
     /** Keeps the login that an Ansible inventory uses, and returns whether it prompted for that. */
     private boolean rootLogin(Survey found, PolicyDraft draft, boolean isAdopted, Prompts prompts) {
         draft.add(found, LoginExceptions.ROOT_KEY, rootFrom);
-        Optional<Survey> open = draft.lacking(found, policy -> !policy.sshd().exceptions().rootFrom().isEmpty() || policy.sshd().rootLogin() != RootLogin.NO)
-                .flatMap(all -> all.groupedBy(Survey::logsInAsRoot).stream().filter(Survey::logsInAsRoot).findFirst())
+        Optional<Survey> open = draft.lacking(
+                        found,
+                        policy -> !policy.sshd().exceptions().rootFrom().isEmpty()
+                                || policy.sshd().rootLogin() != RootLogin.NO)
+                .flatMap(all -> all.groupedBy(Survey::logsInAsRoot).stream()
+                        .filter(Survey::logsInAsRoot)
+                        .findFirst())
                 .filter(part -> isAdopted && !part.usesPassword());
         open.ifPresent(part -> {
-            prompts.terminal().out().println(prompts.enabled()
-                    ? "The inventory logs in as root. holdfast fix keeps that login only from the addresses that run Ansible."
-                    : "warning: the inventory logs in as root, and holdfast fix ends that login. To keep it, run init with: --force --root-login-from "
-                            + (part.clients().isEmpty() ? "CIDR" : String.join(",", part.clients())));
-            prompts.optional("Keep root's login with a key from", Optional.of(String.join(", ", part.clients())).filter(text -> !text.isEmpty()), answer -> rootSources("", words(answer)))
+            prompts.terminal()
+                    .out()
+                    .println(
+                            prompts.enabled()
+                                    ? "The inventory logs in as root. holdfast fix keeps that login only from the addresses that run Ansible."
+                                    : "warning: the inventory logs in as root, and holdfast fix ends that login. To keep it, run init with: --force --root-login-from "
+                                            + (part.clients().isEmpty() ? "CIDR" : String.join(",", part.clients())));
+            prompts.optional(
+                            "Keep root's login with a key from",
+                            Optional.of(String.join(", ", part.clients())).filter(text -> !text.isEmpty()),
+                            answer -> rootSources("", words(answer)))
                     .ifPresent(sources -> draft.add(part, LoginExceptions.ROOT_KEY, sources));
         });
         return open.isPresent();
@@ -218,8 +269,14 @@ public final class PolicyOptions {
 
     private Optional<String> account(Survey found, boolean approved, PolicyDraft draft, Prompts prompts) {
         Optional<String> name = administrator(found, approved, prompts);
-        name.ifPresent(user -> AccessQuestions.addAdmins(draft, found, List.of(new Admin(user,
-                found.publicKeys().isEmpty() ? List.of(chooseKey(found.ownKeys(), prompts)) : PublicKeyLine.in(String.join("\n", found.publicKeys()))))));
+        name.ifPresent(user -> AccessQuestions.addAdmins(
+                draft,
+                found,
+                List.of(new Admin(
+                        user,
+                        found.publicKeys().isEmpty()
+                                ? List.of(chooseKey(found.ownKeys(), prompts))
+                                : PublicKeyLine.in(String.join("\n", found.publicKeys()))))));
         return name;
     }
 
@@ -296,7 +353,9 @@ public final class PolicyOptions {
         return prompts.optional(
                         "Admin networks, such as 203.0.113.0/24",
                         own,
-                        answer -> words(answer).stream().map(word -> network("", word)).toList())
+                        answer -> words(answer).stream()
+                                .map(word -> network("", word))
+                                .toList())
                 .orElse(List.of());
     }
 
@@ -349,7 +408,8 @@ public final class PolicyOptions {
                 .orElse("pveadmin");
         prompts.terminal()
                 .out()
-                .println("Before holdfast fix restricts root's SSH login, it sets up an account with your key and sudo.");
+                .println(
+                        "Before holdfast fix restricts root's SSH login, it sets up an account with your key and sudo.");
         warnOfOtherKeys(found, prompts.terminal().out());
         return prompts.optional("Administrator account", Optional.of(proposed), answer -> administrator("", answer));
     }
@@ -383,7 +443,8 @@ public final class PolicyOptions {
 
     private static List<String> rootSources(String option, List<String> texts) {
         List<String> sources = texts.stream().map(text -> network(option, text)).toList();
-        List<Cidr> all = sources.stream().flatMap(text -> Cidr.parse(text).stream()).toList();
+        List<Cidr> all =
+                sources.stream().flatMap(text -> Cidr.parse(text).stream()).toList();
         if (Cidr.coverAll(all, /* ipv6= */ false) || Cidr.coverAll(all, /* ipv6= */ true)) {
             throw new UsageError(option + "these networks cover every address; list only the clients' addresses");
         }

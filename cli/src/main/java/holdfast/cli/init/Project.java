@@ -1,9 +1,7 @@
 package holdfast.cli.init;
 
-import holdfast.cli.console.EditedFile;
-import java.util.HashSet;
-import java.util.Set;
 import holdfast.base.yaml.YamlWriter;
+import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.SettingKey;
@@ -13,13 +11,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -88,12 +87,17 @@ public record Project(Path directory) {
 
     /** Whether the inventory has a newly discovered cluster. A cloned node has the CA of its original. */
     public boolean hasCluster(String discovered, Inventory present) throws IOException {
-        List<String> lines = discovered.lines().map(line -> line.strip().replace("'", "")).toList();
-        boolean hasAuthority = authority(discovered).map(inventoryText()::contains).orElse(true);
-        return present.hosts().stream().anyMatch(host -> (hasAuthority && lines.contains(host.name() + ":"))
-                || (lines.contains("ansible_host: " + host.access().host().orElse(host.name()))
-                        && host.access().port().stream().allMatch(port -> port == 22 || lines.contains("ansible_port: " + port))
-                        && (hasAuthority || lines.contains(host.name() + ":"))));
+        List<String> lines =
+                discovered.lines().map(line -> line.strip().replace("'", "")).toList();
+        boolean hasAuthority =
+                authority(discovered).map(inventoryText()::contains).orElse(true);
+        return present.hosts().stream()
+                .anyMatch(host -> (hasAuthority && lines.contains(host.name() + ":"))
+                        || (lines.contains(
+                                        "ansible_host: " + host.access().host().orElse(host.name()))
+                                && host.access().port().stream()
+                                        .allMatch(port -> port == 22 || lines.contains("ansible_port: " + port))
+                                && (hasAuthority || lines.contains(host.name() + ":"))));
     }
 
     /**
@@ -109,7 +113,8 @@ public record Project(Path directory) {
         ClusterEntry entry = ClusterEntry.of(file, taken, discovered, user);
         if (!policies.isEmpty()) {
             EditedFile policy = EditedFile.read(policies.getFirst());
-            PolicyDraft draft = new PolicyDraft(new Fleet(List.of(), policies, List.of(), /* isAdopted= */ false), policy.text());
+            PolicyDraft draft =
+                    new PolicyDraft(new Fleet(List.of(), policies, List.of(), /* isAdopted= */ false), policy.text());
             draft.separate(entry.name());
             if (!draft.manual().isEmpty()) {
                 throw new UsageError(String.join("\n", draft.manual()));
@@ -129,7 +134,9 @@ public record Project(Path directory) {
     public String relative(Path file) {
         Path base = directory.toAbsolutePath().normalize();
         Path full = file.toAbsolutePath().normalize();
-        return file.isAbsolute() && !full.startsWith(base) ? full.toString() : base.relativize(full).toString();
+        return file.isAbsolute() && !full.startsWith(base)
+                ? full.toString()
+                : base.relativize(full).toString();
     }
 
     /** Records the host that init started from, because the inventory has no other trace of an alias or a DNS name. */
@@ -177,7 +184,9 @@ public record Project(Path directory) {
 
     /** Returns the text of holdfast.yml. */
     public String settingsText(List<String> sources, Map<SettingKey, String> settings) {
-        List<String> stored = sources.stream().map(source -> source.contains(",") ? source : relative(Path.of(source))).toList();
+        List<String> stored = sources.stream()
+                .map(source -> source.contains(",") ? source : relative(Path.of(source)))
+                .toList();
         Map<String, Object> all = new LinkedHashMap<>();
         all.put(SettingKey.INVENTORY.label(), stored.size() == 1 ? stored.getFirst() : stored);
         all.put(SettingKey.POLICY.label(), String.valueOf(policy().getFileName()));

@@ -1,30 +1,24 @@
 package holdfast.cli.init;
 
-import holdfast.checks.access.ApiAccounts;
-import holdfast.model.proxmox.Certificates;
-import holdfast.base.text.Clean;
 import holdfast.audit.scan.ClusterKey;
-import java.util.stream.Collectors;
-import java.util.function.Function;
-import java.util.stream.IntStream;
-import java.util.LinkedHashMap;
-import holdfast.checks.host.ManagedAccounts;
-import holdfast.model.proxmox.Membership;
-import holdfast.model.proxmox.NodeFacts;
-import holdfast.base.text.Plural;
-import holdfast.checks.sshd.RecentLogins;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.base.text.Plural;
 import holdfast.base.text.PublicKeyLine;
+import holdfast.checks.access.ApiAccounts;
 import holdfast.checks.firewall.LocalSubnet;
+import holdfast.checks.host.ManagedAccounts;
+import holdfast.checks.sshd.RecentLogins;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.checks.updates.EnabledChannels;
 import holdfast.cli.console.Notices;
 import holdfast.cli.options.SshOptionGroup;
-import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
-import holdfast.inventory.Inventory;
+import holdfast.model.proxmox.Certificates;
+import holdfast.model.proxmox.Membership;
+import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.probe.LoginUsed;
@@ -32,13 +26,15 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
-import holdfast.remote.session.Sessions;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -99,17 +95,23 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
      *
      * @param forPrompts whether to also read what only a prompt can approve
      */
-    public static Survey of(List<Host> hosts, SshOptionGroup ssh, Notices notices, boolean forPrompts) throws InterruptedException {
-        return joined(ssh.on(hosts, notices, (sessions, nodes, progress) -> Parallel.map(FORKS, IntStream.range(0, nodes.size()).boxed().toList(), index -> {
-            Host host = hosts.get(index);
-            try (RootSession session = sessions.open(nodes.get(index).target())) {
-                return read(session, host, forPrompts);
-            } catch (NodeException e) {
-                return new Survey(List.of(), List.of(host.name() + ": " + e.why()), List.of());
-            } finally {
-                progress.reached(host.name(), Phase.DONE);
-            }
-        })));
+    public static Survey of(List<Host> hosts, SshOptionGroup ssh, Notices notices, boolean forPrompts)
+            throws InterruptedException {
+        return joined(ssh.on(
+                hosts,
+                notices,
+                (sessions, nodes, progress) -> Parallel.map(
+                        FORKS, IntStream.range(0, nodes.size()).boxed().toList(), index -> {
+                            Host host = hosts.get(index);
+                            try (RootSession session =
+                                    sessions.open(nodes.get(index).target())) {
+                                return read(session, host, forPrompts);
+                            } catch (NodeException e) {
+                                return new Survey(List.of(), List.of(host.name() + ": " + e.why()), List.of());
+                            } finally {
+                                progress.reached(host.name(), Phase.DONE);
+                            }
+                        })));
     }
 
     static Survey joined(List<Survey> parts) {
@@ -120,22 +122,35 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
     }
 
     private static Survey read(RootSession session, Host host, boolean forPrompts) throws NodeException {
-        if (NodeFacts.PROBE.read(session.read(NodeFacts.PROBE.commands().toList())).matches(facts -> !facts.isProxmox())) {
+        if (NodeFacts.PROBE
+                .read(session.read(NodeFacts.PROBE.commands().toList()))
+                .matches(facts -> !facts.isProxmox())) {
             return new Survey(List.of(), List.of(), List.of(host.name()));
         }
         Probe<Reading<RootAccess>> probe = RootAccess.probe(host.policy());
         Probe<List<Cidr>> subnets = LocalSubnet.probe(host.policy());
         Probe<List<String>> channels = forPrompts ? EnabledChannels.PROBE : Probe.constant(List.of());
         Probe<List<RecentLogins.Login>> logins = forPrompts ? RecentLogins.OF_ROOT : Probe.constant(List.of());
-        Probe<Reading<ApiAccounts>> api = forPrompts ? ApiAccounts.probe(host.policy()) : Probe.constant(Reading.unknown("not read"));
-        var readings = session.read(Stream.of(probe, subnets, channels, logins, api, ManagedAccounts.PROBE, Certificates.PROBE)
-                .flatMap(Probe::commands).distinct().toList());
+        Probe<Reading<ApiAccounts>> api =
+                forPrompts ? ApiAccounts.probe(host.policy()) : Probe.constant(Reading.unknown("not read"));
+        var readings =
+                session.read(Stream.of(probe, subnets, channels, logins, api, ManagedAccounts.PROBE, Certificates.PROBE)
+                        .flatMap(Probe::commands)
+                        .distinct()
+                        .toList());
         Reading<EarlierSetup> earlier = EarlierSetup.read(session, ManagedAccounts.PROBE.read(readings));
         Reading<RootAccess> access = earlier.then(setup -> probe.read(readings)).then(known -> known);
-        String mounts = session.run("sed -n '\\| /mnt/pve/|p' /proc/self/mounts", Duration.ofSeconds(10), 1 << 20).output();
+        String mounts = session.run("sed -n '\\| /mnt/pve/|p' /proc/self/mounts", Duration.ofSeconds(10), 1 << 20)
+                .output();
         return new Survey(
                 List.of(new Node(
-                        new Place(host, ClusterKey.of(Reading.known(readings)), Membership.PROBE.read(readings).map(known -> known.memberNames().size()).orElse(0)),
+                        new Place(
+                                host,
+                                ClusterKey.of(Reading.known(readings)),
+                                Membership.PROBE
+                                        .read(readings)
+                                        .map(known -> known.memberNames().size())
+                                        .orElse(0)),
                         session.login(),
                         session.publicKey(),
                         access,
@@ -153,27 +168,44 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
     List<Survey> clusters() {
         return nodes.stream()
                 .collect(Collectors.groupingBy(
-                        node -> node.place().cluster().name().isPresent() ? node.place().cluster() : node.place().host().name(),
-                        LinkedHashMap::new, Collectors.toList()))
-                .values().stream()
-                .map(members -> new Survey(members,
-                        members.stream().allMatch(node -> node.access().toOptional().isPresent() && node.place().members() <= members.size()) ? List.of() : errors,
+                        node -> node.place().cluster().name().isPresent()
+                                ? node.place().cluster()
+                                : node.place().host().name(),
+                        LinkedHashMap::new,
+                        Collectors.toList()))
+                .values()
+                .stream()
+                .map(members -> new Survey(
+                        members,
+                        members.stream()
+                                        .allMatch(node ->
+                                                node.access().toOptional().isPresent()
+                                                        && node.place().members() <= members.size())
+                                ? List.of()
+                                : errors,
                         List.of()))
                 .toList();
     }
 
     /** Joins the clusters that have the same value, so that they share a prompt. */
     List<Survey> groupedBy(Function<Survey, ?> value) {
-        return nodes.isEmpty() ? List.of(this) : clusters().stream()
-                .collect(Collectors.groupingBy(value, LinkedHashMap::new, Collectors.toList()))
-                .values().stream().map(Survey::joined).toList();
+        return nodes.isEmpty()
+                ? List.of(this)
+                : clusters().stream()
+                        .collect(Collectors.groupingBy(value, LinkedHashMap::new, Collectors.toList()))
+                        .values()
+                        .stream()
+                        .map(Survey::joined)
+                        .toList();
     }
 
     /** Returns the clusters that have members which were not selected. */
     public List<String> partialClusters() {
         return clusters().stream()
-                .filter(cluster -> cluster.nodes.getFirst().place().members() > cluster.nodes.size() + cluster.errors.size())
-                .map(Survey::name).toList();
+                .filter(cluster ->
+                        cluster.nodes.getFirst().place().members() > cluster.nodes.size() + cluster.errors.size())
+                .map(Survey::name)
+                .toList();
     }
 
     public boolean isEmpty() {
@@ -186,8 +218,14 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
 
     /** Names the clusters and standalone nodes. */
     String name() {
-        return Plural.list(nodes.stream().map(Node::place)
-                .map(place -> Clean.line(place.cluster().name().orElse(place.host().name()), 253)).distinct().toList(), 6);
+        return Plural.list(
+                nodes.stream()
+                        .map(Node::place)
+                        .map(place -> Clean.line(
+                                place.cluster().name().orElse(place.host().name()), 253))
+                        .distinct()
+                        .toList(),
+                6);
     }
 
     /** Returns the storages in a mount table, those on other machines first. */

@@ -72,7 +72,9 @@ public final class Settings {
 
     /** Reads the settings that a command in this directory has. */
     public static Settings in(Path directory) {
-        return new SettingsReader(SettingsLocations.ofProcess().in(directory.toAbsolutePath().normalize())).read();
+        return new SettingsReader(SettingsLocations.ofProcess()
+                        .in(directory.toAbsolutePath().normalize()))
+                .read();
     }
 
     /**

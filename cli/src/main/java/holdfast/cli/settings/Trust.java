@@ -33,7 +33,8 @@ public final class Trust {
 
     /** Returns the prompt that offers to trust a project file. */
     public static String question(Path project) throws IOException {
-        return "Trust %s, so that its Ansible, mail and SSH settings apply (they can run programs)?".formatted(entry(project));
+        return "Trust %s, so that its Ansible, mail and SSH settings apply (they can run programs)?"
+                .formatted(entry(project));
     }
 
     /**

@@ -1,24 +1,22 @@
 package holdfast.cli.init;
 
-import holdfast.operation.access.AccessHistory;
-import holdfast.model.policy.Admin;
-import holdfast.checks.access.ApiAccounts;
-import holdfast.audit.scan.ClusterKey;
-import holdfast.inventory.Inventory;
-import java.time.LocalDate;
-import holdfast.model.policy.Policy;
-import holdfast.checks.sshd.RecentLogins;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.audit.scan.ClusterKey;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.PublicKeyLine;
+import holdfast.checks.access.ApiAccounts;
+import holdfast.checks.sshd.RecentLogins;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
+import holdfast.inventory.Inventory;
+import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policies;
+import holdfast.model.policy.Policy;
+import holdfast.operation.access.AccessHistory;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Reading;
 import java.io.ByteArrayOutputStream;
@@ -27,9 +25,11 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -42,8 +42,19 @@ final class PolicyOptionsTest {
     private static final String OTHER = "SHA256:X5oaE0hR1pXGlAGEvb+1kW9cQzgWRsbSeHcqgIMAReU";
 
     private static final LocalDate DAY = LocalDate.of(2027, 1, 1);
-    private static final Survey.Clients NO_CLIENTS = new Survey.Clients(Reading.known(List.of()), Reading.known(new ApiAccounts(List.of(), List.of())));
-    private static final String[] DECIDED = {"--admin-network", "192.0.2.0/24", "--backup-to", "none", "--update-channel", "none", "--admin-user", "none", "--approve-access"};
+    private static final Survey.Clients NO_CLIENTS =
+            new Survey.Clients(Reading.known(List.of()), Reading.known(new ApiAccounts(List.of(), List.of())));
+    private static final String[] DECIDED = {
+        "--admin-network",
+        "192.0.2.0/24",
+        "--backup-to",
+        "none",
+        "--update-channel",
+        "none",
+        "--admin-user",
+        "none",
+        "--approve-access"
+    };
 
     private boolean isAdopted;
     private Optional<String> present = Optional.empty();
@@ -64,10 +75,14 @@ final class PolicyOptionsTest {
 
     /** Hosts whose names differ only in their digits form a cluster. */
     private static Survey.Place place(String host) {
-        return new Survey.Place(Inventory.load(List.of(host + ",")).hosts().getFirst(), new ClusterKey(Optional.empty(), Optional.of(host.replaceAll("\\d", ""))), 2);
+        return new Survey.Place(
+                Inventory.load(List.of(host + ",")).hosts().getFirst(),
+                new ClusterKey(Optional.empty(), Optional.of(host.replaceAll("\\d", ""))),
+                2);
     }
 
-    private static Survey.Node node(String host, String login, String mounts, EarlierSetup earlier, Survey.Clients clients) {
+    private static Survey.Node node(
+            String host, String login, String mounts, EarlierSetup earlier, Survey.Clients clients) {
         return new Survey.Node(
                 place(host),
                 new LoginUsed(login, true, Optional.of(OWN), Optional.empty()),
@@ -81,19 +96,24 @@ final class PolicyOptionsTest {
                 Survey.storages(mounts),
                 List.of(Cidr.parse("198.51.100.0/24").orElseThrow()),
                 List.of(),
-                List.of(), earlier, clients);
+                List.of(),
+                earlier,
+                clients);
     }
 
     private static Survey installation(String keys, String... channels) {
         return survey(
                 List.of(new Survey.Node(
-                        place("pve1"), new LoginUsed("root", false),
+                        place("pve1"),
+                        new LoginUsed("root", false),
                         Optional.empty(),
                         Reading.known(new RootAccess(List.of(), List.of(), Cidr.parse("203.0.113.7"))),
                         List.of(),
                         List.of(),
                         PublicKeyLine.in(keys),
-                        List.of(channels), EarlierSetup.NONE, NO_CLIENTS)),
+                        List.of(channels),
+                        EarlierSetup.NONE,
+                        NO_CLIENTS)),
                 List.of());
     }
 
@@ -114,7 +134,9 @@ final class PolicyOptionsTest {
     }
 
     private Policy of(String host) {
-        return Policies.read(List.of(directory.resolve("policy.yml")), new Problems()).forHost(host, List.of()).base();
+        return Policies.read(List.of(directory.resolve("policy.yml")), new Problems())
+                .forHost(host, List.of())
+                .base();
     }
 
     private static Survey withClients(String... hosts) {
@@ -123,23 +145,33 @@ final class PolicyOptionsTest {
                         new RecentLogins.Login("root", Cidr.parse("192.0.2.8").orElseThrow(), OTHER, DAY),
                         new RecentLogins.Login("root", Cidr.parse("192.0.2.9").orElseThrow(), "password", DAY),
                         new RecentLogins.Login("root", Cidr.parse("192.0.2.2").orElseThrow(), "SHA256:member", DAY))),
-                Reading.known(new ApiAccounts(List.of(new ApiAccounts.Administrator("ci@pve", "ci@pve", "")), List.of("ci@pve!t"))));
-        return survey(Stream.of(hosts).map(host -> node(host, "root", "", EarlierSetup.NONE, clients)).toList(), List.of());
+                Reading.known(new ApiAccounts(
+                        List.of(new ApiAccounts.Administrator("ci@pve", "ci@pve", "")), List.of("ci@pve!t"))));
+        return survey(
+                Stream.of(hosts)
+                        .map(host -> node(host, "root", "", EarlierSetup.NONE, clients))
+                        .toList(),
+                List.of());
     }
 
     @Test
     void clientsAreApprovedOnlyAtTheirPromptAndForTheirCluster() throws IOException {
-        assertThat(policy(withClients("ams1"), List.of(), DECIDED)).doesNotContain("ci@pve", "192.0.2.8", "password_logins");
+        assertThat(policy(withClients("ams1"), List.of(), DECIDED))
+                .doesNotContain("ci@pve", "192.0.2.8", "password_logins");
         assertThat(chosen.waivers()).isEmpty();
 
         // The question about tokens has no default.
         policy(withClients("ams1", "ber1"), List.of("y", "y", "y", "y", "", "", "", "", "n"), DECIDED);
         assertThat(of("ams1").access().administrators()).containsExactly("ci@pve");
-        assertThat(of("ams1").sshd().exceptions().rootSources()).map(Cidr::shortest).containsExactly("192.0.2.8", "192.0.2.9");
+        assertThat(of("ams1").sshd().exceptions().rootSources())
+                .map(Cidr::shortest)
+                .containsExactly("192.0.2.8", "192.0.2.9");
         assertThat(of("ber1").access().administrators()).isEmpty();
         assertThat(of("ber1").sshd().exceptions().sources()).isEmpty();
         assertThat(of("new1").sshd().authorizedKeys()).isEmpty();
-        assertThat(chosen.waivers()).singleElement().satisfies(words -> assertThat(words).contains("--on=ber"));
+        assertThat(chosen.waivers())
+                .singleElement()
+                .satisfies(words -> assertThat(words).contains("--on=ber"));
     }
 
     @Test
@@ -147,16 +179,21 @@ final class PolicyOptionsTest {
         isAdopted = true;
         Survey survey = survey(List.of(node("root", "")), List.of());
         policy(survey, List.of("0.0.0.0/0", ""), DECIDED);
-        assertThat(of("pve1").sshd().exceptions().rootFrom()).map(Cidr::shortest).containsExactly("203.0.113.7");
+        assertThat(of("pve1").sshd().exceptions().rootFrom())
+                .map(Cidr::shortest)
+                .containsExactly("203.0.113.7");
         assertThat(of("pve1").sshd().authorizedKeys()).contains(OTHER);
         assertThat(of("new1").sshd().authorizedKeys()).isEmpty();
         assertThat(policy(survey, List.of(), DECIDED)).doesNotContain("root_login_from");
-        assertThat(policy(survey, List.of(), "--root-login-from", "192.0.2.0/28")).contains("192.0.2.0/28");
+        assertThat(policy(survey, List.of(), "--root-login-from", "192.0.2.0/28"))
+                .contains("192.0.2.0/28");
     }
 
     @Test
     void lostProjectRestoresAdministratorsWithConfirmedKeysOnly() throws IOException {
-        EarlierSetup earlier = new EarlierSetup(List.of(new Admin("anna", PublicKeyLine.in(PUBLIC_KEY + "\n" + PUBLIC_KEY.replace("GKJl", "GKJm")))), new AccessHistory(List.of()));
+        EarlierSetup earlier = new EarlierSetup(
+                List.of(new Admin("anna", PublicKeyLine.in(PUBLIC_KEY + "\n" + PUBLIC_KEY.replace("GKJl", "GKJm")))),
+                new AccessHistory(List.of()));
         Survey survey = survey(List.of(node("pve1", "anna", "", earlier, NO_CLIENTS)), List.of());
         // Only the key in use has a default.
         policy(survey, List.of("", "", "n"), DECIDED);

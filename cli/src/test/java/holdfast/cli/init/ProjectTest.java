@@ -1,12 +1,12 @@
 package holdfast.cli.init;
 
-import holdfast.inventory.Inventory;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.inventory.Inventory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

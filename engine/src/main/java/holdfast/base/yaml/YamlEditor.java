@@ -1,14 +1,15 @@
 package holdfast.base.yaml;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /** Adds entries and list items to the text of a YAML document. Comments and layout are preserved. */
 public final class YamlEditor {
 
@@ -41,15 +42,22 @@ public final class YamlEditor {
         if (before.isEmpty() || added.isEmpty()) {
             return Optional.empty();
         }
-        List<String> expected = Stream.of(before.get(), added.get()).flatMap(value -> leaves("", value)).sorted().toList();
+        List<String> expected = Stream.of(before.get(), added.get())
+                .flatMap(value -> leaves("", value))
+                .sorted()
+                .toList();
         return Optional.of(insert(complete, before.get(), path, addition))
-                .filter(edited -> parse(edited).filter(after -> leaves("", after).sorted().toList().equals(expected)).isPresent());
+                .filter(edited -> parse(edited)
+                        .filter(after -> leaves("", after).sorted().toList().equals(expected))
+                        .isPresent());
     }
 
     private static String insert(String text, Value document, List<String> path, String addition) {
         Value.Entry entry = new Value.Entry(document.where(), document);
         int depth = 0;
-        while (depth < path.size() && entry.value() instanceof Value.Mapping map && map.entries().get(path.get(depth)) instanceof Value.Entry next) {
+        while (depth < path.size()
+                && entry.value() instanceof Value.Mapping map
+                && map.entries().get(path.get(depth)) instanceof Value.Entry next) {
             entry = next;
             depth++;
         }
@@ -60,7 +68,8 @@ public final class YamlEditor {
         String line = lines.get(Math.min(at.line(), lines.size()) - 1);
         String head = line.substring(0, Math.min(line.length(), at.column() - 1));
         String tail = line.substring(head.length());
-        Matcher empty = Pattern.compile("(?:\\[ *]|\\{ *}|\"\"|'{2}|~|null)?(\\s+#.*|\\s*)").matcher(tail);
+        Matcher empty = Pattern.compile("(?:\\[ *]|\\{ *}|\"\"|'{2}|~|null)?(\\s+#.*|\\s*)")
+                .matcher(tail);
         if (depth > 0 && at.line() == entry.where().line() && empty.matches()) {
             lines.set(at.line() - 1, head.stripTrailing() + (isInline(rest) ? " " + rest : "") + empty.group(1));
             if (!isInline(rest)) {
@@ -68,11 +77,18 @@ public final class YamlEditor {
             }
         } else if (tail.startsWith("[") || tail.startsWith("{")) {
             String separator = items(entry.value()).isEmpty() || items(added).isEmpty() ? "" : ", ";
-            lines.set(at.line() - 1, head + tail.charAt(0) + String.join(", ", items(added)) + separator + tail.substring(1).stripLeading());
+            lines.set(
+                    at.line() - 1,
+                    head
+                            + tail.charAt(0)
+                            + String.join(", ", items(added))
+                            + separator
+                            + tail.substring(1).stripLeading());
         } else if (depth == 0) {
             return text + (text.isBlank() ? "" : "\n") + indented(rest, head.length()) + "\n";
         } else {
-            String block = isInline(rest) ? items(added).stream().map("- "::concat).collect(Collectors.joining("\n")) : rest;
+            String block =
+                    isInline(rest) ? items(added).stream().map("- "::concat).collect(Collectors.joining("\n")) : rest;
             lines.add(end(lines, entry.where()), indented(block, head.length()));
         }
         return String.join("\n", lines);
@@ -101,7 +117,8 @@ public final class YamlEditor {
     }
 
     private static boolean isInline(String yaml) {
-        return yaml.startsWith("[") || parse(yaml).filter(Value.Scalar.class::isInstance).isPresent();
+        return yaml.startsWith("[")
+                || parse(yaml).filter(Value.Scalar.class::isInstance).isPresent();
     }
 
     private static String indented(String text, int spaces) {
@@ -111,9 +128,13 @@ public final class YamlEditor {
     /** Returns the items or entries in flow style. */
     private static List<String> items(Value value) {
         return switch (value) {
-            case Value.Sequence list -> list.items().stream().map(YamlEditor::flow).toList();
-            case Value.Mapping map -> map.entries().entrySet().stream()
-                    .map(entry -> YamlWriter.line(entry.getKey()) + ": " + flow(entry.getValue().value())).toList();
+            case Value.Sequence list ->
+                list.items().stream().map(YamlEditor::flow).toList();
+            case Value.Mapping map ->
+                map.entries().entrySet().stream()
+                        .map(entry -> YamlWriter.line(entry.getKey()) + ": "
+                                + flow(entry.getValue().value()))
+                        .toList();
             case Value.Scalar scalar -> List.of();
         };
     }
@@ -126,10 +147,14 @@ public final class YamlEditor {
 
     private static Stream<String> leaves(String path, Value value) {
         return switch (value) {
-            case Value.Mapping map -> map.entries().entrySet().stream()
-                    .flatMap(entry -> leaves(path + YamlWriter.line(entry.getKey()) + ": ", entry.getValue().value()));
+            case Value.Mapping map ->
+                map.entries().entrySet().stream()
+                        .flatMap(entry -> leaves(
+                                path + YamlWriter.line(entry.getKey()) + ": ",
+                                entry.getValue().value()));
             case Value.Sequence list -> items(list).stream().map(item -> path + "- " + item);
-            case Value.Scalar scalar -> scalar.isNull() || scalar.text().isEmpty() ? Stream.empty() : Stream.of(path + flow(scalar));
+            case Value.Scalar scalar ->
+                scalar.isNull() || scalar.text().isEmpty() ? Stream.empty() : Stream.of(path + flow(scalar));
         };
     }
 

@@ -1,6 +1,5 @@
 package holdfast.model.policy;
 
-import java.util.stream.Stream;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Cidr;
@@ -32,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A profile with the policy files merged over it. The inventory's {@code holdfast:} maps refine it per host. */
 public final class Policies {
@@ -66,7 +66,10 @@ public final class Policies {
 
     /** A built-in profile, one of {@link PolicyKeys#PROFILES}. */
     public static Policies builtIn(String profile) {
-        return new Policies(List.of(new PolicyLayer(List.of(), Map.of("profile", new Setting(profile, SourceLocation.in("built-in"))))), List.of());
+        return new Policies(
+                List.of(new PolicyLayer(
+                        List.of(), Map.of("profile", new Setting(profile, SourceLocation.in("built-in"))))),
+                List.of());
     }
 
     /**
@@ -101,7 +104,11 @@ public final class Policies {
 
     /** Creates an instance from already parsed files. */
     public static Policies of(List<Value> layers, Problems problems) {
-        Policies read = new Policies(layers.stream().flatMap(layer -> PolicyLayer.read(layer, problems).stream()).toList(), List.of());
+        Policies read = new Policies(
+                layers.stream()
+                        .flatMap(layer -> PolicyLayer.read(layer, problems).stream())
+                        .toList(),
+                List.of());
         if (!layers.isEmpty()) {
             read.merge(new Scalar(layers.get(layers.size() - 1).where(), "", Kind.NULL), problems);
         }
@@ -111,17 +118,22 @@ public final class Policies {
     /** Returns these policies with the overrides that name a host or one of its groups. */
     public Policies forHost(String host, List<String> groups) {
         List<String> names = Stream.concat(Stream.of(host), groups.stream()).toList();
-        return byOverrides.computeIfAbsent(layers.stream().map(layer -> layer.appliesTo(names)).toList(), first -> new Policies(layers, names));
+        return byOverrides.computeIfAbsent(
+                layers.stream().map(layer -> layer.appliesTo(names)).toList(), first -> new Policies(layers, names));
     }
 
     /** Returns the groups and hosts that overrides name. */
     public List<String> overridden() {
-        return layers.stream().flatMap(layer -> layer.names().stream()).distinct().toList();
+        return layers.stream()
+                .flatMap(layer -> layer.names().stream())
+                .distinct()
+                .toList();
     }
 
     /** Whether an override sets a key. */
     public boolean overrides(String key) {
-        return layers.stream().anyMatch(layer -> !layer.names().isEmpty() && layer.settings().containsKey(key));
+        return layers.stream()
+                .anyMatch(layer -> !layer.names().isEmpty() && layer.settings().containsKey(key));
     }
 
     /** Returns the policy without inventory overrides. */

@@ -1,13 +1,14 @@
 package holdfast.model.policy;
 
+import holdfast.base.problem.Problems;
+import holdfast.base.yaml.Value;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import holdfast.base.problem.Problems;
-import holdfast.base.yaml.Value;
+
 /**
  * The settings of a policy file for all hosts, or one entry of its overrides.
  *
@@ -17,7 +18,8 @@ record PolicyLayer(List<String> names, Map<String, PolicyReader.Setting> setting
 
     /** Returns the layers of a file, in the order of their precedence. */
     static List<PolicyLayer> read(Value document, Problems problems) {
-        if (!(document instanceof Value.Mapping top) || top.get(Policies.OVERRIDES).isEmpty()) {
+        if (!(document instanceof Value.Mapping top)
+                || top.get(Policies.OVERRIDES).isEmpty()) {
             return List.of(new PolicyLayer(List.of(), PolicyReader.read(document, "", problems)));
         }
         Map<String, Value.Entry> common = new LinkedHashMap<>(top.entries());
@@ -27,7 +29,9 @@ record PolicyLayer(List<String> names, Map<String, PolicyReader.Setting> setting
         if (overrides instanceof Value.Mapping map) {
             map.entries().forEach((key, entry) -> layers.add(override(key, entry, problems)));
         } else if (!overrides.isNull()) {
-            problems.add(overrides.where(), "overrides must be a map with the names of groups or hosts as keys, not " + overrides.what());
+            problems.add(
+                    overrides.where(),
+                    "overrides must be a map with the names of groups or hosts as keys, not " + overrides.what());
         }
         return layers;
     }
@@ -35,7 +39,9 @@ record PolicyLayer(List<String> names, Map<String, PolicyReader.Setting> setting
     private static PolicyLayer override(String key, Value.Entry entry, Problems problems) {
         Map<String, PolicyReader.Setting> settings = PolicyReader.read(entry.value(), "", problems);
         if (settings.containsKey("waivers")) {
-            problems.add(entry.where(), "overrides cannot have waivers, which name their own nodes: move them to the top level");
+            problems.add(
+                    entry.where(),
+                    "overrides cannot have waivers, which name their own nodes: move them to the top level");
         }
         return new PolicyLayer(List.of(key.strip().split("\\s*,\\s*", -1)), settings);
     }

@@ -1,11 +1,13 @@
 package holdfast.base.yaml;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 final class YamlEditorTest {
 
     private static final List<String> PATH = List.of("a", "b");
@@ -26,7 +28,8 @@ final class YamlEditorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"z: &list [w]\na:\n  b: *list", "z: &map\n  b: [w]\na: *map", "a: text", "a:\n  b: 1", "a: ["})
+    @ValueSource(
+            strings = {"z: &list [w]\na:\n  b: *list", "z: &map\n  b: [w]\na: *map", "a: text", "a:\n  b: 1", "a: ["})
     void editWithAnotherEffectIsRefused(String before) {
         assertThat(YamlEditor.add(before, PATH, "[x]")).isEmpty();
     }

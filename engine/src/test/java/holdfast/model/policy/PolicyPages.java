@@ -1,12 +1,12 @@
 package holdfast.model.policy;
 
-import java.util.TreeMap;
 import holdfast.model.policy.PolicyKeys.Field;
 import holdfast.model.policy.PolicyKeys.Item;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Generates the policy reference page and the JSON Schema from the table of keys. */
 final class PolicyPages {
@@ -28,10 +28,13 @@ final class PolicyPages {
                 section(properties, key.section()).put(key.name(), schema);
             }
         }
-        properties.put(Policies.OVERRIDES, new TreeMap<>(Map.of(
-                "description", "Only in a policy file: settings for inventory groups and hosts, whose names are separated by commas.",
-                "type", List.of("object", "null"),
-                "additionalProperties", Map.of("$ref", "#"))));
+        properties.put(
+                Policies.OVERRIDES,
+                new TreeMap<>(Map.of(
+                        "description",
+                                "Only in a policy file: settings for inventory groups and hosts, whose names are separated by commas.",
+                        "type", List.of("object", "null"),
+                        "additionalProperties", Map.of("$ref", "#"))));
         Map<String, Object> root = new LinkedHashMap<>();
         root.put("$schema", "https://json-schema.org/draft/2020-12/schema");
         root.put("title", "holdfast policy");
