@@ -269,6 +269,7 @@ public final class CheckBench {
                     case Change.SideEffect effect -> "/";
                     case Change.Verify verify -> "/";
                     case Change.Gain gain -> "/";
+                    case Change.Lifetime lifetime -> "/";
                 };
                 assertThat(path).startsWith("/").doesNotContain("..").doesNotContain("/etc/pve/local");
             });

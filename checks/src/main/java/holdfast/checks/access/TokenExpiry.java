@@ -18,6 +18,7 @@ import holdfast.model.access.TokenPolicy;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Change.Precondition.Identity;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,6 +108,7 @@ public final class TokenExpiry implements AccessCheck {
                     "replace each token: holdfast token rotate ID");
         }
         long expires = Math.floorDiv(access.now() + lifetime.toSeconds(), 86_400L) * 86_400L;
+        List<String> ids = tokens.stream().map(Token::id).toList();
         List<String> notes = new ArrayList<>();
         if (lifetime.toDays() < limit) {
             notes.add("the expiry date is limited by " + maxLifetime);
@@ -118,10 +120,10 @@ public final class TokenExpiry implements AccessCheck {
                 PveumFix.unsafeTokens(tokens),
                 Stream.<Change>concat(
                                 tokens.stream().map(token -> PveumFix.expire(token, expires)),
-                                Stream.of(Change.Precondition.ends(
+                                Stream.of(new Change.Lifetime(expires, lifetime), Change.Precondition.ends(
                                         "these tokens will stop working on %s unless they are rotated first"
                                                 .formatted(day(expires)),
-                                        tokens.stream().map(Token::id).toList())))
+                                        ids).identifiedBy(Identity.of("token after " + Plural.count(lifetime.toDays(), "day"), ids))))
                         .toList(),
                 notes.toArray(String[]::new));
     }

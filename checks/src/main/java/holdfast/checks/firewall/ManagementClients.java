@@ -5,6 +5,7 @@ import holdfast.base.text.Clean;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Change.Precondition.Identity;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +33,6 @@ final class ManagementClients {
         return Change.Precondition.ends(
                 "SSH and API access to %s for recent clients that the policy does not list (tcp 8006 in firewall.private_services keeps the API)"
                         .formatted(Clean.line(callers.membership().nodeName(), 64)),
-                Perl.command(SCRIPT, kept));
+                Perl.command(SCRIPT, kept)).identifiedBy(Identity.FIRST_WORD);
     }
 }

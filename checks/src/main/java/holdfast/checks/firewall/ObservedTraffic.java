@@ -7,6 +7,7 @@ import holdfast.model.netfilter.Observation;
 import holdfast.model.netfilter.Observation.Flow;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Change.Precondition.Identity;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -108,7 +109,7 @@ final class ObservedTraffic {
             service(first, inFamily)
                     .ifPresentOrElse(
                             name -> findings.ends(
-                                    "observed access to " + name + where + networks(port, SHOWN) + replies),
+                                    "observed access to " + name + where + networks(port, SHOWN) + replies, Identity.of("observed access to %s on %s".formatted(name, access.node()), port.stream().map(ObservedTraffic::network).distinct().toList())),
                             () -> closed.add(port));
         }
         if (!closed.isEmpty()) {

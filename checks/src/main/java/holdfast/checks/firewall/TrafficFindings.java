@@ -3,6 +3,7 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Clean;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Change.Precondition.Identity;
 import holdfast.remote.remedy.Remedy;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -32,6 +33,10 @@ final class TrafficFindings {
 
     void ends(String access) {
         ends(Change.Precondition.ends(Clean.line(access, MAX_LINE), ""));
+    }
+
+    void ends(String access, Identity identity) {
+        ends(Change.Precondition.ends(Clean.line(access, MAX_LINE), "").identifiedBy(identity));
     }
 
     void ends(Change.Precondition query) {

@@ -9,6 +9,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Change.Precondition.Identity;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,6 +66,10 @@ public final class RecentLogins {
             return key.equals("password");
         }
 
+        private String id() {
+            return "login as %s from %s with %s".formatted(user, source.text(), key);
+        }
+
         String describe(Sshd sshd) {
             String name = sshd.keys()
                     .usable(user)
@@ -119,21 +124,13 @@ public final class RecentLogins {
             Sections sections = Sections.parse(String.join("\n", output));
             List<Login> all = logins(sections);
             String since = sections.text("since").orElse("");
-            List<Login> ended = ending.among(all);
-            List<String> lines = new ArrayList<>(ended.stream()
-                    .sorted(Comparator.comparing(Login::last).reversed())
-                    .limit(SHOWN)
-                    .map(login -> "a login in use: " + login.describe(sshd)
-                            + ending.entry(login)
-                                    .map("; to keep it, add to the policy's "::concat)
-                                    .orElse(""))
-                    .toList());
+            List<Login> ended = ending.among(all).stream().sorted(Comparator.comparing(Login::last).reversed()).toList();
+            List<Change> lines = new ArrayList<>(ended.stream().limit(SHOWN).map(this::line).toList());
             if (ended.size() > SHOWN) {
-                lines.add("%d further logins in use: journalctl -g ^Accepted".formatted(ended.size() - SHOWN));
+                lines.add(Change.Precondition.ends("%d further logins in use: journalctl -g ^Accepted".formatted(ended.size() - SHOWN), "")
+                        .identifiedBy(Identity.of(ended.stream().skip(SHOWN).map(Login::id).toList())));
             }
-            Remedy.Steps steps = Remedy.steps(lines.stream()
-                    .map(line -> Change.Precondition.ends(line, ""))
-                    .toArray(Change[]::new));
+            Remedy.Steps steps = Remedy.steps(lines.toArray(Change[]::new));
             // A log that works has at least the login of this run.
             return steps.noting(
                     "%s%s",
@@ -141,6 +138,16 @@ public final class RecentLogins {
                             ? "the journal shows no SSH login, so the users are unknown"
                             : "the log of SSH logins reaches back to " + day(since),
                     ending.hint());
+        }
+
+        /** The runners of a CI job share a key, but not an address. */
+        private Change line(Login login) {
+            boolean isOwn = login.byPassword()
+                    ? !sshd.login().byKey() && login.user().equals(sshd.login().user()) && sshd.client().filter(client -> client.isFrom(List.of(login.source()))).isPresent()
+                    : sshd.login().key().equals(Optional.of(login.key()));
+            return Change.Precondition.ends("a login in use: " + login.describe(sshd)
+                            + ending.entry(login).map("; to keep it, add to the policy's "::concat).orElse(""), "")
+                    .identifiedBy(new Identity(List.of(login.id()), /* byFirstWord= */ false, isOwn));
         }
     }
 

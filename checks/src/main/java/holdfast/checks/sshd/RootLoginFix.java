@@ -15,6 +15,7 @@ import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.MemberAddresses;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Change.Precondition.Identity;
 import holdfast.remote.remedy.Lockout;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
@@ -221,7 +222,7 @@ final class RootLoginFix {
             access += ", except as allowed from %s".formatted(Cidr.list(kept));
         }
         return RecentLogins.named(
-                users.isEmpty() ? steps : steps.given(Change.Precondition.ends(access, users)),
+                users.isEmpty() ? steps : steps.given(Change.Precondition.ends(access, users).identifiedBy(Identity.of("SSH login as root", users))),
                 facts,
                 new Ending(facts, addresses, policy));
     }

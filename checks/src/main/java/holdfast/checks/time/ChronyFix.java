@@ -10,6 +10,7 @@ import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Change.Precondition.Identity;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.ServiceUnit;
 import java.time.Duration;
@@ -179,7 +180,7 @@ public final class ChronyFix {
                             + RETRY_NTS));
             changes.add(Change.Precondition.ends(
                     "the steady clock of the node and its running containers (neither rollback nor undo reverses a step)",
-                    query("step")));
+                    query("step")).identifiedBy(Identity.of(List.of("the steady clock"))));
         }
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new)).settlingWithin(SETTLE);
         for (String note : notes) {

@@ -582,6 +582,7 @@ final class EnabledTest {
                     case Change.Rescue rescue -> "rescue " + rescue.command();
                     case Change.Verify verify -> "verify";
                     case Change.Gain gain -> "gain " + gain.access();
+                    case Change.Lifetime lifetime -> "lifetime";
                     case Change.SideEffect effect -> "effect " + effect.purpose();
                 })
                 .toList();

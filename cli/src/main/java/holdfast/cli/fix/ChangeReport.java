@@ -1,5 +1,6 @@
 package holdfast.cli.fix;
 
+import holdfast.audit.result.PlanDocument;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Run;
 import holdfast.cli.console.Terminal;
@@ -27,6 +28,7 @@ final class ChangeReport {
     private final FixOptions fixing;
     private final CheckRegistry registry;
     private final TypedCommand typed;
+    private Optional<PlanDocument> document = Optional.empty();
 
     ChangeReport(JournaledRun journaled, RunOptions options, FixOptions fixing, CheckRegistry registry) {
         this.journaled = journaled;
@@ -42,15 +44,18 @@ final class ChangeReport {
         boolean isConsole = options.printed().isEmpty();
         if (isConsole
                 || (fixing.confirmation().needsPrompt() && !plan.changing().isEmpty())) {
-            new PlanView(
-                            screen,
-                            isConsole ? screen.out() : screen.err(),
-                            fixing.diff,
-                            options.verbose(),
-                            fixing.timer(journaled.fleet().sessions().factor()),
-                            typed)
-                    .show(plan, unreachable, unknown, advice);
+            planView().show(plan, unreachable, unknown, advice);
         }
+    }
+
+    PlanView planView() {
+        return new PlanView(screen, options.printed().isEmpty() ? screen.out() : screen.err(), fixing.diff, options.verbose(),
+                fixing.timer(journaled.fleet().sessions().factor()), typed);
+    }
+
+    /** Adds a plan that was not applied to the reports. */
+    void include(PlanDocument plan) {
+        document = Optional.of(plan);
     }
 
     /**
@@ -69,7 +74,7 @@ final class ChangeReport {
         journaled.end(code).ifPresent(journaled.fleet().notices());
         archive.save(run, journaled.fleet().hosts(), Optional.of(run.id()));
         Function<ReportFormat, ReportModel> report = format -> options.heading.on(
-                ReportData.of(registry, archive, run, Optional.empty(), format).withCheckOptions(typed.checkOptions()));
+                ReportData.of(registry, archive, run, Optional.empty(), format).withCheckOptions(typed.checkOptions()).withPlan(document));
         options.printed().ifPresentOrElse(format -> RunOptions.print(screen, format, report.apply(format)), console);
         if (options.printed().isPresent()) {
             FixView.editedFiles(done.outcomes())
@@ -97,7 +102,12 @@ final class ChangeReport {
         view.next(run, done.planned());
     }
 
-    void afterFix(ChangeOperation.Result done, Run run) {
+    /**
+     * Prints the outcomes.
+     *
+     * @param isReviewed whether the plan was a saved one, which --resume would not compare
+     */
+    void afterFix(ChangeOperation.Result done, Run run, boolean isReviewed) {
         FixView outcomes = new FixView(screen, screen.out(), done.plan().aliases(), false);
         outcomes(outcomes, done, run);
         // After an interrupt, show only what was done and exit.
@@ -110,7 +120,11 @@ final class ChangeReport {
                                     .filter(outcome -> outcome.state() == State.APPLIED)
                                     .flatMap(outcome -> PlanSteps.checks(outcome.plan()).stream())
                                     .collect(Collectors.toSet()));
+            if (!isReviewed) {
             outcomes.showResume(run.id(), done.outcomes());
+            } else if (!done.isAllApplied()) {
+                screen.out().println("  to try again after you have resolved the cause: " + typed.line());
+            }
         }
     }
 

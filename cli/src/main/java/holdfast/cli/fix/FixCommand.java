@@ -1,5 +1,8 @@
 package holdfast.cli.fix;
 
+import holdfast.cli.operation.Confirmation;
+import holdfast.base.problem.ExitCode;
+import holdfast.audit.result.PlanDocument;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Finding;
@@ -64,11 +67,12 @@ import picocli.CommandLine.Spec;
         description = "Fix failed checks: show the plan, confirm once, and verify each change with a new login.",
         exitCodeList = {
             "0:all nodes now comply with the policy",
-            "1:a check still fails, or a change was refused or not started",
+            "1:a check still fails, a change was refused or not started, or the plan differs from --plan",
             "2:usage, inventory or policy error; no node was contacted",
             "3:a node is unreachable or a result is unknown",
             "4:a change was rolled back",
             "5:outcome not confirmed; manual intervention required",
+            "6:changes are pending (only with --check and --detailed-exitcode)",
             "130:interrupted"
         },
         footer = {
@@ -77,6 +81,8 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  holdfast fix --check --diff",
+            "  holdfast fix --check --out plan.json --report markdown=plan.md",
+            "  holdfast fix --plan plan.json --yes --detailed-exitcode",
             "  holdfast fix -l canary -t sshd",
             "  holdfast fix --yes --serial 1,5,20%% --max-fail 2"
         })
@@ -96,6 +102,9 @@ public final class FixCommand implements Callable<Integer> {
 
     @Mixin
     private FixOptions fixing = new FixOptions();
+
+    @Mixin
+    private PlanOptions review = new PlanOptions();
 
     @Mixin
     private TemplatesOption customTemplates = new TemplatesOption();
@@ -156,6 +165,7 @@ public final class FixCommand implements Callable<Integer> {
         CheckRegistry available = sources.load();
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
+        review.load(fixing.confirmation().isDryRun(), resume != null, hosts.stream().map(Host::name).toList());
         CheckRegistry registry = selection.withFrameworks(available, hosts, sources);
         List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
         List<String> quorumOverrides = fixing.overrides(screen);
@@ -236,7 +246,15 @@ public final class FixCommand implements Callable<Integer> {
                         notProxmox(plan, before).stream(),
                         new AnsibleAdvice(plan.changing(), before, shared, ansible).summary().stream())
                 .toList();
-        if (!isDryRun) {
+        PlanDocument document = PlanDocuments.of(run.id(), plan, before, fixing.timer(fleet.sessions().factor()));
+        boolean differs = review.differs(document, before, report.planView());
+        // Recorded as a dry run, so that --resume cannot apply what was not reviewed.
+        Confirmation confirmation = differs ? new Confirmation(true, false) : fixing.confirmation();
+        Optional<String> saved = review.save(document);
+        if (confirmation.isDryRun()) {
+            report.include(document);
+        }
+        if (!confirmation.isDryRun()) {
             report.plan(plan, unreachable, unknownResults(before), advice);
         } else if (options.printed().isPresent()) {
             advice.forEach(line -> fleet.notices().accept(line.text().replace('\n', ' ')));
@@ -247,7 +265,7 @@ public final class FixCommand implements Callable<Integer> {
                 in.quorumOverrides(),
                 /* clustersFirst= */ false,
                 /* restartsNothing= */ false);
-        ChangeOperation.Result done = new ChangeOperation(run, fixing.confirmation(), settings, editor)
+        ChangeOperation.Result done = new ChangeOperation(run, confirmation, settings, editor)
                 .execute(plan, scope(fleet, in), unreachable);
         archive.saveConfigChanges(done.configChanges());
         Scan.Result after =
@@ -258,11 +276,14 @@ public final class FixCommand implements Callable<Integer> {
                         Changes.onNodes(after.nodes(), plan, done.outcomes()),
                         Changes.onClusters(after.clusters(), plan, done.outcomes()))
                 .withWaivers(Waivers.reviewed(in.registry(), in.inventory(), in.nodes(), after, run.started()));
-        Runnable console = isDryRun
+        Runnable console = differs ? () -> {} : isDryRun
                 ? () -> report.dryRunOfFix(done, result, unknownResults(before), advice)
-                : () -> report.afterFix(done, result);
-        int code = report.finish(
-                done, result, done.exitCode(result.exitCode(options.failOn)), archive, in.files(), console);
+                : () -> report.afterFix(done, result, review.hasSavedPlan());
+        int ofState = differs ? (unreachable.isEmpty() ? ExitCode.NEGATIVE : ExitCode.INCOMPLETE)
+                : review.isDetailed ? review.exitCode(document, before, result, selection.namesChecks(), isDryRun)
+                : result.exitCode(options.failOn);
+        int code = report.finish(done, result, done.exitCode(ofState), archive, in.files(), console);
+        saved.ifPresent(fleet.notices());
         new AnsibleAdvice(applied(done), before, shared, ansible).notices().forEach(fleet.notices());
         return code;
     }

@@ -192,7 +192,7 @@ final class PlanSteps {
         return file.mode().equals("0644") ? "   (new)" : "   (new, mode %s)".formatted(file.mode());
     }
 
-    private static String action(PlannedFile file) {
+    static String action(PlannedFile file) {
         if (file.keptOnNode()) {
             return "replace";
         }

@@ -104,9 +104,7 @@ public final class PlanView {
             }
         }
         parts.forEach((part, groups) -> groups.byTargets().forEach(group -> group(group, part, members)));
-        List<Refusal> refusals = plan.refusals().stream()
-                .filter(refusal -> !isFixedIndirectly(refusal, plan))
-                .toList();
+        List<Refusal> refusals = refusalsOf(plan);
         refusals(refusals);
         if (!plan.changing().isEmpty()) {
             summary(plan.changing(), members, refusals, unreachable, unknown, advice);
@@ -140,7 +138,7 @@ public final class PlanView {
     }
 
     /** Distinguishes the stages that change a node in addition to its ordinary fixes. */
-    private static String part(TargetPlan target) {
+    static String part(TargetPlan target) {
         return switch (target.stage()) {
             case ACCOUNT -> " (administrator account)";
             case INVENTORY -> " (inventory)";
@@ -203,6 +201,28 @@ public final class PlanView {
         } else {
             out.println("    (same diff as on %s)".formatted(Clean.line(earlier, 100)));
         }
+    }
+
+    /** Prints how a plan differs from a saved one, by target. */
+    void differences(Map<String, List<PlanLine>> differences, String conclusion) {
+        differences.entrySet().stream()
+                .collect(Collectors.groupingBy(Map.Entry::getValue, LinkedHashMap::new, Collectors.mapping(Map.Entry::getKey, Collectors.joining(", "))))
+                .forEach((lines, names) -> {
+                    Text.wrap(Clean.line(names), terminal.columns()).forEach(out::println);
+                    for (PlanLine line : lines) {
+                        if (line.label().equals(PlanLine.DIFF)) {
+                            out.println("    " + Clean.tabbedLine(line.text()));
+                        } else {
+                            line(line.label(), line.text());
+                        }
+                    }
+                    out.println();
+                });
+        out.println(Clean.line(conclusion, 1000));
+    }
+
+    static List<Refusal> refusalsOf(Plan plan) {
+        return plan.refusals().stream().filter(refusal -> !isFixedIndirectly(refusal, plan)).toList();
     }
 
     /** Whether the plan fixes the cause of the refused check on that node. */

@@ -59,9 +59,14 @@ public final class CheckSelection {
 
     /** Uses the given checks unless the command line selects some. Exclusions only narrow them. */
     public void unlessGiven(List<String> checks) {
-        if (included().isEmpty() && tags.isEmpty()) {
+        if (!namesChecks()) {
             ids = Stream.concat(checks.stream(), ids.stream()).toList();
         }
+    }
+
+    /** Whether the options select checks by ID or tag. */
+    public boolean namesChecks() {
+        return !included().isEmpty() || !tags.isEmpty();
     }
 
     private List<String> included() {

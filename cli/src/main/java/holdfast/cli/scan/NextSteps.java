@@ -133,7 +133,7 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
         }
         String without = typed.line().replaceAll(" (--check|-C|--diff|-D)(?= |$)", "");
         return words.length > 1 && words[1].equals("fix") && !without.equals(typed.line())
-                ? Optional.of(without)
+                ? Optional.of(without.replaceFirst("( '?)--out(?=[ =])", "$1--plan"))
                 : Optional.empty();
     }
 }

@@ -139,6 +139,7 @@ final class RemediesOnRealNodesTest {
                     case Change.Reload reload -> node.sh(reload.command());
                     case Change.Verify verify -> {}
                     case Change.Gain gain -> {}
+                    case Change.Lifetime lifetime -> {}
                     case Change.SideEffect effect ->
                         throw new AssertionError("no check here has side effects: " + effect);
                     case Change.Precondition precondition ->

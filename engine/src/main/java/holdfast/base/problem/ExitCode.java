@@ -23,6 +23,9 @@ public final class ExitCode {
 
     public static final int PAUSED = 6;
 
+    /** A dry run has planned changes. */
+    public static final int PENDING = 6;
+
     /** Anything unexpected is a bug: sysexits(3) EX_SOFTWARE. */
     public static final int BUG = 70;
 

@@ -32,12 +32,12 @@ final class Drafts {
      * @param partial whether the check passes only after the cluster's change, which comes later and verifies both
      * @param ends each access that the steps end, with its users; known once the preconditions have run
      */
-    record Proposal(Scan.Seen seen, Finding finding, Remedy.Steps steps, boolean partial, List<String> ends) {
+    record Proposal(Scan.Seen seen, Finding finding, Remedy.Steps steps, boolean partial, List<PlannedLoss> ends) {
         Proposal(Scan.Seen seen, Finding finding, Remedy.Steps steps) {
             this(seen, finding, steps, false, List.of());
         }
 
-        Proposal planned(Remedy.Steps queried, List<String> access) {
+        Proposal planned(Remedy.Steps queried, List<PlannedLoss> access) {
             return new Proposal(seen, finding, queried, partial, List.copyOf(access));
         }
 

@@ -32,7 +32,7 @@ final class PlanQueries {
      * @param ends each access that the fix ends, with its users
      * @param steps the fix to apply; empty if it is refused
      */
-    record Result(Optional<RefusalReason> refusal, List<String> ends, Optional<Remedy.Steps> steps) {
+    record Result(Optional<RefusalReason> refusal, List<PlannedLoss> ends, Optional<Remedy.Steps> steps) {
         static Result refused(RefusalReason reason) {
             return new Result(Optional.of(reason), List.of(), Optional.empty());
         }
@@ -75,16 +75,18 @@ final class PlanQueries {
     }
 
     private static Result query(Remedy.Steps steps, RootSession session) throws NodeException {
-        List<String> ends = new ArrayList<>();
+        List<PlannedLoss> ends = new ArrayList<>();
         for (Change change : steps.changes()) {
             if (change instanceof Change.Precondition query) {
-                Optional<RefusalReason> found = query.command().isEmpty()
+                Optional<RootSession.ScriptResult> result = query.command().isEmpty() ? Optional.empty() : Optional.of(execute(query, session));
+                Optional<RefusalReason> found = result.isEmpty()
                         ? Optional.of(new RefusalReason(query.why(), List.of(query.instead())))
-                        : find(query, session);
+                        : find(query, result.get());
                 if (found.isPresent() && query.kind() != Change.Precondition.Kind.ENDS_ACCESS) {
                     return Result.refused(found.get());
                 }
-                found.map(RefusalReason::why).ifPresent(ends::add);
+                List<String> users = result.filter(RootSession.ScriptResult::ok).map(PlanQueries::lines).orElse(List.of());
+                found.ifPresent(reason -> ends.add(PlannedLoss.of(query, reason.why(), users)));
             }
         }
         return new Result(Optional.empty(), ends, Optional.of(steps));
@@ -100,14 +102,13 @@ final class PlanQueries {
                 query.keeping().isPresent() ? REPLANNING_LIMIT : Attempt.OUTPUT_LIMIT);
     }
 
+    private static List<String> lines(RootSession.ScriptResult result) {
+        return result.output().lines().filter(line -> !line.isBlank()).map(line -> Clean.line(line.strip(), 300)).toList();
+    }
+
     /** Returns the query's sentence with the users or the error, or nothing if it found no obstacle. */
-    private static Optional<RefusalReason> find(Change.Precondition query, RootSession session) throws NodeException {
-        RootSession.ScriptResult result = execute(query, session);
-        List<String> lines = result.output()
-                .lines()
-                .filter(line -> !line.isBlank())
-                .map(line -> Clean.line(line.strip(), 300))
-                .toList();
+    private static Optional<RefusalReason> find(Change.Precondition query, RootSession.ScriptResult result) {
+        List<String> lines = lines(result);
         if (result.ok()) {
             return query.kind() == Change.Precondition.Kind.SUCCEEDS || lines.isEmpty()
                     ? Optional.empty()

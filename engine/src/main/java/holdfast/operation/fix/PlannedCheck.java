@@ -17,7 +17,7 @@ import java.util.List;
  * @param evaluatedFirst whether it can be evaluated before anything takes effect
  * @param settle how long the fix may need to take effect
  * @param changes the steps of its remedy
- * @param ends each access that the fix ends, with its users
+ * @param losses each access that the fix ends, with its users
  * @param members the data of the cluster's members from which the fix was planned
  */
 public record PlannedCheck(
@@ -28,5 +28,10 @@ public record PlannedCheck(
         boolean evaluatedFirst,
         Duration settle,
         List<Change> changes,
-        List<String> ends,
-        List<Source> members) {}
+        List<PlannedLoss> losses,
+        List<Source> members) {
+
+    public List<String> ends() {
+        return losses.stream().map(PlannedLoss::text).toList();
+    }
+}

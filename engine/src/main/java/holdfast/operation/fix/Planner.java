@@ -192,6 +192,7 @@ public final class Planner {
                     case Change.Reload reload -> reloads.add(reload);
                     case Change.Precondition precondition -> {}
                     case Change.Verify verify -> {}
+                    case Change.Lifetime lifetime -> {}
                     case Change.Gain gain -> gains.add(gain.access());
                     case Change.Rescue rescue -> rescues.add(rescue);
                     case Change.SideEffect effect ->

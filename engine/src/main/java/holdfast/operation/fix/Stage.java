@@ -15,7 +15,7 @@ public enum Stage {
     CLUSTER;
 
     /** The value in a journal. */
-    String label() {
+    public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 

@@ -79,6 +79,7 @@ public final class HtmlReport {
         head();
         navigation();
         page.raw("<main>\n");
+        reported.plan().ifPresent(plan -> new PlanSection(plan).write(page));
         changes();
         applied();
         HeatMap map = new HeatMap(page, run, cases, reported.checks());
@@ -281,6 +282,7 @@ public final class HtmlReport {
 
     private void navigation() {
         page.raw("<nav aria-label=\"Sections\"><ul>");
+        reported.plan().ifPresent(plan -> link("plan", "Plan"));
         link("changes", "Changes");
         link("findings", "Findings");
         link("map", "Heat map");

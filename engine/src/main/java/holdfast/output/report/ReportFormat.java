@@ -51,7 +51,7 @@ public enum ReportFormat {
     public void write(ReportModel reported, Writer out) {
         try {
             switch (this) {
-                case JSON -> JsonReport.write(reported.run(), reported.drift(), out);
+                case JSON -> JsonReport.write(reported.run(), reported.drift(), reported.plan(), out);
                 case HTML -> out.write(HtmlReport.render(reported));
                 case JUNIT -> JunitReport.write(reported, out);
                 case SARIF -> SarifReport.write(reported, out);

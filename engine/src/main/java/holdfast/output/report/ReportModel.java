@@ -1,5 +1,6 @@
 package holdfast.output.report;
 
+import holdfast.audit.result.PlanDocument;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.framework.Framework;
 import holdfast.audit.result.Assessment;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param frameworks the frameworks that the run selected
  * @param checkOptions the shell-quoted options that load the same checks, for suggested commands
  * @param heading the heading of human-readable formats
+ * @param plan the plan of a dry run
  */
 public record ReportModel(
         Run run,
@@ -28,7 +30,7 @@ public record ReportModel(
         Map<String, CheckPage> checks,
         List<Framework> frameworks,
         String checkOptions,
-        Heading heading) {
+        Heading heading, Optional<PlanDocument> plan) {
 
     public ReportModel {
         trend = List.copyOf(trend);
@@ -37,22 +39,26 @@ public record ReportModel(
 
     /** Creates the input for a report without a heading. */
     public ReportModel(Run run, Optional<Drift> drift, List<TrendPoint> trend, Map<String, CheckPage> checks) {
-        this(run, drift, trend, checks, List.of(), "", Heading.NONE);
+        this(run, drift, trend, checks, List.of(), "", Heading.NONE, Optional.empty());
     }
 
     /** Returns a copy with another heading. */
     public ReportModel withHeading(Heading other) {
-        return new ReportModel(run, drift, trend, checks, frameworks, checkOptions, other);
+        return new ReportModel(run, drift, trend, checks, frameworks, checkOptions, other, plan);
     }
 
     /** Returns a copy that also reports by the controls of these frameworks. */
     public ReportModel withFrameworks(List<Framework> selected) {
-        return new ReportModel(run, drift, trend, checks, List.copyOf(selected), checkOptions, heading);
+        return new ReportModel(run, drift, trend, checks, List.copyOf(selected), checkOptions, heading, plan);
     }
 
     /** Returns a copy whose suggested commands have these options. */
     public ReportModel withCheckOptions(String options) {
-        return new ReportModel(run, drift, trend, checks, frameworks, options, heading);
+        return new ReportModel(run, drift, trend, checks, frameworks, options, heading, plan);
+    }
+
+    public ReportModel withPlan(Optional<PlanDocument> planned) {
+        return new ReportModel(run, drift, trend, checks, frameworks, checkOptions, heading, planned);
     }
 
     /** Derives the results by control; empty without a framework. */

@@ -34,8 +34,32 @@ public sealed interface Change {
      * @param keeping returns the fix that keeps the listed users working
      */
     record Precondition(
-            Kind kind, String command, String why, String instead, Optional<Function<List<String>, Remedy>> keeping)
+            Kind kind, String command, String why, String instead, Optional<Function<List<String>, Remedy>> keeping, Identity identity)
             implements Change {
+
+        /**
+         * How a saved plan recognizes the access that ends.
+         *
+         * @param keys one for each user, without counts and times; empty for the sentence with each line of the output
+         * @param byFirstWord whether only the first word of such a line identifies the user
+         * @param isOwn whether it is the login of this run, which another operator or controller does not have
+         */
+        public record Identity(List<String> keys, boolean byFirstWord, boolean isOwn) {
+            public static final Identity TEXT = of(List.of());
+            public static final Identity FIRST_WORD = new Identity(List.of(), true, false);
+
+            public static Identity of(List<String> keys) {
+                return new Identity(keys, false, false);
+            }
+
+            public static Identity of(String access, Collection<String> users) {
+                return of(users.stream().map(user -> access + ": " + user).toList());
+            }
+        }
+
+        public Precondition(Kind kind, String command, String why, String instead, Optional<Function<List<String>, Remedy>> keeping) {
+            this(kind, command, why, instead, keeping, Identity.TEXT);
+        }
 
         /** How the command's result is used. */
         public enum Kind {
@@ -83,7 +107,11 @@ public sealed interface Change {
 
         /** As {@link #ends(String, String)}, for users that the scan already found. There must be at least one. */
         public static Precondition ends(String access, Collection<String> users) {
-            return ends(naming(access, users), "");
+            return ends(naming(access, users), "").identifiedBy(Identity.of(access, users));
+        }
+
+        public Precondition identifiedBy(Identity other) {
+            return new Precondition(kind, command, why, instead, keeping, other);
         }
 
         /** Appends the users to a sentence. */
@@ -97,6 +125,13 @@ public sealed interface Change {
      * is the error message. It is repeated while the change settles.
      */
     record Verify(String command) implements Change {}
+
+    /**
+     * Declares a time in the commands that depends on the day of the run. A saved plan compares the lifetime instead.
+     *
+     * @param end in seconds since the epoch
+     */
+    record Lifetime(long end, Duration length) implements Change {}
 
     /** Names an access that the other changes give. Nothing is run for it, and the plan's summary shows it. */
     record Gain(String access) implements Change {

@@ -118,6 +118,7 @@ public sealed interface Remedy {
                         case Change.SideEffect effect -> "";
                         case Change.Verify verify -> "";
                         case Change.Gain gain -> "";
+                        case Change.Lifetime lifetime -> "";
                     })
                     .filter(command -> !command.isEmpty());
         }

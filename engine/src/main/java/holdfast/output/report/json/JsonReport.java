@@ -1,5 +1,7 @@
 package holdfast.output.report.json;
 
+import java.util.function.Consumer;
+import holdfast.audit.result.PlanDocument;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.drift.Drift;
@@ -62,9 +64,21 @@ public final class JsonReport {
         write(run, drift, out, true);
     }
 
+    /** Also writes the plan of a dry run. */
+    public static void write(Run run, Optional<Drift> drift, Optional<PlanDocument> plan, Writer out) {
+        write(out, true, json -> {
+            write(json, run, drift);
+            plan.ifPresent(found -> PlanJson.write(json.putObject("plan"), found));
+        });
+    }
+
     static void write(Run run, Optional<Drift> drift, Writer out, boolean lineBreaks) {
+        write(out, lineBreaks, json -> write(json, run, drift));
+    }
+
+    private static void write(Writer out, boolean lineBreaks, Consumer<JsonObject> content) {
         try {
-            JsonContainer.write(out, lineBreaks, json -> write(json, run, drift));
+            JsonContainer.write(out, lineBreaks, content);
             out.write('\n');
             out.flush();
         } catch (JacksonIOException e) {

@@ -1,0 +1,61 @@
+package holdfast.cli.fix;
+
+import holdfast.audit.result.Finding;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import holdfast.audit.result.PlanDocument;
+import holdfast.audit.result.PlanDocument.Kind;
+import holdfast.audit.result.PlanDocument.Line;
+
+final class PlanComparisonTest {
+
+    private static final Line FIRST = line(Kind.RUN, "first");
+    private static final Line SECOND = line(Kind.RUN, "second");
+    private static final Line KEY = line(Kind.ENDS, "anna");
+    private static final PlanDocument SAVED = plan("policy", FIRST, SECOND, KEY);
+
+    private static Line line(Kind kind, String... keys) {
+        return new Line(kind, String.join(" ", keys), List.of(keys), false, "");
+    }
+
+    private static PlanDocument plan(String policy, Line... lines) {
+        return document(List.of(), List.of(new PlanDocument.Target("pve1", "node", List.of("pve1"), policy, "", List.of("a.b"), List.of(lines))), List.of());
+    }
+
+    private static PlanDocument document(List<String> unread, List<PlanDocument.Target> targets, List<PlanDocument.Refusal> refusals) {
+        return new PlanDocument("run", "1", List.of("pve1"), unread, targets, refusals);
+    }
+
+    private static List<String> differences(PlanDocument now, Finding.Status... results) {
+        return new PlanComparison(SAVED, now, (hosts, check) -> List.of(results), List::of).differences().values().stream()
+                .flatMap(List::stream).map(line -> line.label() + " " + line.text()).toList();
+    }
+
+    @Test
+    void onlyTheAddedUserIsADifference() {
+        assertThat(differences(plan("policy", FIRST, SECOND, line(Kind.ENDS, "anna", "backup")))).containsExactly("new ends backup");
+        assertThat(differences(plan("policy", FIRST, SECOND, new Line(Kind.ENDS, "anna, today", List.of("anna"), false, ""), new Line(Kind.ENDS, "ci", List.of("ci"), true, "")))).isEmpty();
+    }
+
+    @Test
+    void commandsKeepTheirOrder() {
+        assertThat(differences(plan("policy", SECOND, FIRST))).containsExactly("changed the order of the commands");
+    }
+
+    @Test
+    void missingStepIsDoneOnlyUnderTheSamePolicy() {
+        assertThat(differences(plan("policy", SECOND))).isEmpty();
+        assertThat(differences(plan("other", SECOND))).containsExactly("missing first");
+    }
+
+    @Test
+    void missingTargetMustBeDone() {
+        PlanDocument empty = document(List.of(), List.of(), List.of());
+        assertThat(differences(empty, Finding.Status.PASS)).isEmpty();
+        assertThat(differences(empty, Finding.Status.UNKNOWN)).containsExactly("missing a.b is now unknown");
+        assertThat(differences(empty)).containsExactly("missing a.b is now not selected");
+        assertThat(differences(document(List.of("pve1"), List.of(), List.of()))).containsExactly("missing pve1 could not be read");
+        assertThat(differences(document(List.of(), List.of(), List.of(new PlanDocument.Refusal("pve1", "a.b", "in use"))), Finding.Status.FAIL)).containsExactly("missing a.b is now refused: in use");
+    }
+}

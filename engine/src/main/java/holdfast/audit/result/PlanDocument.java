@@ -1,0 +1,50 @@
+package holdfast.audit.result;
+
+import java.util.Locale;
+import holdfast.base.text.Labelled;
+import java.util.List;
+/**
+ * The plan of a fix, as reports show it and as {@code fix --out} saves it. It cannot be executed.
+ *
+ * @param run the run that made it
+ * @param version the version of holdfast
+ * @param hosts the selected hosts
+ * @param unread those that could not be read
+ */
+public record PlanDocument(String run, String version, List<String> hosts, List<String> unread, List<Target> targets, List<Refusal> refusals) {
+
+    /** Whether this plan also refuses that check on that target. */
+    public boolean refuses(Refusal other) {
+        return refusals.stream().anyMatch(one -> one.target().equals(other.target()) && one.check().equals(other.check()));
+    }
+
+    /**
+     * The changes of one stage to a node or a cluster.
+     *
+     * @param hosts the node, or all members
+     * @param policy the digest of their policies
+     */
+    public record Target(String name, String stage, List<String> hosts, String policy, String risk, List<String> checks, List<Line> lines) {}
+
+    /** The kinds of line. */
+    public enum Kind {
+        MACHINE, GRANTS, ENDS, FILE, RUN, NOTE;
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * One step or effect.
+     *
+     * @param text for the reader; never compared
+     * @param keys what a later plan is compared on
+     * @param isOwn whether it concerns only the login of the run that made the plan; not saved
+     * @param detail the diff or the command; not saved, because a file on a node can contain secrets
+     */
+    public record Line(Kind kind, String text, List<String> keys, boolean isOwn, String detail) {}
+
+    /** A failure that the plan does not fix. */
+    public record Refusal(String target, String check, String reason) {}
+}
