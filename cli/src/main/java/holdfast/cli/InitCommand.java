@@ -151,7 +151,7 @@ final class InitCommand implements Callable<Integer> {
     /** The settings of an existing project. */
     private Settings stored = Settings.NONE;
 
-    /** Whether the inventory may run programs. */
+    /** Whether the files that the settings name may run programs. */
     private boolean isTrusted = true;
 
     /** Whether a decision could not be offered or recorded. */
@@ -194,10 +194,10 @@ final class InitCommand implements Callable<Integer> {
         if (members.isEmpty() && (!inventory.sources.isEmpty() || inventory.ansible.namesInventoryHere())) {
             return adopt(project, prompts);
         }
-        if (!sources.isEmpty()
+        if (!stored(SettingKey.LIMIT).isEmpty() || (!sources.isEmpty()
                 && !project.hasForeignSettings()
                 && !Files.exists(project.inventory())
-                && !isOwn(project, sources)) {
+                && !isOwn(project, sources))) {
             throw new UsageError(
                     "this project uses the inventory %s, which init does not edit; add the hosts there and to the limit in %s, then run: holdfast init"
                             .formatted(String.join(", ", sources), project.settings()));
@@ -265,7 +265,7 @@ final class InitCommand implements Callable<Integer> {
         ssh.user = isExtended && isComplete ? null : userOf(members.getFirst()).orElse(null);
         useKnownHosts(project);
         Inventory loaded = load(project, sources);
-        Fleet fleet = fleet(project, sources, loaded.select());
+        Fleet fleet = fleet(project, sources, loaded.select(), /* isAdopted= */ false);
         if (isExtended) {
             decide(project, fleet, survey(loaded.select(String.join(",", added)), prompts), /* isNew= */ true, prompts);
         } else if (isComplete && prompts.enabled()) {
@@ -323,7 +323,7 @@ final class InitCommand implements Callable<Integer> {
                 inventory.sources,
                 selected.stream()
                         .filter(host -> !survey.others().contains(host.name()))
-                        .toList());
+                        .toList(), /* isAdopted= */ true);
         String limit = inventory.limitFor(loaded, fleet.hosts());
         println("The project is limited to: " + Clean.line(limit));
         survey.partialClusters()
@@ -352,12 +352,16 @@ final class InitCommand implements Callable<Integer> {
                             .formatted(stored(SettingKey.POLICY).getFirst()));
         }
         offerTrust(project, /* isOwn= */ false, prompts);
-        isTrusted = !inventory.sources.isEmpty() || Trust.covers(project.settings());
+        isTrusted = Trust.covers(project.settings());
+        if (!isTrusted && !inventory.sources.isEmpty()) {
+            inventory.confirmPrograms(project, prompts);
+        }
         Inventory loaded = load(project, sources);
         Fleet fleet = fleet(
                 project,
                 sources,
-                loaded.select(stored(SettingKey.LIMIT).stream().findFirst().orElse("all")));
+                loaded.select(stored(SettingKey.LIMIT).stream().findFirst().orElse("all")),
+ !stored(SettingKey.LIMIT).isEmpty() || !isOwn(project, sources) || !project.isStarted());
         if (prompts.enabled()) {
             List<Host> hosts = inventory.limit == null
                     ? fleet.hosts()
@@ -371,8 +375,15 @@ final class InitCommand implements Callable<Integer> {
             if (fleet.isAdopted() && confirmsHostKeys()) {
                 ssh.confirmHostKeys();
             }
-            decide(project, fleet, survey(hosts, prompts), /* isNew= */ false, prompts);
+            Survey survey = survey(hosts, prompts);
+            if (hosts.size() < fleet.hosts().size() && !survey.partialClusters().isEmpty()) {
+                throw new UsageError("--limit omits members of %s, which need the same policy; select entire clusters, or omit -l"
+                        .formatted(Plural.list(survey.partialClusters(), 6)));
+            }
+            decide(project, fleet, survey, /* isNew= */ false, prompts);
             writePersonal(project);
+        } else {
+            kept(fleet.policies().getFirst());
         }
         return finish(project, fleet, !approved);
     }
@@ -393,15 +404,15 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private Inventory load(Project project, List<String> sources) {
-        return inventory.load(sources, policies(project), isTrusted);
+        return inventory.load(sources, policies(project), isTrusted || !inventory.sources.isEmpty());
     }
 
-    private Fleet fleet(Project project, List<String> sources, List<Host> hosts) {
+    private Fleet fleet(Project project, List<String> sources, List<Host> hosts, boolean isAdopted) {
         return new Fleet(
                 sources,
                 policies(project).isEmpty() ? List.of(project.policy()) : policies(project),
                 hosts,
-                !isOwn(project, sources));
+isAdopted);
     }
 
     private static boolean isOwn(Project project, List<String> sources) {
@@ -479,7 +490,8 @@ final class InitCommand implements Callable<Integer> {
             words.remove("-b");
         }
         words.addAll(inventory.ansible.given());
-        words.addAll(isTrusted ? List.of() : List.of("--untrusted-inventory", "--untrusted-policy"));
+        words.addAll(isTrusted ? List.of() : List.of("--untrusted-policy"));
+        words.addAll(isTrusted || !inventory.sources.isEmpty() ? List.of() : List.of("--untrusted-inventory"));
         words.addAll(store.arguments());
         return words;
     }

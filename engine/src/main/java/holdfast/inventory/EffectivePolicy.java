@@ -37,6 +37,10 @@ final class EffectivePolicy {
         }
     }
 
+    List<String> unusedEntries(Collection<Host> fleet) {
+        return policies.unusedEntries(fleet.stream().map(host -> policies.forHost(host.name(), host.groups())).toList());
+    }
+
     List<String> describe(Host host) {
         List<String> values = Policies.canonical(host.policy());
         return IntStream.range(0, values.size())

@@ -145,6 +145,10 @@ final class HostVariables implements Jinja.Variables {
         if (!isEncrypted(template)) {
             Object value = own.jinja.value(template.text(), MAX_TEXT);
             if (own.decrypted.isEmpty()) {
+                if (own.secret) {
+                    throw new UnreadableValueException(
+                            "uses a variable that is named like a secret, which reports would show: if it is no secret, rename it");
+                }
                 return value;
             }
         }

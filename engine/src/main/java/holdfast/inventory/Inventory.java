@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -431,6 +432,13 @@ public final class Inventory {
         Map<String, Policy> policies = new LinkedHashMap<>();
         hosts.forEach(host -> policies.put(host.name(), host.policy()));
         return policies;
+    }
+
+    /** Returns notices on the entries of the policy files that apply to no host of a fleet. */
+    public List<String> unusedPolicyEntries(List<Host> outside) {
+        Map<String, Host> fleet = new HashMap<>(hosts);
+        outside.forEach(host -> fleet.remove(host.name()));
+        return effective.unusedEntries(fleet.values());
     }
 
     /** Returns one line per key of a host's policy, with where it is set. The lines are safe to print. */

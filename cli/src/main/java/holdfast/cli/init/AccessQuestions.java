@@ -36,11 +36,11 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
                         Approved::restored,
                         LinkedHashMap::new,
                         Collectors.mapping(Approved::cluster, Collectors.toList())))
-                .forEach((admins, clusters) -> addAdmins(draft, Survey.joined(clusters), admins));
+                .forEach((admins, clusters) -> addAdmins(draft, Survey.joined(clusters), admins, /* isCommon= */ false));
         return all;
     }
 
-    static void addAdmins(PolicyDraft draft, Survey part, List<Admin> admins) {
+    static void addAdmins(PolicyDraft draft, Survey part, List<Admin> admins, boolean isCommon) {
         draft.add(
                 part,
                 ADMINS,
@@ -50,7 +50,7 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
                                 admin.name(),
                                 "keys",
                                 admin.keys().stream().map(PublicKeyLine::text).toList()))
-                        .toList());
+                        .toList(), isCommon);
     }
 
     /** Records an approval, once the administrator accounts are known. */

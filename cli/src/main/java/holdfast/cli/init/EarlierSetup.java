@@ -33,7 +33,7 @@ record EarlierSetup(List<Admin> accounts, AccessHistory history) {
             [ ! -f "$file" ] || sed -En '/^(ssh|ecdsa|sk)-[^ ]+ AAAA/p' "$file"
             """;
 
-    static Reading<EarlierSetup> read(RootSession session, Reading<ManagedAccounts> managed) throws NodeException {
+    static Reading<EarlierSetup> read(RootSession session, Reading<ManagedAccounts> managed, boolean forPrompts) throws NodeException {
         List<Admin> accounts = new ArrayList<>();
         for (String name : managed.stream()
                 .flatMap(known -> Stream.concat(known.created().stream(), known.withRule().stream()))
@@ -49,9 +49,8 @@ record EarlierSetup(List<Admin> accounts, AccessHistory history) {
             }
             accounts.add(new Admin(name, PublicKeyLine.in(keys.output())));
         }
-        return accounts.isEmpty()
-                ? managed.map(known -> NONE)
-                : AccessHistory.read(session).map(history -> new EarlierSetup(accounts, history));
+        Reading<AccessHistory> records = accounts.isEmpty() && !forPrompts ? Reading.known(NONE.history()) : AccessHistory.read(session);
+        return managed.then(known -> records).map(history -> new EarlierSetup(accounts, history));
     }
 
     /** Returns the run that ended this access. A key that an administrator has lost is not approved for root either. */

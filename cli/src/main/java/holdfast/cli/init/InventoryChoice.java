@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 /** The inventory options of {@code init}, and the selection of the Proxmox VE hosts in an existing inventory. */
 public final class InventoryChoice {
 
-    private static final Pattern USUAL_GROUP =
+    static final Pattern USUAL_GROUP =
             Pattern.compile("(?i)(proxmox|pve)([_-]?(ve|nodes|hosts|servers|clusters?))?|hypervisors?");
 
     @Option(
@@ -67,6 +67,18 @@ public final class InventoryChoice {
                     "commands in %s would not read this directory's ansible.cfg; omit -d, or add --no-ansible-config"
                             .formatted(project.directory()));
         }
+        if (!directory.equals(Path.of("").toAbsolutePath())
+                && !Path.of(sources.getFirst()).toAbsolutePath().normalize().startsWith(directory)) {
+            throw new UsageError(
+                    "the inventory is outside %s, so its limit would not apply from here; run init in that directory, without -d"
+                            .formatted(project.directory()));
+        }
+        confirmPrograms(project, prompts);
+    }
+
+    /** Prompts before an inventory script or a vault password script runs. */
+    public void confirmPrograms(Project project, Prompts prompts) throws IOException {
+        Path directory = project.directory().toAbsolutePath().normalize();
         List<Path> files = new ArrayList<>(ansible.configuration().vaultIds().stream()
                 .map(AnsibleConfig.VaultId::file)
                 .toList());

@@ -101,7 +101,12 @@ final class PolicyDraft {
      * @param value a string or a list
      */
     void add(Survey part, String key, Object value) {
-        if (isFleet(part) && !policies.overrides(key)) {
+        add(part, key, value, /* isCommon= */ false);
+    }
+
+    /** Like {@link #add(Survey, String, Object)}. A common value also applies to the clusters that were not read. */
+    void add(Survey part, String key, Object value, boolean isCommon) {
+        if ((isCommon || isFleet(part)) && !policies.overrides(key)) {
             edit(List.of(), part.hosts(), key, value, Map.of());
         } else {
             part.clusters().forEach(cluster -> edit(scope(cluster), cluster.hosts(), key, value, Map.of()));
@@ -164,6 +169,7 @@ final class PolicyDraft {
                                 && group.getValue().containsAll(hosts))
                         .map(Map.Entry::getKey)
                         // A group of all Proxmox VE hosts would also get the next cluster.
+                        .filter(group -> !fleet.isAdopted() || !InventoryChoice.USUAL_GROUP.matcher(group).matches())
                         .filter(group -> members < fleet.hosts().size()
                                 || !fleet.isAdopted()
                                 || group.equalsIgnoreCase(cluster.name()))

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -137,18 +138,20 @@ public final class PolicyOptions {
                 new PolicyDraft(fleet, present.orElse(PolicyDraft.HEADER + "profile: %s\n".formatted(profile)));
         withoutAccount(found, draft).ifPresent(part -> requireKey(part, prompts));
         found.errors().forEach(error -> out.println(Clean.line(error, 400)));
-        draft.add(found, "sshd.break_glass", breakGlass);
+        // The operator's own access must also reach a cluster that is down during the first run.
+        Predicate<Survey> isCommon = part -> present.isEmpty() && part.nodes().size() == found.nodes().size();
+        draft.add(found, "sshd.break_glass", breakGlass, isCommon.test(found));
         AccessQuestions access = new AccessQuestions(found, draft, prompts, Optional.ofNullable(approveAccess), isNew);
         List<AccessQuestions.Approved> approved = access.decide();
         draft.lacking(
                         found,
                         policy -> networks.isEmpty()
                                 && !policy.firewall().adminNetworks().isEmpty())
-                .ifPresent(part -> draft.add(part, "firewall.admin_networks", networks(part, prompts)));
-        boolean isOwnDecided = rootLogin(found, draft, fleet.isAdopted(), prompts);
+                .ifPresent(part -> draft.add(part, "firewall.admin_networks", networks(part, prompts), isCommon.test(part)));
+        boolean isOwnDecided = rootLogin(found, draft, fleet.isAdopted(), isCommon, prompts);
         Optional<String> administrator = withoutAccount(found, draft)
                 .flatMap(part -> account(
-                        part, approved.stream().anyMatch(one -> !one.keys().isEmpty()), draft, prompts));
+                        part, approved.stream().anyMatch(one -> !one.keys().isEmpty()), draft, isCommon.test(part), prompts));
         approved.forEach(access::write);
         setEach(
                 found,
@@ -240,16 +243,16 @@ public final class PolicyOptions {
     }
 
     /** Keeps the login that an Ansible inventory uses, and returns whether it prompted for that. */
-    private boolean rootLogin(Survey found, PolicyDraft draft, boolean isAdopted, Prompts prompts) {
-        draft.add(found, LoginExceptions.ROOT_KEY, rootFrom);
+    private boolean rootLogin(Survey found, PolicyDraft draft, boolean isAdopted, Predicate<Survey> isCommon, Prompts prompts) {
+        draft.add(found, LoginExceptions.ROOT_KEY, rootFrom, isCommon.test(found));
         Optional<Survey> open = draft.lacking(
                         found,
                         policy -> !policy.sshd().exceptions().rootFrom().isEmpty()
                                 || policy.sshd().rootLogin() != RootLogin.NO)
-                .flatMap(all -> all.groupedBy(Survey::logsInAsRoot).stream()
-                        .filter(Survey::logsInAsRoot)
+                .flatMap(all -> all.groupedBy(Survey::usesRootKey).stream()
+                        .filter(Survey::usesRootKey)
                         .findFirst())
-                .filter(part -> isAdopted && !part.usesPassword());
+                .filter(part -> isAdopted);
         open.ifPresent(part -> {
             prompts.terminal()
                     .out()
@@ -262,12 +265,12 @@ public final class PolicyOptions {
                             "Keep root's login with a key from",
                             Optional.of(String.join(", ", part.clients())).filter(text -> !text.isEmpty()),
                             answer -> rootSources("", words(answer)))
-                    .ifPresent(sources -> draft.add(part, LoginExceptions.ROOT_KEY, sources));
+                    .ifPresent(sources -> draft.add(part, LoginExceptions.ROOT_KEY, sources, isCommon.test(part)));
         });
         return open.isPresent();
     }
 
-    private Optional<String> account(Survey found, boolean approved, PolicyDraft draft, Prompts prompts) {
+    private Optional<String> account(Survey found, boolean approved, PolicyDraft draft, boolean isCommon, Prompts prompts) {
         Optional<String> name = administrator(found, approved, prompts);
         name.ifPresent(user -> AccessQuestions.addAdmins(
                 draft,
@@ -276,7 +279,7 @@ public final class PolicyOptions {
                         user,
                         found.publicKeys().isEmpty()
                                 ? List.of(chooseKey(found.ownKeys(), prompts))
-                                : PublicKeyLine.in(String.join("\n", found.publicKeys()))))));
+                                : PublicKeyLine.in(String.join("\n", found.publicKeys())))), isCommon));
         return name;
     }
 

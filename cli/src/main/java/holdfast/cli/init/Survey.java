@@ -138,7 +138,7 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
                         .flatMap(Probe::commands)
                         .distinct()
                         .toList());
-        Reading<EarlierSetup> earlier = EarlierSetup.read(session, ManagedAccounts.PROBE.read(readings));
+        Reading<EarlierSetup> earlier = EarlierSetup.read(session, ManagedAccounts.PROBE.read(readings), forPrompts);
         Reading<RootAccess> access = earlier.then(setup -> probe.read(readings)).then(known -> known);
         String mounts = session.run("sed -n '\\| /mnt/pve/|p' /proc/self/mounts", Duration.ofSeconds(10), 1 << 20)
                 .output();
@@ -302,6 +302,10 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
 
     boolean logsInAsRoot() {
         return nodes.stream().anyMatch(node -> node.login().user().equals("root"));
+    }
+
+    boolean usesRootKey() {
+        return nodes.stream().map(Node::login).anyMatch(login -> login.byKey() && login.user().equals("root"));
     }
 
     boolean isLoginKey(RootAccess.Key key) {

@@ -1,6 +1,7 @@
 package holdfast.cli.options;
 
 import holdfast.base.problem.ProblemsException;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
@@ -212,9 +213,13 @@ public final class InventoryOptions {
                 settings.notices(Stream.of(named, policy, stored)
                         .flatMap(Optional::stream)
                         .toList()));
-        chosen = List.copyOf(notes);
         Inventory inventory = Inventory.load(sources, extraVars, policies, context);
         outside = fleet.map(inventory::outside).orElse(List.of());
+        if (named.isEmpty() && stored.isPresent() && sources.size() > 1 && !outside.isEmpty()) {
+            notes.add("the limit in %s leaves out %s".formatted(stored.get().source(), Plural.list(outside(), 6)));
+        }
+        notes.addAll(inventory.unusedPolicyEntries(outside));
+        chosen = List.copyOf(notes);
         untrustedPolicy =
                 untrustedPolicy || policy.filter(setting -> !setting.trusted()).isPresent();
         if ((untrusted || untrustedPolicy)

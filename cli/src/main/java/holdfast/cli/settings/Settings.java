@@ -105,7 +105,7 @@ public final class Settings {
     }
 
     /**
-     * Returns the limit from the settings file that names exactly this inventory, however the command got the inventory.
+     * Returns the limit from the settings file whose inventory these sources include, however the command got them.
      *
      * @throws holdfast.base.problem.ProblemsException if that project has errors, which may hide its limit
      */
@@ -113,10 +113,17 @@ public final class Settings {
         if (sources.isEmpty() || System.getProperty(PROPERTY, "").equals("none")) {
             return Optional.empty();
         }
-        return around(sources)
+        return sources.stream()
+                .flatMap(source -> around(List.of(source)))
+                .distinct()
                 .flatMap(locations -> new SettingsReader(locations)
-                        .limit(inventory -> real(inventory.values()).equals(real(sources))).stream())
+                        .limit(inventory -> inventory.values().stream().allMatch(part -> includes(sources, part))).stream())
                 .findFirst();
+    }
+
+    private static boolean includes(List<String> sources, String part) {
+        String path = real(List.of(part)).getFirst() + "/";
+        return sources.stream().anyMatch(source -> path.startsWith(real(List.of(source)).getFirst() + "/"));
     }
 
     /** Returns where settings for an inventory can be: here, and at its files. */

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,12 @@ final class SettingsReader {
 
     /** The settings of each file that was read. */
     private final List<Map<SettingKey, Setting>> files = new ArrayList<>();
+
+    /** The project files that others may have written, with the reason why they are ignored. */
+    private final Map<Path, String> unsafe = new LinkedHashMap<>();
+
+    /** Whether an error hides which inventory a limit belongs to. */
+    private boolean hasUnreadLimit;
 
     SettingsReader(SettingsLocations locations) {
         this.locations = locations;
@@ -70,11 +77,20 @@ final class SettingsReader {
     /** Reads the limit of the most specific file that names the inventory and has one. */
     Optional<Setting> limit(Predicate<Setting> isInventory) {
         read();
+        // Obeying such a file could hide nodes, and ignoring it would select the guests.
+        unsafe.forEach((file, why) -> {
+            Map<SettingKey, Setting> settings = new SettingsReader(locations).file(file, Level.PROJECT, false);
+            if (settings.containsKey(SettingKey.LIMIT)
+                    && Stream.ofNullable(settings.get(SettingKey.INVENTORY)).anyMatch(isInventory)) {
+                problems.add(SourceLocation.in(file.toString()), "cannot apply the limit in this file: " + why);
+                problems.throwIfAny();
+            }
+        });
         List<Map<SettingKey, Setting>> naming = files.stream()
                 .filter(file ->
                         Stream.ofNullable(file.get(SettingKey.INVENTORY)).anyMatch(isInventory))
                 .toList();
-        if (!naming.isEmpty()) {
+        if (hasUnreadLimit || !naming.isEmpty()) {
             problems.throwIfAny();
         }
         return naming.stream()
@@ -154,9 +170,9 @@ final class SettingsReader {
                         file.getParent(),
                         locations.userFile().map(Path::toString).orElse("~/.config/holdfast/config.yml"));
         if (!trusted && !hasSafeOwnership(file)) {
-            ignored.add(
-                    "ignoring %s: it is owned by another user, or it or its directory is writable by others (chmod go-w); %s"
-                            .formatted(file, remedy));
+            String why = "it is owned by another user, or it or its directory is writable by others (chmod go-w); " + remedy;
+            unsafe.put(file, why);
+            ignored.add("ignoring %s: %s".formatted(file, why));
             return Map.of();
         }
         if (!holdsSettings(file)) {
@@ -165,6 +181,8 @@ final class SettingsReader {
             return Map.of();
         }
         Map<SettingKey, Setting> settings = file(file, Level.PROJECT, trusted);
+        hasUnreadLimit |= !settings.containsKey(SettingKey.INVENTORY)
+                && topKeys(file).orElse(List.of()).contains(SettingKey.LIMIT.label());
         List<String> refused = settings.keySet().stream()
                 .filter(key -> !trusted && !key.isHarmless())
                 .map(SettingKey::label)
@@ -178,12 +196,16 @@ final class SettingsReader {
 
     /** An inventory or policy may have the same file name. */
     private static boolean holdsSettings(Path file) {
-        return TextFile.read(file, new Problems())
-                .map(text -> TOP_KEY.matcher(text).results().map(found -> found.group(1)))
-                .map(keys -> keys.anyMatch(key -> SettingKey.of(key).isPresent()
+        return topKeys(file)
+                .map(keys -> keys.stream().anyMatch(key -> SettingKey.of(key).isPresent()
                         || !Problems.hint(key, SettingKey.labels()).isEmpty()))
                 // An unreadable file is reported as an error.
                 .orElse(true);
+    }
+
+    private static Optional<List<String>> topKeys(Path file) {
+        return TextFile.read(file, new Problems())
+                .map(text -> TOP_KEY.matcher(text).results().map(found -> found.group(1)).toList());
     }
 
     /** Whether a file is at or below a path, after resolving links. */

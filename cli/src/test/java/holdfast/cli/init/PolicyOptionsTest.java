@@ -57,6 +57,7 @@ final class PolicyOptionsTest {
     };
 
     private boolean isAdopted;
+    private List<String> down = List.of();
     private Optional<String> present = Optional.empty();
     private PolicyOptions.Chosen chosen = new PolicyOptions.Chosen("", Optional.empty(), List.of());
 
@@ -122,7 +123,7 @@ final class PolicyOptionsTest {
         PrintStream out = new PrintStream(screen, true, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(out, out, false, false, false, true, 100)
                 .withInput(prompt -> Optional.of(remaining.next()));
-        Fleet fleet = new Fleet(List.of(), List.of(directory.resolve("policy.yml")), survey.hosts(), isAdopted);
+        Fleet fleet = new Fleet(List.of(), List.of(directory.resolve("policy.yml")), Stream.concat(survey.hosts().stream(), down.stream().map(name -> place(name).host())).toList(), isAdopted);
         chosen = CommandLine.populateCommand(new PolicyOptions(), options)
                 .policy(fleet, survey, present, present.isEmpty(), Prompts.of(terminal, answers.isEmpty()), DAY);
         String text = chosen.text();
@@ -347,5 +348,34 @@ final class PolicyOptionsTest {
     void plainAddressIsANetworkOfOneHost() throws IOException {
         assertThat(policy(survey(List.of(node("anna", "")), List.of()), List.of("y", "192.0.2.9", "", "none")))
                 .contains("192.0.2.9/32");
+    }
+
+    @Test
+    void clusterThatIsDownGetsTheOperatorsAccessButNoApprovals() throws IOException {
+        isAdopted = true;
+        down = List.of("ber1");
+        policy(survey(withClients("ams1", "ams2").nodes(), List.of("ber1: timeout")), List.of(),
+                "--approve-access", "--admin-user", "ops", "--root-login-from", "192.0.2.7");
+        assertThat(of("ber1").loginUsers()).contains("ops");
+        assertThat(of("ber1").sshd().exceptions().rootFrom()).hasSize(1);
+        assertThat(of("ber1").firewall().adminNetworks()).hasSize(1);
+        assertThat(of("ber1").sshd().authorizedKeys()).isEmpty();
+    }
+
+    @Test
+    void passwordOnOneNodeDoesNotHideTheRootKeyOfOthers() throws IOException {
+        isAdopted = true;
+        policy(Survey.joined(List.of(installation(PUBLIC_KEY), withClients("ams1"))), List.of(), DECIDED);
+        assertThat(screen.toString(StandardCharsets.UTF_8)).contains("--root-login-from");
+    }
+
+    @Test
+    void groupOfAllNodesGetsNoApprovalsEvenWithTheClustersName() throws IOException {
+        isAdopted = true;
+        Path hosts = Files.writeString(directory.resolve("hosts"), "[pve]\npve1\n");
+        Survey.Node node = node("anna", "");
+        Survey.Place place = new Survey.Place(Inventory.load(List.of(hosts.toString())).hosts().getFirst(), node.place().cluster(), 1);
+        Survey.Node grouped = new Survey.Node(place, node.login(), node.publicKey(), node.access(), List.of(), List.of(), List.of(), List.of(), node.earlier(), NO_CLIENTS);
+        assertThat(policy(survey(List.of(grouped), List.of()), List.of(), DECIDED)).contains("  pve1:").doesNotContain("  pve:");
     }
 }

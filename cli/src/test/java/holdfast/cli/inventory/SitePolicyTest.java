@@ -6,6 +6,7 @@ import holdfast.cli.Invocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +20,7 @@ final class SitePolicyTest {
         return Files.writeString(directory.resolve("hosts.yml"), """
                 berlin:
                   hosts:
-                    pve1: {ansible_host: 127.0.0.1, ansible_port: 1}
+                    pve1: {ansible_host: 127.0.0.1, ansible_port: 1, db_password: hunter2, db: {password: hunter2}}
                   vars:
                     vpn: [10.1.0.0/24, 10.2.0.0/24]
                     site: 10.3.0.0
@@ -98,5 +99,24 @@ final class SitePolicyTest {
         assertThat(Invocation.of("report", "show", "last", "--store", store, "--format", "html")
                         .out())
                 .contains("berlin</th><td>pve1</td><td class=\"n\">1</td>");
+    }
+
+    @Test
+    void plainTextSecretsAreNeverShown() throws IOException {
+        for (String variable : List.of("db_password", "db.password")) {
+            Invocation run = show("{time: {servers: ['{{ %s }}']}}".formatted(variable));
+            assertThat(run.out() + run.err()).contains("named like a secret").doesNotContain("hunter2");
+        }
+    }
+
+    @Test
+    void commonEntryThatOverridesHideIsReported() throws IOException {
+        String text = "host: {root_users: [anna]}\noverrides: {berlin: {host: {root_users: [%s]}}}";
+        Path policy = Files.writeString(directory.resolve("policy.yml"), text.formatted("bob"));
+        String[] words = {"scan", "--store", "none", "-i", inventory("{}"), "--policy", policy.toString()};
+        assertThat(Invocation.of(words).err()).contains("host.root_users has entries that apply to no host");
+
+        Files.writeString(policy, text.formatted("anna, bob"));
+        assertThat(Invocation.of(words).err()).doesNotContain("apply to no host");
     }
 }

@@ -6,6 +6,7 @@ import holdfast.cli.Launched;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,5 +83,21 @@ final class ProjectLimitTest {
         write("ansible.cfg", "[defaults]\nremote_user = ops\n");
 
         assertThat(run("cd fleet; ", "inventory list")).containsPattern("ignoring .*ansible.cfg.* config --trust");
+    }
+
+    @Test
+    void limitAppliesWithAnotherSource() throws IOException, InterruptedException {
+        assertThat(run("", "inventory list -i extra, -i fleet/hosts")).contains("outside the project's limit: extra");
+    }
+
+    @Test
+    void unusableSettingsNeverWidenTheSelection() throws IOException, InterruptedException {
+        Path file = home.resolve("fleet/holdfast.yml");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
+        assertThat(run("", "inventory list -i fleet/hosts")).contains("cannot apply the limit").doesNotContain("pve1");
+
+        Files.delete(file);
+        write("holdfast.yml", "inventory: hosts\nlimit: proxmox\nseries: [\n");
+        assertThat(run("", "inventory list -i fleet/hosts")).contains("holdfast.yml:").doesNotContain("pve1");
     }
 }

@@ -57,8 +57,8 @@ public final class YamlEditor {
         int depth = 0;
         while (depth < path.size()
                 && entry.value() instanceof Value.Mapping map
-                && map.entries().get(path.get(depth)) instanceof Value.Entry next) {
-            entry = next;
+                && map.entries().containsKey(path.get(depth))) {
+            entry = map.entries().get(path.get(depth));
             depth++;
         }
         String rest = nested(path.subList(depth, path.size()), addition);

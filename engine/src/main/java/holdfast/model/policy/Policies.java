@@ -130,6 +130,21 @@ public final class Policies {
                 .toList();
     }
 
+    /** Returns a notice for each common list with entries that the overrides keep from all of these hosts. */
+    public List<String> unusedEntries(List<Policies> hosts) {
+        List<String> found = new ArrayList<>();
+        file.forEach((key, common) -> {
+            if (overrides(key) && common.value() instanceof List<?> items
+                    && !hosts.stream().distinct()
+                            .<Object>flatMap(host -> host.file.getOrDefault(key, common).value() instanceof List<?> own ? own.stream() : Stream.empty())
+                            .toList().containsAll(items)) {
+                found.add("%s: %s has entries that apply to no host, because overrides replace that list; move them to their cluster in overrides"
+                        .formatted(common.where(), key));
+            }
+        });
+        return found;
+    }
+
     /** Whether an override sets a key. */
     public boolean overrides(String key) {
         return layers.stream()
