@@ -18,8 +18,10 @@ import holdfast.cli.init.FirstScan;
 import holdfast.cli.init.Fleet;
 import holdfast.cli.init.InventoryChoice;
 import holdfast.cli.init.MailOptions;
+import holdfast.cli.init.NextCommands;
 import holdfast.cli.init.PolicyOptions;
 import holdfast.cli.init.Project;
+import holdfast.cli.init.ProjectWriter;
 import holdfast.cli.init.Survey;
 import holdfast.cli.inventory.AddressOption;
 import holdfast.cli.inventory.DiscoverCommand;
@@ -45,7 +47,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -194,10 +195,11 @@ final class InitCommand implements Callable<Integer> {
         if (members.isEmpty() && (!inventory.sources.isEmpty() || inventory.ansible.namesInventoryHere())) {
             return adopt(project, prompts);
         }
-        if (!stored(SettingKey.LIMIT).isEmpty() || (!sources.isEmpty()
-                && !project.hasForeignSettings()
-                && !Files.exists(project.inventory())
-                && !isOwn(project, sources))) {
+        if (!stored(SettingKey.LIMIT).isEmpty()
+                || (!sources.isEmpty()
+                        && !project.hasForeignSettings()
+                        && !Files.exists(project.inventory())
+                        && !isOwn(project, sources))) {
             throw new UsageError(
                     "this project uses the inventory %s, which init does not edit; add the hosts there and to the limit in %s, then run: holdfast init"
                             .formatted(String.join(", ", sources), project.settings()));
@@ -259,18 +261,18 @@ final class InitCommand implements Callable<Integer> {
             }
         }
         if (continues && added.isEmpty()) {
-            kept(project.inventory());
+            writer().kept(project.inventory());
         }
         boolean isExtended = !added.isEmpty() && !policies(project).isEmpty();
         ssh.user = isExtended && isComplete ? null : userOf(members.getFirst()).orElse(null);
-        useKnownHosts(project);
+        writer().useKnownHosts(project, knownHosts);
         Inventory loaded = load(project, sources);
         Fleet fleet = fleet(project, sources, loaded.select(), /* isAdopted= */ false);
         if (isExtended) {
             decide(project, fleet, survey(loaded.select(String.join(",", added)), prompts), /* isNew= */ true, prompts);
         } else if (isComplete && prompts.enabled()) {
             decide(project, fleet, survey(fleet.hosts(), prompts), /* isNew= */ false, prompts);
-        } else if (isMissing(project.policy())) {
+        } else if (writer().isMissing(project.policy())) {
             decide(
                     project,
                     fleet,
@@ -306,7 +308,7 @@ final class InitCommand implements Callable<Integer> {
         new OutputFile("--directory", project.settings()).check(force);
         Inventory loaded = load(project, inventory.sources);
         List<Host> selected = inventory.choose(loaded, prompts);
-        useKnownHosts(project);
+        writer().useKnownHosts(project, knownHosts);
         if (confirmsHostKeys()) {
             ssh.confirmHostKeys();
         }
@@ -323,14 +325,15 @@ final class InitCommand implements Callable<Integer> {
                 inventory.sources,
                 selected.stream()
                         .filter(host -> !survey.others().contains(host.name()))
-                        .toList(), /* isAdopted= */ true);
+                        .toList(),
+                /* isAdopted= */ true);
         String limit = inventory.limitFor(loaded, fleet.hosts());
         println("The project is limited to: " + Clean.line(limit));
         survey.partialClusters()
                 .forEach(name -> println(
                         "warning: that omits members of the cluster %s, and a cluster-wide fix needs all of them; add them to the inventory and the limit"
                                 .formatted(name)));
-        if (isMissing(project.policy())) {
+        if (writer().isMissing(project.policy())) {
             decide(project, fleet, survey, /* isNew= */ true, prompts);
         }
         writeSettings(project, fleet, Map.of(SettingKey.LIMIT, limit), prompts);
@@ -361,7 +364,7 @@ final class InitCommand implements Callable<Integer> {
                 project,
                 sources,
                 loaded.select(stored(SettingKey.LIMIT).stream().findFirst().orElse("all")),
- !stored(SettingKey.LIMIT).isEmpty() || !isOwn(project, sources) || !project.isStarted());
+                !stored(SettingKey.LIMIT).isEmpty() || !isOwn(project, sources) || !project.isStarted());
         if (prompts.enabled()) {
             List<Host> hosts = inventory.limit == null
                     ? fleet.hosts()
@@ -377,13 +380,14 @@ final class InitCommand implements Callable<Integer> {
             }
             Survey survey = survey(hosts, prompts);
             if (hosts.size() < fleet.hosts().size() && !survey.partialClusters().isEmpty()) {
-                throw new UsageError("--limit omits members of %s, which need the same policy; select entire clusters, or omit -l"
-                        .formatted(Plural.list(survey.partialClusters(), 6)));
+                throw new UsageError(
+                        "--limit omits members of %s, which need the same policy; select entire clusters, or omit -l"
+                                .formatted(Plural.list(survey.partialClusters(), 6)));
             }
             decide(project, fleet, survey, /* isNew= */ false, prompts);
             writePersonal(project);
         } else {
-            kept(fleet.policies().getFirst());
+            writer().kept(fleet.policies().getFirst());
         }
         return finish(project, fleet, !approved);
     }
@@ -409,10 +413,7 @@ final class InitCommand implements Callable<Integer> {
 
     private Fleet fleet(Project project, List<String> sources, List<Host> hosts, boolean isAdopted) {
         return new Fleet(
-                sources,
-                policies(project).isEmpty() ? List.of(project.policy()) : policies(project),
-                hosts,
-isAdopted);
+                sources, policies(project).isEmpty() ? List.of(project.policy()) : policies(project), hosts, isAdopted);
     }
 
     private static boolean isOwn(Project project, List<String> sources) {
@@ -423,6 +424,10 @@ isAdopted);
         return DiscoverCommand.userOf(member)
                 .or(() -> Optional.ofNullable(ssh.user))
                 .filter(user -> !user.equals("root"));
+    }
+
+    private ProjectWriter writer() {
+        return new ProjectWriter(force, ssh, terminal.out());
     }
 
     private Baseline baseline() {
@@ -453,7 +458,7 @@ isAdopted);
                 prompts,
                 LocalDate.ofInstant(environment.now(), ZoneOffset.UTC));
         if (file.isEmpty()) {
-            write(project.policy(), chosen.text());
+            writer().write(project.policy(), chosen.text());
         } else if (file.get().text().equals(chosen.text())) {
             println("added nothing to " + project.relative(file.get().path()));
         } else if (!file.get().equals(EditedFile.read(file.get().path()))) {
@@ -529,7 +534,7 @@ isAdopted);
             println("warning: the policy has no administrator account, so holdfast fix cannot harden SSH.");
             println("To add one: %s init --admin-user NAME".formatted(RunOptions.program()));
         }
-        next(project, fleet);
+        new NextCommands(ssh, store, inventory.ansible, terminal.out()).print(project, fleet);
         return isIncomplete ? ExitCode.INCOMPLETE : scanned;
     }
 
@@ -541,18 +546,6 @@ isAdopted);
         return text;
     }
 
-    private void useKnownHosts(Project project) {
-        Optional<Path> configuration = ssh.configuration();
-        // SSH reads only the files of host keys that its configuration names.
-        if (knownHosts != null && !isSame(knownHosts, ClusterDiscovery.defaultKnownHosts())) {
-            if (configuration.filter(file -> isSame(file, project.sshConfig())).isEmpty()
-                    && isMissing(project.sshConfig())) {
-                write(project.sshConfig(), Project.sshConfigText(knownHosts, configuration));
-            }
-            ssh.useConfiguration(project.sshConfig());
-        }
-    }
-
     private void writeSettings(Project project, Fleet fleet, Map<SettingKey, String> more, Prompts prompts)
             throws IOException, InterruptedException {
         // Settings that were already there may come from another person.
@@ -560,8 +553,8 @@ isAdopted);
         if (project.hasForeignSettings()) {
             println("left %s unchanged because init did not create it; set inventory and policy in that file"
                     .formatted(project.settings()));
-        } else if (isMissing(project.settings())) {
-            Map<SettingKey, String> settings = settings(project, fleet.sources());
+        } else if (writer().isMissing(project.settings())) {
+            Map<SettingKey, String> settings = writer().settings(project, fleet.sources(), baseline());
             settings.putAll(more);
             // Mail needs an account or a relay that another machine may not have.
             personal.putAll(mail.settings(prompts));
@@ -572,7 +565,7 @@ isAdopted);
                 }
             });
             settings.keySet().removeAll(personal.keySet());
-            write(project.settings(), project.settingsText(fleet.sources(), settings));
+            writer().write(project.settings(), project.settingsText(fleet.sources(), settings));
         }
         writePersonal(project);
         offerTrust(project, isOwn, prompts);
@@ -588,42 +581,6 @@ isAdopted);
             println("wrote " + file.file());
         }
         project.ignorePersonalFiles().ifPresent(file -> println("wrote " + file));
-    }
-
-    private Map<SettingKey, String> settings(Project project, List<String> sources) {
-        Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
-        // An inventory that has been scanned keeps its series.
-        Settings.ofInventory(sources, SettingKey.SERIES)
-                .or(() -> Optional.of(project.newSeries())
-                        .filter(name -> store.none() || baseline().last(sources).isEmpty()))
-                .ifPresent(name -> settings.put(SettingKey.SERIES, name));
-
-        ssh.key().ifPresent(file -> settings.put(SettingKey.PRIVATE_KEY, absolute(file)));
-        ssh.configuration().ifPresent(file -> settings.put(SettingKey.SSH_CONFIG, absolute(file)));
-        store.arguments().stream()
-                .skip(1)
-                .forEach(value -> settings.put(
-                        SettingKey.STORE,
-                        store.none() || value.startsWith("jdbc:") ? value : absolute(Path.of(value))));
-        return settings;
-    }
-
-    /** Whether a file is to be written. An existing one is kept, unless {@code --force} was given. */
-    private boolean isMissing(Path file) {
-        if (force || !Files.exists(file)) {
-            return true;
-        }
-        kept(file);
-        return false;
-    }
-
-    private void kept(Path file) {
-        println("left %s unchanged; to regenerate it from the options and prompts, use --force".formatted(file));
-    }
-
-    private void write(Path file, String text) {
-        new OutputFile("--directory", file).write(text, force);
-        println("wrote " + file);
     }
 
     /** Only the first login prompts for a host key. The keys of the other members must match the cluster's. */
@@ -643,48 +600,8 @@ isAdopted);
                 && Prompts.of(terminal, yes).enabled();
     }
 
-    private void next(Project project, Fleet fleet) {
-        List<String> fix = new ArrayList<>(List.of("fix"));
-        boolean trusted = Trust.covers(project.settings());
-        if (!trusted && !fleet.isAdopted()) {
-            ssh.configuration().ifPresent(file -> fix.addAll(List.of("-F", absolute(file))));
-            fix.addAll(store.arguments());
-        }
-        ssh.arguments().stream().filter(word -> word.matches("-[kK]")).forEach(fix::add);
-        // The settings have no place for these.
-        List<String> unstored = new ArrayList<>(inventory.ansible.given());
-        if (fleet.isAdopted() && ssh.become) {
-            unstored.add("-b");
-        }
-        fix.addAll(unstored);
-        println("next: review and apply the fixes, then schedule a nightly scan:");
-        if (!isSame(project.directory(), Path.of(""))) {
-            println("  cd " + Shell.word(project.directory().toString()));
-        }
-        if (!trusted && fleet.isAdopted()) {
-            println("  %s config --trust    # until then, ansible.cfg and the vault are ignored"
-                    .formatted(RunOptions.program()));
-        }
-        println("  %s %s"
-                .formatted(RunOptions.program(), fix.stream().map(Shell::word).collect(Collectors.joining(" "))));
-        println("  %s schedule install%s"
-                .formatted(
-                        RunOptions.program(),
-                        unstored.isEmpty()
-                                ? ""
-                                : unstored.stream().map(Shell::word).collect(Collectors.joining(" ", " -- ", ""))));
-    }
-
-    private static String absolute(Path file) {
-        return file.toAbsolutePath().normalize().toString();
-    }
-
     private static boolean isSame(List<String> sources, List<String> others) {
         return Settings.real(sources).equals(Settings.real(others));
-    }
-
-    private static boolean isSame(Path one, Path other) {
-        return absolute(one).equals(absolute(other));
     }
 
     /** Returns the SSH options without the user of the settings, which must not conflict with that of the member. */

@@ -205,7 +205,8 @@ class InitTest extends OwnState {
         assertThat(script.toFile().setExecutable(true)).isTrue();
         String[] words = {"init", "-i", script.toString(), "-d", directory.toString()};
         assertThat(program().answering(List.of(""), words).code()).isEqualTo(2);
-        Path settings = Files.writeString(directory.resolve("holdfast.yml"), "inventory: hosts.sh\npolicy: policy.yml\n");
+        Path settings =
+                Files.writeString(directory.resolve("holdfast.yml"), "inventory: hosts.sh\npolicy: policy.yml\n");
         assertThat(program().answering(List.of("n", ""), words).err()).contains("the inventory was not read");
         Files.delete(settings);
         assertThat(directory.resolve("hosts.sh.ran")).doesNotExist();
@@ -267,14 +268,29 @@ class InitTest extends OwnState {
     @Test
     void handWrittenFleetFileIsAnExistingInventory() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
-            Path hosts = Files.writeString(directory.resolve("fleet.yml"), "proxmox: {hosts: {pve1: {ansible_user: root}}}\n");
-            String[] words = {"init", "-d", directory.resolve("other").toString(), "-i", hosts.toString(), "-l", "proxmox", "-F", cluster.sshConfig().toString(), "--store", directory.resolve("history.db").toString(), "--yes"};
+            Path hosts = Files.writeString(
+                    directory.resolve("fleet.yml"), "proxmox: {hosts: {pve1: {ansible_user: root}}}\n");
+            String[] words = {
+                "init",
+                "-d",
+                directory.resolve("other").toString(),
+                "-i",
+                hosts.toString(),
+                "-l",
+                "proxmox",
+                "-F",
+                cluster.sshConfig().toString(),
+                "--store",
+                directory.resolve("history.db").toString(),
+                "--yes"
+            };
             assertThat(program().run(words).err()).contains("run init in that directory");
             assertThat(directory.resolve("other")).doesNotExist();
 
             words[2] = directory.toString();
             assertThat(program().run(words).out()).contains("--root-login-from");
-            assertThat(program().run("init", "root@127.0.0.1:1", "-d", words[2]).err()).contains("init does not edit");
+            assertThat(program().run("init", "root@127.0.0.1:1", "-d", words[2]).err())
+                    .contains("init does not edit");
         }
     }
 }

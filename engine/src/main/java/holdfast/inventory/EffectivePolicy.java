@@ -38,7 +38,9 @@ final class EffectivePolicy {
     }
 
     List<String> unusedEntries(Collection<Host> fleet) {
-        return policies.unusedEntries(fleet.stream().map(host -> policies.forHost(host.name(), host.groups())).toList());
+        return policies.unusedEntries(fleet.stream()
+                .map(host -> policies.forHost(host.name(), host.groups()))
+                .toList());
     }
 
     List<String> describe(Host host) {

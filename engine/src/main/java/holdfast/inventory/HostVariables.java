@@ -214,6 +214,11 @@ final class HostVariables implements Jinja.Variables {
         return evaluated.value();
     }
 
+    @Override
+    public void selected(String key) {
+        secret |= Variables.isSecret(key);
+    }
+
     private @Nullable Object evaluated(String name, Value value) throws UnreadableValueException {
         if (open.size() == MAX_DEPTH) {
             throw new UnreadableValueException(

@@ -36,7 +36,8 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
                         Approved::restored,
                         LinkedHashMap::new,
                         Collectors.mapping(Approved::cluster, Collectors.toList())))
-                .forEach((admins, clusters) -> addAdmins(draft, Survey.joined(clusters), admins, /* isCommon= */ false));
+                .forEach(
+                        (admins, clusters) -> addAdmins(draft, Survey.joined(clusters), admins, /* isCommon= */ false));
         return all;
     }
 
@@ -50,7 +51,8 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
                                 admin.name(),
                                 "keys",
                                 admin.keys().stream().map(PublicKeyLine::text).toList()))
-                        .toList(), isCommon);
+                        .toList(),
+                isCommon);
     }
 
     /** Records an approval, once the administrator accounts are known. */
@@ -167,7 +169,7 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
     }
 
     private boolean confirm(String question, boolean isInUse) {
-        return isNew && !isInUse ? prompts.confirm(question) : prompts.confirm(question, isInUse);
+        return (isNew && !isInUse) ? prompts.confirm(question) : prompts.confirm(question, isInUse);
     }
 
     /** The records of all nodes count, because one that was down has none of its own. */

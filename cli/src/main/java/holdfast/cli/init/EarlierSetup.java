@@ -29,11 +29,12 @@ record EarlierSetup(List<Admin> accounts, AccessHistory history) {
 
     /** The file may be a link to a secret, so only public keys leave the node. */
     private static final String KEYS = """
-            file=$(getent passwd %s | cut -d : -f 6)/.ssh/authorized_keys
+            file=$(getent passwd "$user" | cut -d : -f 6)/.ssh/authorized_keys
             [ ! -f "$file" ] || sed -En '/^(ssh|ecdsa|sk)-[^ ]+ AAAA/p' "$file"
             """;
 
-    static Reading<EarlierSetup> read(RootSession session, Reading<ManagedAccounts> managed, boolean forPrompts) throws NodeException {
+    static Reading<EarlierSetup> read(RootSession session, Reading<ManagedAccounts> managed, boolean forPrompts)
+            throws NodeException {
         List<Admin> accounts = new ArrayList<>();
         for (String name : managed.stream()
                 .flatMap(known -> Stream.concat(known.created().stream(), known.withRule().stream()))
@@ -43,13 +44,14 @@ record EarlierSetup(List<Admin> accounts, AccessHistory history) {
                 .limit(MAX_ACCOUNTS)
                 .toList()) {
             RootSession.ScriptResult keys =
-                    session.query(KEYS.formatted(Shell.quote(name)), Duration.ofSeconds(10), 1 << 20);
+                    session.query("user=" + Shell.quote(name) + "\n" + KEYS, Duration.ofSeconds(10), 1 << 20);
             if (!keys.ok()) {
                 return Reading.unknown("the keys of %s could not be read", name);
             }
             accounts.add(new Admin(name, PublicKeyLine.in(keys.output())));
         }
-        Reading<AccessHistory> records = accounts.isEmpty() && !forPrompts ? Reading.known(NONE.history()) : AccessHistory.read(session);
+        Reading<AccessHistory> records =
+                (accounts.isEmpty() && !forPrompts) ? Reading.known(NONE.history()) : AccessHistory.read(session);
         return managed.then(known -> records).map(history -> new EarlierSetup(accounts, history));
     }
 

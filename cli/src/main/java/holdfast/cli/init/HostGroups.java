@@ -32,7 +32,7 @@ final class HostGroups {
         Set<String> all = Set.copyOf(selected);
         Set<String> rest = new LinkedHashSet<>(selected);
         for (Map.Entry<String, List<String>> group : groups.entrySet().stream()
-                .sorted(Comparator.comparing(one -> -one.getValue().size()))
+                .sorted(Comparator.comparingInt(one -> -one.getValue().size()))
                 .toList()) {
             if (all.containsAll(group.getValue()) && rest.removeAll(Set.copyOf(group.getValue()))) {
                 names.add(group.getKey());

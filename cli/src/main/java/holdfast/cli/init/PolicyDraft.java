@@ -169,7 +169,8 @@ final class PolicyDraft {
                                 && group.getValue().containsAll(hosts))
                         .map(Map.Entry::getKey)
                         // A group of all Proxmox VE hosts would also get the next cluster.
-                        .filter(group -> !fleet.isAdopted() || !InventoryChoice.USUAL_GROUP.matcher(group).matches())
+                        .filter(group -> !fleet.isAdopted()
+                                || !InventoryChoice.USUAL_GROUP.matcher(group).matches())
                         .filter(group -> members < fleet.hosts().size()
                                 || !fleet.isAdopted()
                                 || group.equalsIgnoreCase(cluster.name()))

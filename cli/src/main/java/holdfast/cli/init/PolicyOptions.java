@@ -139,7 +139,8 @@ public final class PolicyOptions {
         withoutAccount(found, draft).ifPresent(part -> requireKey(part, prompts));
         found.errors().forEach(error -> out.println(Clean.line(error, 400)));
         // The operator's own access must also reach a cluster that is down during the first run.
-        Predicate<Survey> isCommon = part -> present.isEmpty() && part.nodes().size() == found.nodes().size();
+        Predicate<Survey> isCommon = part ->
+                present.isEmpty() && part.nodes().size() == found.nodes().size();
         draft.add(found, "sshd.break_glass", breakGlass, isCommon.test(found));
         AccessQuestions access = new AccessQuestions(found, draft, prompts, Optional.ofNullable(approveAccess), isNew);
         List<AccessQuestions.Approved> approved = access.decide();
@@ -147,11 +148,16 @@ public final class PolicyOptions {
                         found,
                         policy -> networks.isEmpty()
                                 && !policy.firewall().adminNetworks().isEmpty())
-                .ifPresent(part -> draft.add(part, "firewall.admin_networks", networks(part, prompts), isCommon.test(part)));
+                .ifPresent(part ->
+                        draft.add(part, "firewall.admin_networks", networks(part, prompts), isCommon.test(part)));
         boolean isOwnDecided = rootLogin(found, draft, fleet.isAdopted(), isCommon, prompts);
         Optional<String> administrator = withoutAccount(found, draft)
                 .flatMap(part -> account(
-                        part, approved.stream().anyMatch(one -> !one.keys().isEmpty()), draft, isCommon.test(part), prompts));
+                        part,
+                        approved.stream().anyMatch(one -> !one.keys().isEmpty()),
+                        draft,
+                        isCommon.test(part),
+                        prompts));
         approved.forEach(access::write);
         setEach(
                 found,
@@ -243,7 +249,8 @@ public final class PolicyOptions {
     }
 
     /** Keeps the login that an Ansible inventory uses, and returns whether it prompted for that. */
-    private boolean rootLogin(Survey found, PolicyDraft draft, boolean isAdopted, Predicate<Survey> isCommon, Prompts prompts) {
+    private boolean rootLogin(
+            Survey found, PolicyDraft draft, boolean isAdopted, Predicate<Survey> isCommon, Prompts prompts) {
         draft.add(found, LoginExceptions.ROOT_KEY, rootFrom, isCommon.test(found));
         Optional<Survey> open = draft.lacking(
                         found,
@@ -270,7 +277,8 @@ public final class PolicyOptions {
         return open.isPresent();
     }
 
-    private Optional<String> account(Survey found, boolean approved, PolicyDraft draft, boolean isCommon, Prompts prompts) {
+    private Optional<String> account(
+            Survey found, boolean approved, PolicyDraft draft, boolean isCommon, Prompts prompts) {
         Optional<String> name = administrator(found, approved, prompts);
         name.ifPresent(user -> AccessQuestions.addAdmins(
                 draft,
@@ -279,7 +287,8 @@ public final class PolicyOptions {
                         user,
                         found.publicKeys().isEmpty()
                                 ? List.of(chooseKey(found.ownKeys(), prompts))
-                                : PublicKeyLine.in(String.join("\n", found.publicKeys())))), isCommon));
+                                : PublicKeyLine.in(String.join("\n", found.publicKeys())))),
+                isCommon));
         return name;
     }
 

@@ -305,7 +305,9 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
     }
 
     boolean usesRootKey() {
-        return nodes.stream().map(Node::login).anyMatch(login -> login.byKey() && login.user().equals("root"));
+        return nodes.stream()
+                .map(Node::login)
+                .anyMatch(login -> login.byKey() && login.user().equals("root"));
     }
 
     boolean isLoginKey(RootAccess.Key key) {

@@ -117,13 +117,16 @@ public final class Settings {
                 .flatMap(source -> around(List.of(source)))
                 .distinct()
                 .flatMap(locations -> new SettingsReader(locations)
-                        .limit(inventory -> inventory.values().stream().allMatch(part -> includes(sources, part))).stream())
+                                .limit(inventory ->
+                                        inventory.values().stream().allMatch(part -> includes(sources, part)))
+                                .stream())
                 .findFirst();
     }
 
     private static boolean includes(List<String> sources, String part) {
         String path = real(List.of(part)).getFirst() + "/";
-        return sources.stream().anyMatch(source -> path.startsWith(real(List.of(source)).getFirst() + "/"));
+        return sources.stream()
+                .anyMatch(source -> path.startsWith(real(List.of(source)).getFirst() + "/"));
     }
 
     /** Returns where settings for an inventory can be: here, and at its files. */

@@ -170,7 +170,8 @@ final class SettingsReader {
                         file.getParent(),
                         locations.userFile().map(Path::toString).orElse("~/.config/holdfast/config.yml"));
         if (!trusted && !hasSafeOwnership(file)) {
-            String why = "it is owned by another user, or it or its directory is writable by others (chmod go-w); " + remedy;
+            String why =
+                    "it is owned by another user, or it or its directory is writable by others (chmod go-w); " + remedy;
             unsafe.put(file, why);
             ignored.add("ignoring %s: %s".formatted(file, why));
             return Map.of();
@@ -197,15 +198,19 @@ final class SettingsReader {
     /** An inventory or policy may have the same file name. */
     private static boolean holdsSettings(Path file) {
         return topKeys(file)
-                .map(keys -> keys.stream().anyMatch(key -> SettingKey.of(key).isPresent()
-                        || !Problems.hint(key, SettingKey.labels()).isEmpty()))
+                .map(keys -> keys.stream()
+                        .anyMatch(key -> SettingKey.of(key).isPresent()
+                                || !Problems.hint(key, SettingKey.labels()).isEmpty()))
                 // An unreadable file is reported as an error.
                 .orElse(true);
     }
 
     private static Optional<List<String>> topKeys(Path file) {
         return TextFile.read(file, new Problems())
-                .map(text -> TOP_KEY.matcher(text).results().map(found -> found.group(1)).toList());
+                .map(text -> TOP_KEY.matcher(text)
+                        .results()
+                        .map(found -> found.group(1))
+                        .toList());
     }
 
     /** Whether a file is at or below a path, after resolving links. */

@@ -17,6 +17,7 @@ import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
 import holdfast.operation.access.AccessHistory;
+import holdfast.operation.access.EndedRuns;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Reading;
 import java.io.ByteArrayOutputStream;
@@ -123,7 +124,14 @@ final class PolicyOptionsTest {
         PrintStream out = new PrintStream(screen, true, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(out, out, false, false, false, true, 100)
                 .withInput(prompt -> Optional.of(remaining.next()));
-        Fleet fleet = new Fleet(List.of(), List.of(directory.resolve("policy.yml")), Stream.concat(survey.hosts().stream(), down.stream().map(name -> place(name).host())).toList(), isAdopted);
+        Fleet fleet = new Fleet(
+                List.of(),
+                List.of(directory.resolve("policy.yml")),
+                Stream.concat(
+                                survey.hosts().stream(),
+                                down.stream().map(name -> place(name).host()))
+                        .toList(),
+                isAdopted);
         chosen = CommandLine.populateCommand(new PolicyOptions(), options)
                 .policy(fleet, survey, present, present.isEmpty(), Prompts.of(terminal, answers.isEmpty()), DAY);
         String text = chosen.text();
@@ -201,6 +209,24 @@ final class PolicyOptionsTest {
         assertThat(of("pve1").host().admins()).containsExactly(new Admin("anna", PublicKeyLine.in(PUBLIC_KEY)));
         assertThat(of("pve1").sshd().authorizedKeys()).containsExactly("host.admins");
         assertThat(of("pve1").host().rootUsers()).isEmpty();
+    }
+
+    @Test
+    void accessThatEndedOnAnyNodeNeverEntersThePolicy() throws IOException {
+        assertThat(afterRemoval("fix", "root")).contains(OWN, "anna").doesNotContain(OTHER);
+        // The key that anna has lost is still one of root's.
+        assertThat(afterRemoval("fix", "anna")).contains(OWN, "anna").doesNotContain(OTHER);
+        assertThat(afterRemoval("access offboard", "anna")).doesNotContain(OWN, OTHER, "anna");
+        assertThat(afterRemoval("fix", "carl")).contains(OWN, OTHER, "anna");
+    }
+
+    private String afterRemoval(String command, String account) throws IOException {
+        EarlierSetup earlier = new EarlierSetup(
+                List.of(new Admin("anna", PublicKeyLine.in(PUBLIC_KEY))), EndedRuns.removal(command, account, OTHER));
+        return policy(
+                survey(List.of(node("root", ""), node("pve2", "root", "", earlier, NO_CLIENTS)), List.of()),
+                List.of(),
+                DECIDED);
     }
 
     @Test
@@ -354,8 +380,14 @@ final class PolicyOptionsTest {
     void clusterThatIsDownGetsTheOperatorsAccessButNoApprovals() throws IOException {
         isAdopted = true;
         down = List.of("ber1");
-        policy(survey(withClients("ams1", "ams2").nodes(), List.of("ber1: timeout")), List.of(),
-                "--approve-access", "--admin-user", "ops", "--root-login-from", "192.0.2.7");
+        policy(
+                survey(withClients("ams1", "ams2").nodes(), List.of("ber1: timeout")),
+                List.of(),
+                "--approve-access",
+                "--admin-user",
+                "ops",
+                "--root-login-from",
+                "192.0.2.7");
         assertThat(of("ber1").loginUsers()).contains("ops");
         assertThat(of("ber1").sshd().exceptions().rootFrom()).hasSize(1);
         assertThat(of("ber1").firewall().adminNetworks()).hasSize(1);
@@ -374,8 +406,23 @@ final class PolicyOptionsTest {
         isAdopted = true;
         Path hosts = Files.writeString(directory.resolve("hosts"), "[pve]\npve1\n");
         Survey.Node node = node("anna", "");
-        Survey.Place place = new Survey.Place(Inventory.load(List.of(hosts.toString())).hosts().getFirst(), node.place().cluster(), 1);
-        Survey.Node grouped = new Survey.Node(place, node.login(), node.publicKey(), node.access(), List.of(), List.of(), List.of(), List.of(), node.earlier(), NO_CLIENTS);
-        assertThat(policy(survey(List.of(grouped), List.of()), List.of(), DECIDED)).contains("  pve1:").doesNotContain("  pve:");
+        Survey.Place place = new Survey.Place(
+                Inventory.load(List.of(hosts.toString())).hosts().getFirst(),
+                node.place().cluster(),
+                1);
+        Survey.Node grouped = new Survey.Node(
+                place,
+                node.login(),
+                node.publicKey(),
+                node.access(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                node.earlier(),
+                NO_CLIENTS);
+        assertThat(policy(survey(List.of(grouped), List.of()), List.of(), DECIDED))
+                .contains("  pve1:")
+                .doesNotContain("  pve:");
     }
 }

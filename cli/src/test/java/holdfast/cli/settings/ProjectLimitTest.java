@@ -94,10 +94,14 @@ final class ProjectLimitTest {
     void unusableSettingsNeverWidenTheSelection() throws IOException, InterruptedException {
         Path file = home.resolve("fleet/holdfast.yml");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
-        assertThat(run("", "inventory list -i fleet/hosts")).contains("cannot apply the limit").doesNotContain("pve1");
+        assertThat(run("", "inventory list -i fleet/hosts"))
+                .contains("cannot apply the limit")
+                .doesNotContain("pve1");
 
         Files.delete(file);
         write("holdfast.yml", "inventory: hosts\nlimit: proxmox\nseries: [\n");
-        assertThat(run("", "inventory list -i fleet/hosts")).contains("holdfast.yml:").doesNotContain("pve1");
+        assertThat(run("", "inventory list -i fleet/hosts"))
+                .contains("holdfast.yml:")
+                .doesNotContain("pve1");
     }
 }

@@ -27,6 +27,9 @@ public final class Jinja {
          */
         @Nullable
         Object get(String name) throws UnreadableValueException;
+
+        /** Is called with each key that a template selects from a value. */
+        default void selected(String key) {}
     }
 
     private final Variables variables;
@@ -312,6 +315,7 @@ public final class Jinja {
                 } else {
                     return value;
                 }
+                variables.selected(String.valueOf(key));
                 value = switch (value) {
                     case Undefined undefined -> undefined;
                     case Map<?, ?> map when key != null && map.containsKey(key) -> map.get(key);

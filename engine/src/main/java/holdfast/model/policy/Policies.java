@@ -134,12 +134,19 @@ public final class Policies {
     public List<String> unusedEntries(List<Policies> hosts) {
         List<String> found = new ArrayList<>();
         file.forEach((key, common) -> {
-            if (overrides(key) && common.value() instanceof List<?> items
-                    && !hosts.stream().distinct()
-                            .<Object>flatMap(host -> host.file.getOrDefault(key, common).value() instanceof List<?> own ? own.stream() : Stream.empty())
-                            .toList().containsAll(items)) {
-                found.add("%s: %s has entries that apply to no host, because overrides replace that list; move them to their cluster in overrides"
-                        .formatted(common.where(), key));
+            if (overrides(key)
+                    && common.value() instanceof List<?> items
+                    && !hosts.stream()
+                            .distinct()
+                            .<Object>flatMap(
+                                    host -> host.file.getOrDefault(key, common).value() instanceof List<?> own
+                                            ? own.stream()
+                                            : Stream.empty())
+                            .toList()
+                            .containsAll(items)) {
+                found.add(
+                        "%s: %s has entries that apply to no host, because overrides replace that list; move them to their cluster in overrides"
+                                .formatted(common.where(), key));
             }
         });
         return found;

@@ -1,0 +1,33 @@
+package holdfast.operation.access;
+
+import holdfast.model.record.NodeRecord;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Node records for tests in other packages. */
+public final class EndedRuns {
+
+    private EndedRuns() {}
+
+    /** Returns a history with one confirmed run, which removed a key from an account. */
+    public static AccessHistory removal(String command, String account, String fingerprint) {
+        NodeRecord record = new NodeRecord(
+                "20270101T0000-a",
+                "",
+                Instant.EPOCH,
+                Instant.EPOCH,
+                NodeRecord.State.CONFIRMED,
+                command,
+                "bob",
+                "desk",
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                List.of());
+        AccessState before = new AccessState();
+        before.put(AccessState.ACCOUNT + account, AccessState.KEY + fingerprint, "");
+        return new AccessHistory(
+                List.of(new AccessHistory.Run(record, Optional.of(new AccessRecord(before, new AccessState(), true)))));
+    }
+}
