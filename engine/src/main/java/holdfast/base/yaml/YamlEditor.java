@@ -58,7 +58,7 @@ public final class YamlEditor {
         while (depth < path.size()
                 && entry.value() instanceof Value.Mapping map
                 && map.entries().containsKey(path.get(depth))) {
-            entry = map.entries().get(path.get(depth));
+            entry = map.entries().getOrDefault(path.get(depth), entry);
             depth++;
         }
         String rest = nested(path.subList(depth, path.size()), addition);
