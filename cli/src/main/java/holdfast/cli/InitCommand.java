@@ -329,6 +329,9 @@ final class InitCommand implements Callable<Integer> {
                 /* isAdopted= */ true);
         String limit = inventory.limitFor(loaded, fleet.hosts());
         println("The project is limited to: " + Clean.line(limit));
+        if (!loaded.groups().containsKey(limit)) {
+            println("No single group has exactly these hosts. Add later nodes to the limit in %s too.".formatted(project.settings()));
+        }
         survey.partialClusters()
                 .forEach(name -> println(
                         "warning: that omits members of the cluster %s, and a cluster-wide fix needs all of them; add them to the inventory and the limit"

@@ -139,6 +139,9 @@ public final class InventoryChoice {
     }
 
     private List<Host> select(Inventory inventory, String pattern) {
+        if (pattern.isBlank()) {
+            throw new UsageError("name at least one group or host; those without Proxmox VE are then left out");
+        }
         try {
             List<Host> hosts = inventory.select(pattern).stream()
                     .filter(host -> !host.access().foreign())
