@@ -343,10 +343,7 @@ public final class Administrators implements AccessCheck {
         }
         if (unseparated.isPresent()) {
             // The token inherits the privileges from its user, who may be an approved administrator.
-            advice.add("grant the token only what it needs, then enable privilege separation: "
-                    + PveumAdvice.chain(List.of(
-                            PveumAdvice.addAcl("PATH", subject, "ROLE", true),
-                            PveumAdvice.modifyToken(unseparated.get(), "--privsep 1"))));
+            advice.add(PveumAdvice.separate(unseparated.get()));
         } else {
             administratorRoles.stream()
                     .flatMap(held -> held.grants().stream())

@@ -98,6 +98,13 @@ final class PveumAdvice {
 
     private static final String PVEUM = "pveum ";
 
+    /** The step that limits a token to an entry of its own, which the operator must fill in. */
+    static String separate(Token token) {
+        return "grant the token only what it needs, then enable privilege separation: "
+                + chain(List.of(
+                        addAcl("PATH", Principal.token(token.id()), "ROLE", true), modifyToken(token, "--privsep 1")));
+    }
+
     static String modifyToken(Token token, String options) {
         return Pveum.modifyToken(Clean.line(token.user()), Clean.line(token.name()), options);
     }

@@ -172,7 +172,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                 blockers.add(
                         "%s belongs to administrator %s: copying the user's entries would make the token an administrator, and its permissions are not defined in an access list"
                                 .formatted(token.id(), token.user()),
-                        accessListAdvice(token));
+                        token.user().equals(UserConfig.ROOT) ? accessListAdvice(token) : PveumAdvice.separate(token));
                 continue;
             }
             List<Grant> grants = grantsOf(access, token);

@@ -581,8 +581,8 @@ final class PveumFixTest {
                         new TokenPrivilegeSeparation(),
                         with(WITH_ADMINISTRATORS + "token:mallory@pve!x1:0:0::\n")
                                 .source())
-                .notAdvising("pveum acl modify")
-                .notAdvising("--privsep");
+                .notAdvising("pveum acl modify '/'")
+                .notAdvising("Administrator");
         bench(new ExpiredTokens(), with(EXPIRED).source())
                 .under("access: { lists: [ { tokens: [ { id: 'ci@pve!run', in_use: true } ] } ] }")
                 .notAdvising("pveum user token remove");

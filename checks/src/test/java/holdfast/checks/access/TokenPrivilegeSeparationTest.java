@@ -19,6 +19,13 @@ final class TokenPrivilegeSeparationTest {
     }
 
     @Test
+    void adviceForAdministratorTokenNeedsNoAccessList() {
+        ofCi(new TokenPrivilegeSeparation(), "token:ci@pve!run:0:0::\nacl:1:/:ci@pve:Administrator:\n")
+                .advising("pveum acl modify 'PATH' --tokens 'ci@pve!run' --roles 'ROLE' && pveum user token modify")
+                .notAdvising("access list");
+    }
+
+    @Test
     void administratorTokenIsCritical() {
         ofCi(
                         new TokenPrivilegeSeparation(),
