@@ -25,7 +25,7 @@ public final class NamedAdministrators implements AccessCheck {
             "create a group for administrators, unless you have one: pveum group add admins && pveum acl modify / --groups admins --roles Administrator";
     static final String ADD_USER =
             "add an account for each person: pveum user add NAME@pve --groups admins && pveum passwd NAME@pve";
-    static final String APPROVE = "list @admins under access.administrators in the policy";
+    static final String APPROVE = "approve @admins as an administrator, on a terminal: holdfast init";
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {

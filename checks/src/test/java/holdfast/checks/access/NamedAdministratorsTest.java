@@ -15,6 +15,12 @@ final class NamedAdministratorsTest {
                         .source());
     }
 
+    /** An edit of the common list has no effect once init has written one for the cluster. */
+    @Test
+    void adviceApprovesGroupWithInit() {
+        with("", "").advising("holdfast init");
+    }
+
     @Test
     void onlyAnEnabledAdministratorWhoCanLogInCounts() {
         String admin = "group:admins:alice@pve::\nacl:1:/:@admins:Administrator:\n";
