@@ -21,7 +21,7 @@ public final class Queries {
     /** The changes without the queries. */
     public static List<Change> actions(Remedy.Steps steps) {
         return steps.changes().stream()
-                .filter(change -> !(change instanceof Precondition || change instanceof Change.Verify))
+                .filter(change -> !(change instanceof Precondition || change instanceof Change.Verify || change instanceof Change.Lifetime))
                 .toList();
     }
 

@@ -37,12 +37,6 @@ final class EffectivePolicy {
         }
     }
 
-    List<String> unusedEntries(Collection<Host> fleet) {
-        return policies.unusedEntries(fleet.stream()
-                .map(host -> policies.forHost(host.name(), host.groups()))
-                .toList());
-    }
-
     List<String> describe(Host host) {
         List<String> values = Policies.canonical(host.policy());
         return IntStream.range(0, values.size())
@@ -67,7 +61,7 @@ final class EffectivePolicy {
                 .map(Object::toString)
                 .toList();
         String effect = switch (key.get().apply(host.policy())) {
-            case Collection<?> list -> "; replaces the list in ";
+            case Collection<?> list -> policies.isOverride(places.getLast()) ? "; extends the list in " : "; replaces the list in ";
             case Map<?, ?> map -> "; merged over ";
             default -> "; overrides ";
         };

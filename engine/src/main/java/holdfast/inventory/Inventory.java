@@ -434,13 +434,6 @@ public final class Inventory {
         return policies;
     }
 
-    /** Returns notices on the entries of the policy files that apply to no host of a fleet. */
-    public List<String> unusedPolicyEntries(List<Host> outside) {
-        Map<String, Host> fleet = new HashMap<>(hosts);
-        outside.forEach(host -> fleet.remove(host.name()));
-        return effective.unusedEntries(fleet.values());
-    }
-
     /** Returns one line per key of a host's policy, with where it is set. The lines are safe to print. */
     public List<String> describePolicy(Host host) {
         return effective.describe(host);

@@ -1,5 +1,6 @@
 package holdfast.cli.init;
 
+import holdfast.cli.console.UsageError;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.yaml.TextFile;
@@ -41,7 +42,7 @@ final class PolicyDraft {
             """;
 
     private static final String OVERRIDES = """
-            # Settings for single clusters and hosts. A list here replaces the common one, so add their entries here.
+            # Settings for single clusters and hosts. A list here extends the common one.
             overrides:
             """;
 
@@ -106,7 +107,7 @@ final class PolicyDraft {
 
     /** Like {@link #add(Survey, String, Object)}. A common value also applies to the clusters that were not read. */
     void add(Survey part, String key, Object value, boolean isCommon) {
-        if ((isCommon || isFleet(part)) && !policies.overrides(key)) {
+        if (isCommon || isFleet(part)) {
             edit(List.of(), part.hosts(), key, value, Map.of());
         } else {
             part.clusters().forEach(cluster -> edit(scope(cluster), cluster.hosts(), key, value, Map.of()));
@@ -124,15 +125,24 @@ final class PolicyDraft {
         edit(isOnlyCluster ? List.of() : scope(cluster), cluster.hosts(), key, items, comments);
     }
 
-    /** Keeps the decisions about the present clusters from applying to a new group or host. */
-    void separate(String name) {
+    /** Limits the decisions about the present clusters to them, before another one is added. */
+    void separate() {
+        String present = String.join(", ", HostGroups.covering(fleet.hosts().stream().map(Host::name).toList(), HostGroups.of(fleet.hosts())));
         for (String key : LOCAL_KEYS) {
-            Object inherited = value(policies.base(), key);
-            List<String> path = path(List.of(Policies.OVERRIDES, name), key);
-            if (!isEmpty(inherited) && YamlEditor.find(text, path).isEmpty()) {
-                write(path, inherited instanceof List<?> ? "[]" : "\"\"");
+            if (!isEmpty(value(policies.base(), key))) {
+                text = withOverrides().flatMap(old -> YamlEditor.move(old, path(List.of(), key), List.of(Policies.OVERRIDES, present))).orElse(text);
             }
         }
+        policies = parse(fleet, text, new Problems());
+        List<String> left = LOCAL_KEYS.stream().filter(key -> !isEmpty(value(policies.base(), key))).toList();
+        if (!left.isEmpty()) {
+            throw new UsageError("%s would also apply to the new cluster, and cannot be moved safely; move that below 'overrides:' and '%s:' in the policy, then run the command again"
+                    .formatted(String.join(", ", left), present));
+        }
+    }
+
+    private Optional<String> withOverrides() {
+        return YamlEditor.find(text, List.of(Policies.OVERRIDES)).isEmpty() ? YamlEditor.add(text, List.of(), OVERRIDES) : Optional.of(text);
     }
 
     /** Members that could not be read count, because they need the settings of their cluster. */
@@ -190,11 +200,7 @@ final class PolicyDraft {
             if (added.isEmpty()) {
                 return;
             }
-            // A new list replaces the inherited one.
-            Stream<?> inherited = YamlEditor.find(text, path).isPresent()
-                    ? Stream.empty()
-                    : before.stream().flatMap(list -> ((List<?>) list).stream());
-            yaml = list(Stream.concat(inherited, added.stream()).distinct().toList(), comments);
+            yaml = list(added.stream().distinct().toList(), comments);
         }
         Optional<Value> inInventory = hosts.stream()
                 .flatMap(host -> Stream.ofNullable(host.vars().get("holdfast")))
@@ -216,11 +222,7 @@ final class PolicyDraft {
     }
 
     private boolean write(List<String> path, String yaml) {
-        Optional<String> edited = Optional.of(text)
-                .flatMap(old -> path.getFirst().equals(Policies.OVERRIDES)
-                                && YamlEditor.find(old, path.subList(0, 1)).isEmpty()
-                        ? YamlEditor.add(old, List.of(), OVERRIDES)
-                        : Optional.of(old))
+        Optional<String> edited = (path.getFirst().equals(Policies.OVERRIDES) ? withOverrides() : Optional.of(text))
                 .flatMap(old -> YamlEditor.add(old, path, yaml));
         Problems problems = new Problems();
         Policies after = parse(fleet, edited.orElse(text), problems);

@@ -114,11 +114,8 @@ public record Project(Path directory) {
         if (!policies.isEmpty()) {
             EditedFile policy = EditedFile.read(policies.getFirst());
             PolicyDraft draft =
-                    new PolicyDraft(new Fleet(List.of(), policies, List.of(), /* isAdopted= */ false), policy.text());
-            draft.separate(entry.name());
-            if (!draft.manual().isEmpty()) {
-                throw new UsageError(String.join("\n", draft.manual()));
-            }
+                    new PolicyDraft(new Fleet(List.of(), policies, present.hosts(), /* isAdopted= */ false), policy.text());
+            draft.separate();
             policy.write(draft.text());
         }
         file.write(entry.inventory());

@@ -218,7 +218,6 @@ public final class InventoryOptions {
         if (named.isEmpty() && stored.isPresent() && sources.size() > 1 && !outside.isEmpty()) {
             notes.add("the limit in %s leaves out %s".formatted(stored.get().source(), Plural.list(outside(), 6)));
         }
-        notes.addAll(inventory.unusedPolicyEntries(outside));
         chosen = List.copyOf(notes);
         untrustedPolicy =
                 untrustedPolicy || policy.filter(setting -> !setting.trusted()).isPresent();

@@ -56,7 +56,7 @@ final class ClusterEntryTest {
         assertThat(Inventory.load(List.of("other,"), List.of(), policies).notices())
                 .singleElement()
                 .asString()
-                .contains("lab_2");
+                .contains("'lab'");
     }
 
     @Test

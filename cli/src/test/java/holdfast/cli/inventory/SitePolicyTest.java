@@ -110,13 +110,9 @@ final class SitePolicyTest {
     }
 
     @Test
-    void commonEntryThatOverridesHideIsReported() throws IOException {
-        String text = "host: {root_users: [anna]}\noverrides: {berlin: {host: {root_users: [%s]}}}";
-        Path policy = Files.writeString(directory.resolve("policy.yml"), text.formatted("bob"));
-        String[] words = {"scan", "--store", "none", "-i", inventory("{}"), "--policy", policy.toString()};
-        assertThat(Invocation.of(words).err()).contains("host.root_users has entries that apply to no host");
-
-        Files.writeString(policy, text.formatted("anna, bob"));
-        assertThat(Invocation.of(words).err()).doesNotContain("apply to no host");
+    void overrideExtendsTheCommonList() throws IOException {
+        Path policy = Files.writeString(directory.resolve("policy.yml"), "host: {root_users: [anna]}\noverrides: {berlin: {host: {root_users: [bob]}}}");
+        assertThat(Invocation.of("inventory", "list", "--show-policy", "-i", inventory("{}"), "--policy", policy.toString()).out())
+                .contains("[\"anna\", \"bob\"]", "extends the list in");
     }
 }

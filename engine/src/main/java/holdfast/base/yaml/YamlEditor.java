@@ -1,5 +1,7 @@
 package holdfast.base.yaml;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import java.util.ArrayList;
@@ -37,19 +39,47 @@ public final class YamlEditor {
      */
     public static Optional<String> add(String text, List<String> path, String addition) {
         String complete = text.isEmpty() || text.endsWith("\n") ? text : text + "\n";
-        Optional<Value> before = parse(complete);
-        Optional<Value> added = parse(nested(path, addition));
-        if (before.isEmpty() || added.isEmpty()) {
+        String added = nested(path, addition);
+        return parse(added).flatMap(valid -> parse(complete))
+                .map(document -> insert(complete, document, path, addition))
+                .filter(edited -> parse(edited).isPresent() && allLeaves(edited).equals(allLeaves(complete, added)));
+    }
+
+    /**
+     * Moves an entry with its comments below further keys.
+     *
+     * @param path the entry's keys, at least two
+     * @return empty if there is no such entry, or the edit would have any other effect
+     */
+    public static Optional<String> move(String text, List<String> path, List<String> prefix) {
+        List<String> parent = path.subList(0, path.size() - 1);
+        if (!(find(text, parent).orElse(null) instanceof Value.Mapping map) || !(map.entries().get(path.getLast()) instanceof Value.Entry entry)) {
             return Optional.empty();
         }
-        List<String> expected = Stream.of(before.get(), added.get())
-                .flatMap(value -> leaves("", value))
-                .sorted()
-                .toList();
-        return Optional.of(insert(complete, before.get(), path, addition))
-                .filter(edited -> parse(edited)
-                        .filter(after -> leaves("", after).sorted().toList().equals(expected))
-                        .isPresent());
+        List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
+        String line = lines.get(map.where().line() - 1);
+        String moved = path.getLast() + ": " + flow(entry.value());
+        if (line.startsWith("{", map.where().column() - 1)) {
+            Map<String, Value.Entry> rest = new LinkedHashMap<>(map.entries());
+            rest.remove(path.getLast());
+            lines.set(map.where().line() - 1, line.substring(0, map.where().column() - 1) + flow(new Value.Mapping(map.where(), rest)) + line.substring(line.lastIndexOf('}') + 1));
+        } else {
+            int start = entry.where().line() - 1;
+            while (lines.get(start - 1).strip().startsWith("#")) {
+                start--;
+            }
+            List<String> own = lines.subList(start, end(lines, entry.where()));
+            moved = String.join("\n", own).indent(1 - entry.where().column());
+            own.clear();
+        }
+        String remaining = String.join("\n", lines);
+        return allLeaves(remaining, nested(parent, moved)).equals(allLeaves(text))
+                ? add(remaining, Stream.concat(prefix.stream(), parent.stream()).toList(), moved)
+                : Optional.empty();
+    }
+
+    private static List<String> allLeaves(String... documents) {
+        return Stream.of(documents).flatMap(text -> parse(text).stream()).flatMap(value -> leaves("", value)).sorted().toList();
     }
 
     private static String insert(String text, Value document, List<String> path, String addition) {

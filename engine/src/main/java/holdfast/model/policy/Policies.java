@@ -56,7 +56,7 @@ public final class Policies {
 
     private Policies(List<PolicyLayer> layers, List<String> hostAndGroups) {
         this.layers = layers;
-        layers.stream().filter(layer -> layer.appliesTo(hostAndGroups)).forEach(layer -> file.putAll(layer.settings()));
+        layers.stream().filter(layer -> layer.appliesTo(hostAndGroups)).forEach(layer -> layer.addTo(file));
     }
 
     /** Returns the baseline profile without overrides. */
@@ -130,32 +130,10 @@ public final class Policies {
                 .toList();
     }
 
-    /** Returns a notice for each common list with entries that the overrides keep from all of these hosts. */
-    public List<String> unusedEntries(List<Policies> hosts) {
-        List<String> found = new ArrayList<>();
-        file.forEach((key, common) -> {
-            if (overrides(key)
-                    && common.value() instanceof List<?> items
-                    && !hosts.stream()
-                            .distinct()
-                            .<Object>flatMap(
-                                    host -> host.file.getOrDefault(key, common).value() instanceof List<?> own
-                                            ? own.stream()
-                                            : Stream.empty())
-                            .toList()
-                            .containsAll(items)) {
-                found.add(
-                        "%s: %s has entries that apply to no host, because overrides replace that list; move them to their cluster in overrides"
-                                .formatted(common.where(), key));
-            }
-        });
-        return found;
-    }
-
-    /** Whether an override sets a key. */
-    public boolean overrides(String key) {
-        return layers.stream()
-                .anyMatch(layer -> !layer.names().isEmpty() && layer.settings().containsKey(key));
+    /** Whether an override sets a key at this place. */
+    public boolean isOverride(SourceLocation place) {
+        return layers.stream().filter(layer -> !layer.names().isEmpty())
+                .flatMap(layer -> layer.settings().values().stream()).anyMatch(setting -> setting.where().equals(place));
     }
 
     /** Returns the policy without inventory overrides. */

@@ -1,5 +1,6 @@
 package holdfast.model.policy;
 
+import java.util.stream.Stream;
 import holdfast.base.problem.Problems;
 import holdfast.base.yaml.Value;
 import java.util.ArrayList;
@@ -44,6 +45,14 @@ record PolicyLayer(List<String> names, Map<String, PolicyReader.Setting> setting
                     "overrides cannot have waivers, which name their own nodes: move them to the top level");
         }
         return new PolicyLayer(List.of(key.strip().split("\\s*,\\s*", -1)), settings);
+    }
+
+    /** An override extends a list, so that an entry that advice adds to the common list always takes effect. */
+    void addTo(Map<String, PolicyReader.Setting> lower) {
+        settings.forEach((key, setting) -> lower.merge(key, setting, (common, own) ->
+                !names.isEmpty() && !key.startsWith("vars.") && common.value() instanceof List<?> first && own.value() instanceof List<?> more
+                        ? new PolicyReader.Setting(Stream.concat(first.stream(), more.stream()).distinct().toList(), own.where())
+                        : own));
     }
 
     boolean appliesTo(Collection<String> hostAndGroups) {

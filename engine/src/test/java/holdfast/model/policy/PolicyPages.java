@@ -175,7 +175,7 @@ final class PolicyPages {
                 `inventories/schema/policy.schema.json` for a JSON Schema that editors can use.
 
                 Each key of `overrides` lists inventory groups or hosts, separated by commas. Its value can set any key but `waivers`.
-                All members of a cluster need the same settings.
+                A list there extends the common one, except in `vars`. All members of a cluster need the same settings.
 
                 ```yaml
                 overrides:
