@@ -1,5 +1,6 @@
 package holdfast.cli.settings;
 
+import holdfast.remote.node.local.ThisMachine;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
@@ -237,9 +238,10 @@ final class SettingsReader {
     }
 
     static boolean hasSafeOwner(Path path) throws IOException {
-        Path self = Path.of("/proc/self");
         Object owner = Files.getAttribute(path, "unix:uid");
-        return owner.equals(0) || !Files.exists(self) || owner.equals(Files.getAttribute(self, "unix:uid"));
+        // On Linux, Java reports the UID 0 for a user without an entry in passwd, as in a container.
+        Path self = Path.of("/proc/self");
+        return owner.equals(0) || owner.equals(Files.exists(self) ? Files.getAttribute(self, "unix:uid") : (Object) (int) ThisMachine.userId());
     }
 
     static boolean isWorldWritable(Path path) throws IOException {
