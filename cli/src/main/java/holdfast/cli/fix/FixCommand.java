@@ -243,7 +243,7 @@ public final class FixCommand implements Callable<Integer> {
         Inventory shared = inventory.withoutExtraVars(in.inventory());
         AnsibleConfig ansible = inventory.ansible.ofAnsible();
         List<PlanLine> advice = Stream.concat(
-                        notProxmox(plan, before).stream(),
+                        Stream.concat(notProxmox(plan, before).stream(), securityKey(before).stream()),
                         new AnsibleAdvice(plan.changing(), before, shared, ansible).summary().stream())
                 .toList();
         PlanDocument document = PlanDocuments.of(run.id(), plan, before, fixing.timer(fleet.sessions().factor()));
@@ -328,6 +328,11 @@ public final class FixCommand implements Callable<Integer> {
                         .flatMap(List::stream)
                         .toList(),
                 recorded.directory());
+    }
+
+    private static Optional<PlanLine> securityKey(Scan.Result scan) {
+        return scan.seen().stream().filter(seen -> seen.source().matches(source -> source.login().usesSecurityKey())).findAny()
+                .map(seen -> new PlanLine("note", "you log in with a security key: each of the many logins to each node needs a touch, and a missed one rolls that node's change back"));
     }
 
     /** Returns the nodes with the logins that the applied changes have given them. */

@@ -25,8 +25,9 @@ public record Advice(String instruction, String command) {
     private static final Pattern RULE =
             Pattern.compile("IN (?:ACCEPT|DROP|\\w+\\(\\w+\\))(?: -[\\w-]+ [\\w.:/,+-]+)*+");
 
-    /** The programs that advice refers to, as named on a Proxmox VE node. */
+    /** The programs that advice refers to, as named on a Proxmox VE node, and one line of ssh_config. */
     private static final Set<String> PROGRAMS = Set.of(
+            "ProxyCommand",
             "apt",
             "apt-cache",
             "apt-get",

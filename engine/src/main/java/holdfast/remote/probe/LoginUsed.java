@@ -22,7 +22,11 @@ public record LoginUsed(
         Optional<OfferedAlgorithms> offered,
         List<String> refusedKeys,
         boolean isTunneled,
-        boolean usesJumpHost) {
+        boolean usesJumpHost, boolean usesSecurityKey) {
+
+    public LoginUsed(String user, boolean byKey, Optional<String> key, Optional<OfferedAlgorithms> offered, List<String> refusedKeys, boolean isTunneled, boolean usesJumpHost) {
+        this(user, byKey, key, offered, refusedKeys, isTunneled, usesJumpHost, false);
+    }
 
     public LoginUsed(String user, boolean byKey, Optional<String> key, Optional<OfferedAlgorithms> offered) {
         this(user, byKey, key, offered, List.of(), false, false);

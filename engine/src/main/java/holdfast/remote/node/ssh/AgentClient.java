@@ -1,5 +1,6 @@
 package holdfast.remote.node.ssh;
 
+import java.util.concurrent.Future;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -20,6 +21,9 @@ import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 /** A client for ssh-agent's Unix socket. Uses one connection per request, with size and time limits. */
 final class AgentClient {
 
+    /** An agent may wait for the user to unlock it, to confirm, or to touch a key. */
+    static final Duration TIMEOUT = Duration.ofSeconds(90);
+
     private static final int LIST = 11;
     private static final int LIST_RESPONSE = 12;
     private static final int SIGN = 13;
@@ -38,12 +42,17 @@ final class AgentClient {
         this.socket = socket;
     }
 
+    /** Runs an action once a request has taken longer than one without a prompt does. */
+    static Future<?> ifSlow(Runnable action) {
+        return WATCHDOG.schedule(action, 5, TimeUnit.SECONDS);
+    }
+
     /** A key that the agent holds. */
     record Key(byte[] blob, String comment) {}
 
     /** The keys that the agent holds, in its order. */
     List<Key> keys() throws IOException {
-        ByteArrayBuffer response = exchange(new byte[] {LIST}, LIST_RESPONSE, Duration.ofSeconds(5));
+        ByteArrayBuffer response = exchange(new byte[] {LIST}, LIST_RESPONSE, TIMEOUT);
         try {
             long count = response.getUInt();
             if (count > KEY_LIMIT) {

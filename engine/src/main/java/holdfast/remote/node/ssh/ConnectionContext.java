@@ -39,6 +39,7 @@ final class ConnectionContext {
     private @Nullable String abortReason;
     private @Nullable String lost;
     private boolean passwordTried;
+    private boolean needsSecondFactor;
     private Optional<String> signedWith = Optional.empty();
 
     ConnectionContext(
@@ -101,8 +102,14 @@ final class ConnectionContext {
         return List.copyOf(offered);
     }
 
-    synchronized void serverAccepts(String methods) {
+    synchronized void serverAccepts(String methods, boolean isPartialSuccess) {
         serverMethods = Clean.line(methods, 200);
+        needsSecondFactor |= isPartialSuccess;
+    }
+
+    /** Whether the server accepted one credential, and requires another. */
+    synchronized boolean needsSecondFactor() {
+        return needsSecondFactor;
     }
 
     synchronized @Nullable String serverMethods() {

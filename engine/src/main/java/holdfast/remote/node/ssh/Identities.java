@@ -1,5 +1,10 @@
 package holdfast.remote.node.ssh;
 
+import java.nio.channels.ClosedChannelException;
+import java.util.concurrent.Future;
+import java.util.HashSet;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.Set;
 import holdfast.base.text.Clean;
 import holdfast.remote.probe.LoginTest;
 import java.io.IOException;
@@ -48,6 +53,11 @@ final class Identities {
     private final CachingPrompter prompter;
     private final Consumer<String> notices;
 
+    private final ReentrantLock listing = new ReentrantLock();
+
+    /** The agents that have timed out. Waiting for one again could outlast a rollback timer. */
+    private final Set<Path> hung = new HashSet<>();
+
     Identities(CachingPrompter prompter, Consumer<String> notices) {
         this.prompter = prompter;
         this.notices = notices;
@@ -67,16 +77,22 @@ final class Identities {
                 host.certificateFiles(),
                 explicit,
                 limit);
+        // One request at a time, so that a locked agent prompts once and not for each host.
+        listing.lock();
+        try {
         Found known = found.get(cacheKey);
         if (known == null || System.nanoTime() - known.at() > CACHE_TTL.toNanos()) {
             Agent agent = agent(host);
             known = new Found(selectKeys(host, explicit, limit, agent), System.nanoTime());
-            // An agent that did not respond may respond for the next host.
+            // An agent that failed may respond for the next host.
             if (host.agent().isEmpty() || agent.maybe().isPresent()) {
                 found.put(cacheKey, known);
             }
         }
         return known.identities();
+        } finally {
+            listing.unlock();
+        }
     }
 
     /** Returns the first key for a host that the node authorizes and that needs no passphrase or touch. */
@@ -241,16 +257,22 @@ final class Identities {
     }
 
     private Agent agent(HostSettings host) {
-        if (host.agent().isEmpty()) {
+        if (host.agent().isEmpty() || hung.contains(host.agent().get())) {
             return new Agent(Optional.empty(), List.of());
         }
         AgentClient client = new AgentClient(host.agent().get());
+        Future<?> notice = AgentClient.ifSlow(() -> notices.accept("waiting for the ssh-agent at %s; unlock it if it prompts".formatted(host.agent().get())));
         try {
             return new Agent(Optional.of(client), client.keys());
         } catch (IOException | RuntimeException e) {
+            if (e.getCause() instanceof ClosedChannelException && !Thread.currentThread().isInterrupted()) {
+                hung.add(host.agent().get());
+            }
             notices.accept("cannot use the ssh-agent at %s: %s"
                     .formatted(host.agent().get(), Clean.line(String.valueOf(e.getMessage()), 200)));
             return new Agent(Optional.empty(), List.of());
+        } finally {
+            notice.cancel(false);
         }
     }
 

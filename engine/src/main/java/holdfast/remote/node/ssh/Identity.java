@@ -68,7 +68,7 @@ record Identity(String name, PublicKey offered, BooleanSupplier unattended, Sign
         return new Identity(
                 name, offered, () -> !Blobs.typeOf(keyInAgent).startsWith("sk-"), (session, algorithm, data) -> {
                     int flags = algorithm.startsWith("rsa-sha2-512") ? 4 : algorithm.startsWith("rsa-sha2-256") ? 2 : 0;
-                    return agent.sign(keyInAgent, data, flags, Duration.ofSeconds(90));
+                    return agent.sign(keyInAgent, data, flags, AgentClient.TIMEOUT);
                 });
     }
 

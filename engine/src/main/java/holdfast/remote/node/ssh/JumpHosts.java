@@ -1,5 +1,6 @@
 package holdfast.remote.node.ssh;
 
+import holdfast.base.text.Shell;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import java.util.ArrayList;
@@ -83,10 +84,17 @@ final class JumpHosts {
             return shared.get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof NodeException problem) {
-                throw new NodeException(problem, Phase.CONNECT, "jump host %s: %s", hop.alias(), problem.why());
+                throw new NodeException(problem, Phase.CONNECT, "jump host %s: %s", hop.alias(), problem.getCause() instanceof LoginRefused refused && refused.needsSecondFactor ? secondFactor(hop) : problem.why());
             }
             throw new NodeException(e, Phase.CONNECT, "jump host %s: %s", hop.alias(), Failures.reason(e));
         }
+    }
+
+    /** With {@code env}, the command is not replaced with the built-in client. */
+    private static String secondFactor(HostSettings hop) {
+        String socket = "-S ~/.ssh/jump-" + hop.alias().replaceAll("[^\\w.-]", "_");
+        return "it requires a second factor; log in once with \"ssh -fNM %1$s -p %2$d %3$s\", and replace ProxyJump with: ProxyCommand env ssh %1$s -W '[%%h]:%%p' %4$s"
+                .formatted(socket, hop.port(), Shell.word(hop.user() + "@" + hop.alias()), Shell.word(hop.alias()));
     }
 
     private static boolean isLost(CompletableFuture<Jump> future) {

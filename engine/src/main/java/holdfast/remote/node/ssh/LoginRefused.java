@@ -5,7 +5,11 @@ final class LoginRefused extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    LoginRefused(Exception cause) {
+    /** Whether the server accepted one credential, and requires another. */
+    final boolean needsSecondFactor;
+
+    LoginRefused(Exception cause, boolean needsSecondFactor) {
         super(cause);
+        this.needsSecondFactor = needsSecondFactor;
     }
 }

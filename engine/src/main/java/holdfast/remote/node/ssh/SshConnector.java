@@ -575,7 +575,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
                     seconds(limit));
         } catch (ExecutionException | IOException e) {
             throw new NodeException(
-                    secured.abortReason() == null ? new LoginRefused(e) : e,
+                    secured.abortReason() == null ? new LoginRefused(e, secured.needsSecondFactor()) : e,
                     Phase.AUTHENTICATE,
                     "%s",
                     refusal(host, secured, e));
@@ -596,6 +596,10 @@ public final class SshConnector implements Connector, HostKeyScanner {
         String accepts = "server accepts " + methods;
         String advice;
         List<String> accepted = List.of(methods.split(","));
+        if (context.needsSecondFactor()) {
+            return "%s: the server accepted the %s, but requires a second factor (%s): if that is a password, %s; holdfast cannot enter one-time codes, so for those set 'AuthenticationMethods publickey' in a Match block for this account and address"
+                    .formatted(host.login(), context.signedWith().isPresent() ? "key" : "password", methods, context.password.isPresent() ? "check it" : "use -k");
+        }
         if (offered.isEmpty()) {
             advice = context.identities.isEmpty()
                     ? nothingToOffer(host)
@@ -618,6 +622,9 @@ public final class SshConnector implements Connector, HostKeyScanner {
             advice =
                     "check the login name and whether the account has expired, or add your public key to %s's authorized_keys on the node"
                             .formatted(host.user());
+        }
+        if (context.identities.size() == Identities.OFFER_LIMIT) {
+            advice = "at most %d keys are offered, so select a further one with --private-key or IdentityFile; %s".formatted(Identities.OFFER_LIMIT, advice);
         }
         String what = offered.isEmpty() ? "no credentials offered" : "offered: " + String.join(", ", offered);
         String ended = context.lost();

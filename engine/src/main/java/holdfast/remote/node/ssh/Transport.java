@@ -284,7 +284,7 @@ final class Transport extends SshClient {
                 protected void processUserAuth(int command, Buffer buffer, AuthFuture future) throws Exception {
                     if (command == SshConstants.SSH_MSG_USERAUTH_FAILURE) {
                         int start = buffer.rpos();
-                        context.serverAccepts(buffer.getString());
+                        context.serverAccepts(buffer.getString(), buffer.getBoolean());
                         buffer.rpos(start);
                     }
                     super.processUserAuth(command, buffer, future);

@@ -1,5 +1,6 @@
 package holdfast.remote.node.ssh;
 
+import java.util.OptionalInt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -503,6 +504,17 @@ class OpenSshTest {
     void knownHostsEntryWithoutPortMatches() throws Exception {
         ssh.write(".ssh/known_hosts", "127.0.0.1 " + ssh.key("host_ed25519"));
         assertThat(whoami(ssh.target())).isEqualTo(ssh.user);
+    }
+
+    @Test
+    void secondFactorIsNamedWithTheCommandForAJumpHost() throws Exception {
+        try (OpenSsh gate = new OpenSsh(home)) {
+            gate.start("AuthenticationMethods publickey,publickey");
+            ssh.write(".ssh/config", "Host gate\nHostName 127.0.0.1\nPort %d\nHost pve1\nProxyJump gate\n".formatted(gate.port));
+            ssh.write(".ssh/known_hosts", gate.name() + " " + ssh.key("host_ed25519"));
+            assertThatThrownBy(() -> whoami(gate.target())).hasMessageContaining("accepted the key, but requires a second factor");
+            assertThatThrownBy(() -> whoami(new Target("pve1", "pve1", OptionalInt.empty(), Optional.empty(), Optional.empty(), false, false))).hasMessageContaining("ProxyCommand env ssh -S ~/.ssh/jump-gate -W '[%h]:%p' gate");
+        }
     }
 
     @Test
