@@ -1,5 +1,7 @@
 package holdfast.audit.result;
 
+import holdfast.base.text.Clean;
+import holdfast.model.policy.WaiverRequest;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Plural;
 import holdfast.inventory.Assignment;
@@ -170,6 +172,12 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                                                                             .map(ClusterResult::name))
                                                             .toList())
                                             : ""));
+        }
+        Optional<String> meant = findings.stream().flatMap(finding -> finding.basis().open().stream())
+                .filter(fault -> waiver.subjects().stream().anyMatch(subject -> !(fault + " ").startsWith(subject + " ") && WaiverRequest.matches(subject, fault)))
+                .findFirst();
+        if (meant.isPresent()) {
+            return new WaiverReview(waiver, State.UNMATCHED, 0, "matches nothing: a policy file needs the complete subject, such as \"%s\"".formatted(Clean.line(meant.get(), 300)));
         }
         return unknown
                 ? new WaiverReview(waiver, State.UNTOLD, 0, "the waived check was not run, or its result is unknown")
