@@ -167,6 +167,7 @@ final class InitCommand implements Callable<Integer> {
         this.environment = environment.with(logins);
         this.ssh = new SshOptionGroup(this.environment);
         this.terminal = environment.terminal();
+        inventory.ansible.vault.promptIn(this.environment);
     }
 
     @Override

@@ -8,17 +8,13 @@ import java.util.regex.Pattern;
 /** Maps options and commands familiar from ssh, Ansible and Terraform to their holdfast equivalents. */
 final class OptionHints {
 
-    private static final String VAULT = "use --vault-password-file with a file or a program that prints the password";
     private static final String SSH_ARGUMENTS =
             "set SSH options in ~/.ssh/config, or with ansible_ssh_common_args in the inventory";
 
     private static final Map<String, String> OPTIONS = Map.ofEntries(
             Map.entry(
                     "-J",
-                    "for a jump host, set ProxyJump in ~/.ssh/config; for Ansible's -J, use --vault-password-file"),
-            Map.entry("--ask-vault-pass", VAULT),
-            Map.entry("--ask-vault-password", VAULT),
-            Map.entry("--vault-id", VAULT),
+                    "for a jump host, set ProxyJump in ~/.ssh/config; for Ansible's -J, use --ask-vault-pass"),
             Map.entry("-o", "to write a report, use --report FORMAT=FILE; " + SSH_ARGUMENTS),
             Map.entry("--ssh-common-args", SSH_ARGUMENTS),
             Map.entry("--ssh-extra-args", SSH_ARGUMENTS),

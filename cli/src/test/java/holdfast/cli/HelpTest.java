@@ -146,7 +146,6 @@ final class HelpTest {
                 "scan --polciy x | did you mean --policy? | --policy=FILE",
                 "scan -f x | --forks expects 1 to 1000, not 'x' | -f, --forks=N",
                 "scan -f | Missing required parameter for option '--forks' | -f, --forks=N",
-                "scan --ask-vault-pass | use --vault-password-file with a file | scan --help",
                 "scan --list-hosts | 'holdfast inventory list' | scan --help",
                 "scan -o x.html | use --report FORMAT=FILE | scan --help",
                 "scan -J jump | ProxyJump | scan --help",

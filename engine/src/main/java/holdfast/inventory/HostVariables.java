@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ final class HostVariables implements Jinja.Variables {
     private final Set<String> encryptedFiles;
     private final Jinja jinja;
     /** The variables being evaluated, for detecting cycles. */
-    private final Set<String> open = new LinkedHashSet<>();
+    private final SequencedSet<String> open = new LinkedHashSet<>();
     /**
      * Each variable is evaluated once. Otherwise a chain in which each refers to the next twice would take exponential
      * time.
@@ -130,7 +131,7 @@ final class HostVariables implements Jinja.Variables {
             throw own.vaultError != null
                     ? own.vaultError
                     : new UnreadableValueException(
-                            "is a template that is not supported or refers to an undefined variable: if that is in an encrypted file, specify the password file with --vault-password-file");
+                            "is a template that is not supported or refers to an undefined variable" + context.vault().lastError().map(skipped -> "; a file that may define it " + skipped.why()).orElse(": refer to the encrypted variable directly, or use -K"));
         }
         if (own.decrypted.stream().noneMatch(part -> !part.isBlank() && text.contains(part.strip()))) {
             throw new UnreadableValueException("is empty or not encrypted: encrypt it with ansible-vault, or use -K");
@@ -206,9 +207,12 @@ final class HostVariables implements Jinja.Variables {
         if (evaluated == null) {
             boolean before = secret;
             secret = Variables.isSecret(name);
+            try {
             evaluated = new Evaluated(evaluated(name, value), secret);
+            } finally {
+                secret |= before;
+            }
             known.put(name, evaluated);
-            secret = before;
         }
         secret |= evaluated.secret();
         return evaluated.value();
@@ -230,14 +234,17 @@ final class HostVariables implements Jinja.Variables {
         try {
             return plain(value);
         } catch (UnreadableValueException e) {
-            // The reported location is the template's, but the cause may be in another file.
-            throw e.why().startsWith(DEPENDS_ON) || e.why().startsWith(CYCLE)
-                    ? e
-                    : new UnreadableValueException(
-                            "%s%s (%s), which %s".formatted(DEPENDS_ON, name, value.where(), e.why()));
+            throw dependingOn(name, value, e);
         } finally {
             open.remove(name);
         }
+    }
+
+    /** The reported location is the template's, but the cause may be in another file. */
+    private static UnreadableValueException dependingOn(String name, Value value, UnreadableValueException e) {
+        return e.why().startsWith(DEPENDS_ON) || e.why().startsWith(CYCLE)
+                ? e
+                : new UnreadableValueException("%s%s (%s), which %s".formatted(DEPENDS_ON, name, value.where(), e.why()));
     }
 
     /** Returns the few magic variables that identify a host or file; other magic variables are unsupported. */
@@ -275,7 +282,11 @@ final class HostVariables implements Jinja.Variables {
             case Mapping map -> {
                 Map<String, @Nullable Object> fields = new LinkedHashMap<>();
                 for (Map.Entry<String, Value.Entry> field : map.entries().entrySet()) {
+                    try {
                     fields.put(field.getKey(), plain(field.getValue().value()));
+                    } catch (UnreadableValueException e) {
+                        fields.put(field.getKey(), Jinja.unreadable(dependingOn(open.getLast(), value, e)));
+                    }
                 }
                 return fields;
             }

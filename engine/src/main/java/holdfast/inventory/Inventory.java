@@ -97,6 +97,9 @@ public final class Inventory {
                     "hash_behaviour = merge in %s is not supported, so later maps replace earlier ones; check the addresses and users with: holdfast inventory list"
                             .formatted(Clean.line(context.ansible().source())));
         }
+        if (context.ansible().hasBecomePasswordFile()) {
+            draft.notices.add("become_password_file in %s is not read; use -K, or an encrypted ansible_become_password".formatted(Clean.line(context.ansible().source())));
+        }
         Sources reader = new Sources(draft, policies);
         reader.read(sources, context.project());
         reader.checkPolicies();

@@ -49,7 +49,7 @@ public record InventoryContext(
                 AnsibleConfig.NONE,
                 new Vault(() -> {
                     throw new UnreadableValueException(
-                            "is encrypted with ansible-vault, and the inventory is named by an untrusted settings file: review the inventory, and name it with -i");
+                            "is encrypted with ansible-vault, and the inventory is named by an untrusted settings file: review the inventory, and name it with -i, or run: holdfast config --trust");
                 }),
                 Optional.empty(),
                 List.of(),

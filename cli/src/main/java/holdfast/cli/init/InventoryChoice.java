@@ -49,7 +49,9 @@ public final class InventoryChoice {
 
     public Inventory load(List<String> from, List<Path> policies, boolean isTrusted) {
         InventoryContext context = ansible.inventoryContext(/* forInventory= */ false);
-        return Inventory.load(from, List.of(), policies, isTrusted ? context : context.untrusted());
+        Inventory loaded = Inventory.load(from, List.of(), policies, isTrusted ? context : context.untrusted());
+        ansible.vault.promptFor(loaded, isTrusted ? context.ansible() : AnsibleConfig.NONE);
+        return loaded;
     }
 
     /** Validates the sources, and prompts before a program of the repository runs. */

@@ -1,5 +1,6 @@
 package holdfast.cli.options;
 
+import picocli.CommandLine.Mixin;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.UsageError;
@@ -32,11 +33,8 @@ public final class AnsibleOptions {
     @Option(names = "--no-ansible-config", description = "Ignore ansible.cfg and the ANSIBLE_… environment variables")
     public boolean noConfig;
 
-    @Option(
-            names = "--vault-password-file",
-            paramLabel = "FILE",
-            description = "Ansible Vault password file, or a program that prints the password (repeatable)")
-    List<Path> vaultPasswordFiles = new ArrayList<>();
+    @Mixin
+    public VaultOptions vault = new VaultOptions();
 
     private final Set<String> consulted = new ConcurrentSkipListSet<>();
 
@@ -119,7 +117,7 @@ public final class AnsibleOptions {
             notices.add(
                     "using inventory %s from %s".formatted(String.join(", ", ansible.inventory()), ansible.source()));
         }
-        return new InventoryContext(home, this::consult, ansible, vault(ansible), project(found), notices, true);
+        return new InventoryContext(home, this::consult, ansible, vault.open(ansible), project(found), notices, true);
     }
 
     /** Returns the playbook directory, where Ansible also reads group_vars. */
@@ -127,37 +125,6 @@ public final class AnsibleOptions {
         return found.map(Path::toAbsolutePath)
                 .map(Path::getParent)
                 .filter(directory -> config != null || directory.equals(workingDirectory()));
-    }
-
-    private Vault vault(AnsibleConfig ansible) {
-        if (vaultPasswordFiles.isEmpty()) {
-            // Read the password lazily: the inventory may contain nothing encrypted, and then must not cause a prompt.
-            return new Vault(() -> configured(ansible));
-        }
-        List<Secret> passwords = new ArrayList<>();
-        for (Path file : vaultPasswordFiles) {
-            try {
-                passwords.add(VaultPassword.read(file));
-            } catch (UnreadableValueException e) {
-                throw new UsageError("vault password file %s %s".formatted(file, e.why()));
-            }
-        }
-        return new Vault(passwords);
-    }
-
-    private static List<Secret> configured(AnsibleConfig ansible) throws UnreadableValueException {
-        List<Secret> passwords = new ArrayList<>();
-        for (AnsibleConfig.VaultId id : ansible.vaultIds()) {
-            Path file = id.file();
-            try {
-                passwords.add(VaultPassword.read(file, id.label()));
-            } catch (UnreadableValueException e) {
-                throw new UnreadableValueException(
-                        "is encrypted with ansible-vault, but the password file %s (set in %s) %s"
-                                .formatted(Clean.line(file.toString()), Clean.line(ansible.source()), e.why()));
-            }
-        }
-        return passwords;
     }
 
     /** Returns the environment variables that were used. A scheduled scan would not have them. */
@@ -168,7 +135,7 @@ public final class AnsibleOptions {
     private Optional<String> consult(String name) {
         Optional<String> value = variable(name);
         // A schedule specifies the inventory explicitly, and never uses Ansible's SSH password.
-        if (value.isPresent() && !name.matches("HOME|ANSIBLE_(INVENTORY|ASK_PASS|CONNECTION_PASSWORD_FILE)")) {
+        if (value.isPresent() && !name.matches("HOME|ANSIBLE_(INVENTORY|ASK_(VAULT_)?PASS|(BECOME|CONNECTION)_PASSWORD_FILE)")) {
             consulted.add(name);
         }
         return value;
@@ -188,13 +155,13 @@ public final class AnsibleOptions {
             config = other.config;
             noConfig = other.noConfig;
         }
-        vaultPasswordFiles = vaultPasswordFiles.isEmpty() ? other.vaultPasswordFiles : vaultPasswordFiles;
+        vault.unlessGiven(other.vault);
     }
 
     /** Resolves relative paths against this directory. */
     void startedIn(Path directory) {
         config = config == null ? null : directory.resolve(config);
-        vaultPasswordFiles = vaultPasswordFiles.stream().map(directory::resolve).toList();
+        vault.startedIn(directory);
     }
 
     /** Disables the configuration unless the recorded command line specifies one. Older versions did not read any. */
@@ -213,14 +180,13 @@ public final class AnsibleOptions {
         } else {
             arguments.addAll(List.of("--ansible-config", AnsibleConfig.NO_FILE.toString()));
         }
-        vaultPasswordFiles.forEach(file -> arguments.addAll(List.of("--vault-password-file", absolute(file))));
+        arguments.addAll(vault.arguments());
         return arguments;
     }
 
     /** Returns only the options that the command line has. */
     public List<String> given() {
-        List<String> all = arguments();
-        return config != null || noConfig ? all : all.subList(all.size() - 2 * vaultPasswordFiles.size(), all.size());
+        return config != null || noConfig ? arguments() : vault.arguments();
     }
 
     private static String absolute(Path file) {

@@ -99,6 +99,7 @@ public final class InventoryOptions {
 
     public InventoryOptions(Environment environment) {
         this.environment = environment;
+        ansible.vault.promptIn(environment);
     }
 
     /** Copies the policy options that the command line does not set. */
@@ -228,6 +229,7 @@ public final class InventoryOptions {
             throw new UsageError(
                     "logging.verify_command runs a program, which an untrusted holdfast.yml cannot do: specify the files with -i and --policy, or trust the directory in config.yml");
         }
+        ansible.vault.promptFor(inventory, context.ansible());
         return strict ? inventory.strict() : inventory;
     }
 

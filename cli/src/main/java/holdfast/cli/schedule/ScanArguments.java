@@ -469,6 +469,9 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         if (has("-k")) {
             throw new UsageError("a scheduled scan cannot prompt for a password (-k); use an SSH key");
         }
+        if (has("--ask-vault-pass") || has("--vault-id")) {
+            throw new UsageError("a scheduled scan takes the vault password from a file; replace --ask-vault-pass and --vault-id with --encrypted-credential %s=FILE, before the --".formatted(Credentials.VAULT_PASSWORD));
+        }
         if (has("-K") && credentials.stream().noneMatch(one -> one.id().equals(Credentials.SUDO_PASSWORD))) {
             throw new UsageError(
                     "a scheduled scan cannot prompt for the sudo password (-K); pass it with --encrypted-credential %s=FILE, or use -b with passwordless sudo"

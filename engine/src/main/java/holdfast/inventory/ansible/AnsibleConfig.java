@@ -58,7 +58,7 @@ public record AnsibleConfig(
         Optional<String> otherBecome,
         List<String> ignoredFiles,
         boolean mergesHashes,
-        boolean hasPassword) {
+        boolean hasPassword, boolean hasBecomePasswordFile) {
 
     /** Nothing is configured. */
     public static final AnsibleConfig NONE = new AnsibleConfig(
@@ -74,10 +74,25 @@ public record AnsibleConfig(
             Optional.empty(),
             List.of(),
             false,
-            false);
+            false, false);
 
     /** A file or program with a vault password, and the label that a client script is called with. */
-    public record VaultId(String label, Path file) {}
+    public record VaultId(String label, Path file) {
+
+        /** The source that {@code --ask-vault-pass} selects. */
+        public static final VaultId PROMPT = new VaultId(VaultPassword.DEFAULT_LABEL, Path.of("prompt"));
+
+        /** Parses {@code [LABEL@]SOURCE}. */
+        public static VaultId parse(String text, Function<String, Path> resolve) {
+            int at = text.indexOf('@');
+            String source = text.substring(at + 1).strip();
+            return new VaultId(at < 0 ? PROMPT.label : text.substring(0, at).strip(), source.matches("prompt(_ask_vault_pass)?") ? PROMPT.file : resolve.apply(source));
+        }
+
+        public boolean isPrompt() {
+            return file.equals(PROMPT.file);
+        }
+    }
 
     /** The command-line arguments for ssh as Ansible stores them: three strings, not yet split into words. */
     public record SshArgs(Optional<String> args, Optional<String> common, Optional<String> extra) {}
@@ -115,7 +130,7 @@ public record AnsibleConfig(
                 otherBecome,
                 ignoredFiles,
                 mergesHashes,
-                hasPassword));
+                hasPassword, hasBecomePasswordFile));
     }
 
     /** Whether Ansible skips an inventory directory entry with this name. */
@@ -214,7 +229,7 @@ public record AnsibleConfig(
                         .isPresent(),
                 reader.isEnabled("ANSIBLE_ASK_PASS", "defaults.ask_pass")
                         || reader.text("ANSIBLE_CONNECTION_PASSWORD_FILE", "defaults.connection_password_file")
-                                .isPresent());
+                                .isPresent(), reader.text("ANSIBLE_BECOME_PASSWORD_FILE", "defaults.become_password_file").isPresent());
     }
 
     /** Parses the file like Python's configparser, including the inline comments that Ansible allows. */
@@ -354,13 +369,12 @@ public record AnsibleConfig(
             for (String item : text("ANSIBLE_VAULT_IDENTITY_LIST", "defaults.vault_identity_list")
                     .map(text -> text.split(",", -1))
                     .orElse(new String[0])) {
-                String file = item.substring(item.indexOf('@') + 1).strip();
-                if (!file.isEmpty() && !file.startsWith("prompt")) {
-                    String label = item.contains("@")
-                            ? item.substring(0, item.indexOf('@')).strip()
-                            : VaultPassword.DEFAULT_LABEL;
-                    files.add(new VaultId(label, resolve(file, fromVariable)));
+                if (!item.substring(item.indexOf('@') + 1).isBlank()) {
+                    files.add(VaultId.parse(item, file -> resolve(file, fromVariable)));
                 }
+            }
+            if (isEnabled("ANSIBLE_ASK_VAULT_PASS", "defaults.ask_vault_pass")) {
+                files.add(VaultId.PROMPT);
             }
             return files;
         }

@@ -1,5 +1,7 @@
 package holdfast.inventory.ansible;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -43,6 +45,22 @@ public final class Jinja {
     /** Returns the placeholder for an undefined variable. */
     public static Object undefined(String name) {
         return new Undefined("the undefined variable %s".formatted(name));
+    }
+
+    /** Returns the placeholder for a value of a map that is an error only if a template uses it. */
+    public static Object unreadable(UnreadableValueException error) {
+        return new Unreadable(error);
+    }
+
+    private record Unreadable(UnreadableValueException error) {}
+
+    private static void requireReadable(@Nullable Object value) throws UnreadableValueException {
+        if (value instanceof Unreadable(var error)) {
+            throw error;
+        }
+        for (Object item : value instanceof Map<?, ?> map ? map.values() : value instanceof List<?> list ? list : List.of()) {
+            requireReadable(item);
+        }
     }
 
     /** Whether Ansible would evaluate this text as a template. */
@@ -101,6 +119,7 @@ public final class Jinja {
             Expression expression = new Expression(text, 2);
             Object value = expression.value();
             if (expression.take("}}") && expression.at == text.length() && !(value instanceof Undefined)) {
+                requireReadable(value);
                 return value;
             }
         }
@@ -302,6 +321,9 @@ public final class Jinja {
         private @Nullable Object members(@Nullable Object from) throws UnreadableValueException {
             Object value = from;
             while (true) {
+                if (value instanceof Unreadable(var error)) {
+                    throw error;
+                }
                 Object key;
                 int start = at;
                 if (take('.')) {
@@ -343,7 +365,8 @@ public final class Jinja {
                     Object always = false;
                     if (take('(')) {
                         if (!take(')')) {
-                            otherwise = value();
+                            boolean isUnused = isTrue(value) && skipsName();
+                            otherwise = isUnused ? "" : value();
                             if (take(',')) {
                                 int argument = at;
                                 if (!name().orElse("").equals("boolean") || !take('=')) {
@@ -372,6 +395,14 @@ public final class Jinja {
                     throw refused();
                 }
             };
+        }
+
+        /** Skips an argument that only names a variable, such as {@code omit}. */
+        private boolean skipsName() {
+            Matcher name = Pattern.compile("\\s*[A-Za-z_][\\w.]*(?=\\s*[,)])").matcher(text).region(at, text.length());
+            boolean isName = name.lookingAt();
+            at = isName ? name.end() : at;
+            return isName;
         }
 
         /** Rejects arguments, which are not useful for these filters here. */

@@ -1,5 +1,9 @@
 package holdfast.inventory.ansible;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import holdfast.remote.node.Secret;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -45,11 +49,16 @@ public final class Vault {
         List<Secret> get() throws UnreadableValueException;
     }
 
-    private final Passwords source;
-    private @Nullable List<Secret> passwords;
+    private final Deque<Passwords> unread;
+    private final List<Secret> passwords = new ArrayList<>();
+
+    /** Why the first unusable source gave no password. */
     private @Nullable UnreadableValueException refusal;
+
+    private volatile @Nullable UnreadableValueException lastError;
+
     /** Cached because many hosts inherit the same value and each decryption takes thousands of rounds. */
-    private final Map<String, Optional<Secret>> opened = new ConcurrentHashMap<>();
+    private final Map<String, Optional<Secret>> opened = new HashMap<>();
 
     /**
      * Creates a vault with fixed passwords.
@@ -63,25 +72,15 @@ public final class Vault {
     /**
      * Creates a vault with lazy passwords.
      *
-     * @param source called at most once, and only if something is encrypted
+     * @param sources each is called at most once, and only if the earlier ones cannot decrypt a value
      */
-    public Vault(Passwords source) {
-        this.source = source;
+    public Vault(Passwords... sources) {
+        this.unread = new ArrayDeque<>(List.of(sources));
     }
 
-    private synchronized List<Secret> passwords() throws UnreadableValueException {
-        if (refusal != null) {
-            throw refusal;
-        }
-        if (passwords == null) {
-            try {
-                passwords = List.copyOf(source.get());
-            } catch (UnreadableValueException e) {
-                refusal = e;
-                throw e;
-            }
-        }
-        return passwords;
+    /** Returns why the last value or file that could not be decrypted was skipped. */
+    public Optional<UnreadableValueException> lastError() {
+        return Optional.ofNullable(lastError);
     }
 
     /** Whether a text was produced by {@code ansible-vault}. */
@@ -101,19 +100,47 @@ public final class Vault {
                     "is encrypted with the unsupported cipher %s: re-encrypt it with ansible-vault rekey"
                             .formatted(header.group("cipher")));
         }
-        List<Secret> known = passwords();
-        if (known.isEmpty()) {
-            throw new UnreadableValueException(
-                    "is encrypted with ansible-vault: specify the password file with --vault-password-file");
-        }
         String body = String.join("", Arrays.asList(lines).subList(1, lines.length));
+        Optional<Secret> text = withAnyPassword(body);
+        if (text.isPresent()) {
+            return text.get();
+        }
+        UnreadableValueException error = failure(header.group("label") == null ? "" : " (vault ID %s)".formatted(header.group("label")));
+        lastError = error;
+        throw error;
+    }
+
+    private synchronized Optional<Secret> withAnyPassword(String body) throws UnreadableValueException {
         Optional<Secret> text = opened.get(body);
         if (text == null) {
-            text = decrypt(body, known);
+            text = passwords.isEmpty() ? Optional.empty() : decrypt(body, passwords);
+            while (text.isEmpty() && !unread.isEmpty()) {
+                List<Secret> more = next();
+                text = more.isEmpty() ? text : decrypt(body, more);
+            }
             opened.put(body, text);
         }
-        return text.orElseThrow(() -> new UnreadableValueException("cannot be decrypted: incorrect vault password%s"
-                .formatted(header.group("label") == null ? "" : " (vault ID %s)".formatted(header.group("label")))));
+        return text;
+    }
+
+    private List<Secret> next() {
+        try {
+            List<Secret> more = unread.remove().get();
+            passwords.addAll(more);
+            return more;
+        } catch (UnreadableValueException e) {
+            refusal = refusal == null ? e : refusal;
+            return List.of();
+        }
+    }
+
+    private synchronized UnreadableValueException failure(String id) {
+        if (refusal != null) {
+            return passwords.isEmpty() ? refusal : new UnreadableValueException("%s; the other vault passwords are incorrect%s".formatted(refusal.why(), id));
+        }
+        return new UnreadableValueException(passwords.isEmpty()
+                ? "is encrypted with ansible-vault: specify the password file with --vault-password-file"
+                : "cannot be decrypted: incorrect vault password" + id);
     }
 
     private static Optional<Secret> decrypt(String body, List<Secret> passwords) throws UnreadableValueException {

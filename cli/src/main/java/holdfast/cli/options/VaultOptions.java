@@ -1,0 +1,119 @@
+package holdfast.cli.options;
+
+import holdfast.inventory.ansible.AnsibleConfig;
+import java.util.ArrayList;
+import holdfast.base.text.Clean;
+import java.util.Comparator;
+import java.util.concurrent.ConcurrentHashMap;
+import holdfast.cli.console.Environment;
+import holdfast.inventory.Inventory;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import java.util.Optional;
+import java.nio.file.Path;
+import holdfast.remote.node.Secret;
+import java.util.stream.Stream;
+import holdfast.cli.console.Terminal;
+import holdfast.inventory.ansible.UnreadableValueException;
+import holdfast.cli.console.UsageError;
+import holdfast.inventory.ansible.Vault;
+import holdfast.inventory.ansible.VaultPassword;
+import holdfast.inventory.ansible.AnsibleConfig.VaultId;
+
+/** The sources of Ansible Vault passwords. As in Ansible, those of the options add to those of its configuration. */
+public final class VaultOptions {
+
+    @Option(names = "--vault-password-file", paramLabel = "FILE", description = "Ansible Vault password file, or a program that prints the password (repeatable)")
+    private List<Path> files = new ArrayList<>();
+
+    @Option(names = "--vault-id", paramLabel = "[LABEL@]SOURCE", description = "Vault identity: a password file, a program, or 'prompt' (repeatable)")
+    private List<String> ids = new ArrayList<>();
+
+    @Option(names = {"--ask-vault-pass", "--ask-vault-password"}, description = "Prompt for the vault password")
+    private boolean prompts;
+
+    private @Nullable Terminal terminal;
+
+    /** A command loads its inventory several times, and prompts once. */
+    private Map<String, Secret> entered = new ConcurrentHashMap<>();
+
+    /** Allows prompts. */
+    public void promptIn(Environment environment) {
+        terminal = environment.terminal();
+        environment.loginPrompts().ifPresent(shared -> entered = shared.secrets());
+    }
+
+    /** Returns a vault that uses an identity only when it is needed, because it may prompt. */
+    Vault open(AnsibleConfig ansible) {
+        List<Secret> given = new ArrayList<>();
+        for (Path file : files) {
+            try {
+                given.add(VaultPassword.read(file));
+            } catch (UnreadableValueException e) {
+                throw new UsageError("vault password file %s %s".formatted(file, e.why()));
+            }
+        }
+        List<Vault.Passwords> sources = new ArrayList<>();
+        sources.add(() -> given);
+        all(ansible).sorted(Comparator.comparing(VaultId::isPrompt))
+                .forEach(id -> sources.add(() -> List.of(read(id, ansible.vaultIds().contains(id) ? ansible.source() : "--vault-id"))));
+        return new Vault(sources.toArray(Vault.Passwords[]::new));
+    }
+
+    /** Prompts now if a host has a sudo password, which is decrypted only during the parallel logins. */
+    public void promptFor(Inventory inventory, AnsibleConfig ansible) {
+        if (inventory.hosts().stream().anyMatch(host -> host.access().sudoPassword().isPresent())) {
+            all(ansible).filter(VaultId::isPrompt).forEach(this::prompt);
+        }
+    }
+
+    private Stream<VaultId> own() {
+        return Stream.concat(ids.stream().map(id -> VaultId.parse(id, file -> Path.of(file).toAbsolutePath())), Stream.of(VaultId.PROMPT).filter(id -> prompts));
+    }
+
+    private Stream<VaultId> all(AnsibleConfig ansible) {
+        return Stream.concat(own(), ansible.vaultIds().stream()).distinct();
+    }
+
+    private Secret read(VaultId id, String origin) throws UnreadableValueException {
+        if (id.isPrompt()) {
+            return prompt(id).orElseThrow(() -> new UnreadableValueException(
+                    "is encrypted with ansible-vault, and there is no terminal for the prompt: specify the password file with --vault-password-file"));
+        }
+        try {
+            return VaultPassword.read(id.file(), id.label());
+        } catch (UnreadableValueException e) {
+            throw new UnreadableValueException("is encrypted with ansible-vault, but the password file %s (set in %s) %s"
+                    .formatted(Clean.line(id.file().toString()), Clean.line(origin), e.why()));
+        }
+    }
+
+    private Optional<Secret> prompt(VaultId id) {
+        return Optional.ofNullable(terminal).filter(Terminal::canPrompt).map(screen -> entered.computeIfAbsent(
+                "vault password" + (id.equals(VaultId.PROMPT) ? "" : " (%s)".formatted(Clean.line(id.label(), 60))),
+                prompt -> Secret.of(new String(screen.readPassword(prompt)).strip().toCharArray())));
+    }
+
+    /** Copies the options if the command line has none. */
+    void unlessGiven(VaultOptions other) {
+        if (arguments().isEmpty()) {
+            files = other.files;
+            ids = other.ids;
+            prompts = other.prompts;
+        }
+    }
+
+    /** Resolves relative paths against this directory. */
+    void startedIn(Path directory) {
+        files = files.stream().map(directory::resolve).toList();
+    }
+
+    /** Returns the options as arguments that work from any directory. */
+    List<String> arguments() {
+        return Stream.concat(
+                files.stream().flatMap(file -> Stream.of("--vault-password-file", file.toAbsolutePath().normalize().toString())),
+                own().flatMap(id -> id.equals(VaultId.PROMPT) ? Stream.of("--ask-vault-pass") : Stream.of("--vault-id", id.label() + "@" + id.file()))).toList();
+    }
+}

@@ -1,0 +1,66 @@
+package holdfast.cli.inventory;
+
+import java.nio.file.Files;
+import java.io.IOException;
+import holdfast.cli.Invocation;
+import java.util.List;
+import java.nio.file.Path;
+import holdfast.cli.Program;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+final class VaultSourcesTest {
+
+    /** The text 192.0.2.77 with the password "correct horse". */
+    private static final String ENCRYPTED = """
+            $ANSIBLE_VAULT;1.1;AES256
+                  63333938353037376430396636343936363837333530363834326666323165626336356461383338
+                  6335643762663364626464383737316365316331316537300a626430626432626465373933343564
+                  62633633393562323065666634386261656666343638616164383665386636393232353764373865
+                  3764626430363431370a366164326663623363366234386531373661643962343062303366663330
+                  3066
+        """;
+
+    @TempDir
+    private Path directory;
+
+    private String[] list(String template, String configuration, String... more) throws IOException {
+        Files.writeString(directory.resolve("right"), "correct horse\n");
+        Files.writeString(directory.resolve("hosts.yml"), """
+                all:
+                  hosts:
+                    pve1:
+                      ansible_host: "%s"
+                      site:
+                        hash: "{{ x | password_hash }}"
+                        address: !vault |
+                """.formatted(template) + ENCRYPTED.indent(10));
+        Path file = Files.writeString(directory.resolve("ansible.cfg"), "[defaults]\ninventory = hosts.yml\n" + configuration);
+        return Stream.concat(Stream.of("inventory", "list", "--strict", "--ansible-config", file.toString()), Stream.of(more)).toArray(String[]::new);
+    }
+
+    @Test
+    void anySourceThatFitsIsEnough() throws IOException {
+        String wrong = Files.writeString(directory.resolve("wrong"), "x").toString();
+        assertThat(Invocation.of(list("{{ site.address }}", "vault_identity_list = a@absent, b@prompt, c@right", "--vault-password-file", wrong)).code()).isZero();
+        assertThat(Invocation.of(list("{{ site.address }}", "", "--vault-id", "c@" + directory.resolve("right"))).code()).isZero();
+        assertThat(Invocation.of(list("{{ site.address }}", "vault_identity_list = a@absent, b@wrong")).err()).contains("absent", "does not exist", "incorrect");
+    }
+
+    @Test
+    void promptNeedsATerminal() throws IOException {
+        for (boolean isOption : List.of(true, false)) {
+            String[] words = isOption ? list("{{ site.address }}", "", "--ask-vault-pass") : list("{{ site.address }}", "ask_vault_pass = true");
+            assertThat(Program.in(directory).answering(List.of("correct horse"), words).code()).isZero();
+            assertThat(Invocation.of(words).err()).contains("no terminal");
+        }
+    }
+
+    @Test
+    void onlyTheUsedKeyAndDefaultMustBeReadable() throws IOException {
+        assertThat(Invocation.of(list("{{ site.address | default(omit) }}", "vault_password_file = right")).code()).isZero();
+        assertThat(Invocation.of(list("{{ site.hash | default('a') }}", "")).err()).contains("password_hash");
+        assertThat(Invocation.of(list("{{ site.none | default(omit) }}", "")).err()).contains("omit");
+    }
+}
