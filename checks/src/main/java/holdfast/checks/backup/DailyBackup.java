@@ -99,7 +99,7 @@ public final class DailyBackup {
                         new Change.WriteFile(SERVICE, "backup/holdfast-backup.service", new Service(target)),
                         new Change.WriteFile(TIMER, "backup/holdfast-backup.timer", new Timer()),
                         new Change.Validate("sh -n " + SCRIPT, "the backup script"),
-                        new Change.Reload(RELOAD, "make the first backup and schedule a daily one"))
+                        new Change.Reload(RELOAD, "make the first backup and schedule a daily one").keepingVote())
                 .settlingWithin(SETTLE)
                 .advising(
                         List.of(

@@ -145,12 +145,12 @@ public final class Fail2ban {
         changes.add(
                 state.outdated().equals(List.of(OUTDATED_JAIL))
                         ? new Change.Run(
-                                "rm -f %s && %s".formatted(UNDO_EXEMPTIONS, restart.command()),
-                                restart.purpose(),
-                                "%s && %s".formatted(writeExemptions(jail), restart.undo()),
-                                List.of(),
-                                LIMIT,
-                                restart.manual())
+                                        "rm -f %s && %s".formatted(UNDO_EXEMPTIONS, restart.command()),
+                                        restart.purpose(),
+                                        "%s && %s".formatted(writeExemptions(jail), restart.undo()),
+                                        List.of(),
+                                        LIMIT)
+                                .manual(restart.manual())
                         : restart);
         changes.add(new Change.Run(
                         TEST_LINES,
@@ -159,6 +159,8 @@ public final class Fail2ban {
                         List.of(),
                         LIMIT.multipliedBy(2))
                 .manual(""));
+        // The jails exempt the members.
+        changes.replaceAll(Change::keepingVote);
         return changes;
     }
 

@@ -182,6 +182,7 @@ public final class Journal {
         return List.of(
                 new Change.WriteFile(DROP_IN, "logging/journald.conf", model),
                 new Change.Reload(
-                        "systemctl restart systemd-journald.service && journalctl --flush", "restart journald"));
+                                "systemctl restart systemd-journald.service && journalctl --flush", "restart journald")
+                        .keepingVote());
     }
 }

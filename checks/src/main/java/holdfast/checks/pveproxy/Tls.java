@@ -130,6 +130,7 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
             changes.add(new Change.Reload(
                             "! systemctl is-active -q spiceproxy.service || systemctl reload spiceproxy.service",
                             "reload spiceproxy, which reads the same file")
+                    .keepingVote()
                     .manual("systemctl reload spiceproxy"));
         }
         return Remedy.steps(changes.toArray(Change[]::new))

@@ -73,8 +73,7 @@ final class ReloadState {
                 .max((one, other) -> Long.compare(Long.parseLong(one.group(1)), Long.parseLong(other.group(1))));
         // File times are in full seconds, so allow a tolerance of one second.
         return newest.filter(file -> Long.parseLong(file.group(1)) > read + 1)
-                .map(file -> "%s was changed %d s after sshd last loaded its configuration"
-                        .formatted(file.group(2), Math.round(Long.parseLong(file.group(1)) - read)));
+                .map(file -> "%s was changed after sshd last loaded its configuration".formatted(file.group(2)));
     }
 
     private static Optional<Double> number(String text) {

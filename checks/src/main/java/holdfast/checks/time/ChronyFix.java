@@ -179,8 +179,9 @@ public final class ChronyFix {
                     "fix the time source or the route to its UDP port 123 (with NTS, also TCP port 4460) first; for a large offset, start chrony manually and let it slew the clock; "
                             + RETRY_NTS));
             changes.add(Change.Precondition.ends(
-                    "the steady clock of the node and its running containers (neither rollback nor undo reverses a step)",
-                    query("step")).identifiedBy(Identity.of(List.of("the steady clock"))));
+                            "the steady clock of the node and its running containers (neither rollback nor undo reverses a step)",
+                            query("step"))
+                    .identifiedBy(Identity.of(List.of("the steady clock"))));
         }
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new)).settlingWithin(SETTLE);
         for (String note : notes) {
@@ -279,7 +280,9 @@ public final class ChronyFix {
             String reload = SLEW + " && chronyc reload sources";
             changes.add(reportingStep(new Change.Run(
                     STEP_AGAIN + " && " + reload, "wait for the new time sources", "", List.of(), SERVICE, "")));
-            changes.add(new Change.Reload(reload, "reload the chrony sources").manual("chronyc reload sources"));
+            changes.add(new Change.Reload(reload, "reload the chrony sources")
+                    .keepingVote()
+                    .manual("chronyc reload sources"));
         }
     }
 

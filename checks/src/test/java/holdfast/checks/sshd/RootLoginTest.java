@@ -297,7 +297,7 @@ final class RootLoginTest {
     @Test
     void unloadedConfigurationIsUnknown() {
         on(node().changedSecondsAfterStart(600))
-                .isUnknown("/etc/ssh/sshd_config was changed 600 s after sshd last loaded its configuration");
+                .isUnknown("/etc/ssh/sshd_config was changed after sshd last loaded its configuration");
     }
 
     @Test
@@ -310,13 +310,13 @@ final class RootLoginTest {
         on(node().changedSecondsAfterStart(600).listenerReadSecondsAfterStart(700))
                 .passes();
         on(node().changedSecondsAfterStart(600).listenerReadSecondsAfterStart(500))
-                .isUnknown("was changed 100 s after sshd last loaded its configuration");
+                .isUnknown("was changed after sshd last loaded its configuration");
     }
 
     @Test
     void reloadThatFailedValidationDoesNotCount() {
         on(node().changedSecondsAfterStart(600).refusedToReloadSecondsAfterStart(700))
-                .isUnknown("was changed 600 s after sshd last loaded its configuration");
+                .isUnknown("was changed after sshd last loaded its configuration");
     }
 
     @Test

@@ -336,6 +336,7 @@ final class SynchronizedTest {
             new Change.Validate("chronyd -p >/dev/null", "the complete chrony configuration"));
     private static final Change RELOAD = new Change.Reload(
                     SLEW + " && chronyc reload sources", "reload the chrony sources")
+            .keepingVote()
             .manual("chronyc reload sources");
 
     private static Change.Run onlyRun(Remedy.Steps steps) {

@@ -44,6 +44,13 @@ public final class Notices implements Consumer<String> {
         };
     }
 
+    /** Prints progress as a line of its own if there is no terminal to draw it on. */
+    public void log(String line) {
+        if (!quiet && !interactive) {
+            progress.interrupt(Clean.line(line, 600));
+        }
+    }
+
     /** Prints an error, even in quiet mode. */
     public void error(String what) {
         progress.interrupt("holdfast: " + Clean.line(what, 1000));

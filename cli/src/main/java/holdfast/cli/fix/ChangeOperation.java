@@ -67,6 +67,8 @@ public final class ChangeOperation {
     private final FleetContext fleet;
     private final Confirmation confirmation;
     private final Rollout rollout;
+    private boolean logsTargets;
+    private List<String> resumeWith = List.of();
 
     public ChangeOperation(
             JournaledRun run, Confirmation confirmation, Rollout.Settings settings, InventoryLogins inventory) {
@@ -74,7 +76,26 @@ public final class ChangeOperation {
         this.fleet = run.fleet();
         this.confirmation = confirmation;
         this.rollout = new Rollout(
-                fleet.sessions(), settings, run::add, fleet.notices().progress(), inventory);
+                fleet.sessions(), settings, this::record, fleet.notices().progress(), inventory);
+    }
+
+    /** Without a terminal, prints a line for each finished target, so that a log shows how far a killed job came. */
+    ChangeOperation loggingTargets() {
+        logsTargets = true;
+        return this;
+    }
+
+    /** Names the hosts that a resume must select together with the unreachable nodes. */
+    ChangeOperation resumingWith(List<String> members) {
+        resumeWith = members;
+        return this;
+    }
+
+    private void record(Entry entry) throws JournalException {
+        if (logsTargets && entry instanceof Entry.Finished end && end.state() != State.NOT_TOUCHED) {
+            fleet.notices().log("%s: %s".formatted(end.target(), FixView.label(end.state())));
+        }
+        run.add(entry);
     }
 
     /** The default rollback timer stays short, because a change that locks the operator out lasts this long. */
@@ -95,6 +116,10 @@ public final class ChangeOperation {
                 return new Result(plan, List.of(), false);
             }
             for (String node : unreachable) {
+                if (!resumeWith.isEmpty()) {
+                    run.add(new Entry.Step(
+                            fleet.environment().now(), node, Entry.Step.RESUME_WITH, String.join(",", resumeWith)));
+                }
                 finished(node, State.REFUSED, "the node could not be queried");
                 rollout.omits(node);
             }

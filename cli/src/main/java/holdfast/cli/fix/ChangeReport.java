@@ -1,7 +1,7 @@
 package holdfast.cli.fix;
 
-import holdfast.audit.result.PlanDocument;
 import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
@@ -49,8 +49,13 @@ final class ChangeReport {
     }
 
     PlanView planView() {
-        return new PlanView(screen, options.printed().isEmpty() ? screen.out() : screen.err(), fixing.diff, options.verbose(),
-                fixing.timer(journaled.fleet().sessions().factor()), typed);
+        return new PlanView(
+                screen,
+                options.printed().isEmpty() ? screen.out() : screen.err(),
+                fixing.diff,
+                options.verbose(),
+                fixing.timer(journaled.fleet().sessions().factor()),
+                typed);
     }
 
     /** Adds a plan that was not applied to the reports. */
@@ -73,8 +78,10 @@ final class ChangeReport {
             Runnable console) {
         journaled.end(code).ifPresent(journaled.fleet().notices());
         archive.save(run, journaled.fleet().hosts(), Optional.of(run.id()));
-        Function<ReportFormat, ReportModel> report = format -> options.heading.on(
-                ReportData.of(registry, archive, run, Optional.empty(), format).withCheckOptions(typed.checkOptions()).withPlan(document));
+        Function<ReportFormat, ReportModel> report =
+                format -> options.heading.on(ReportData.of(registry, archive, run, Optional.empty(), format)
+                        .withCheckOptions(typed.checkOptions())
+                        .withPlan(document));
         options.printed().ifPresentOrElse(format -> RunOptions.print(screen, format, report.apply(format)), console);
         if (options.printed().isPresent()) {
             FixView.editedFiles(done.outcomes())
@@ -107,9 +114,9 @@ final class ChangeReport {
      *
      * @param isReviewed whether the plan was a saved one, which --resume would not compare
      */
-    void afterFix(ChangeOperation.Result done, Run run, boolean isReviewed) {
+    void afterFix(ChangeOperation.Result done, Run run, List<String> unread, boolean isReviewed) {
         FixView outcomes = new FixView(screen, screen.out(), done.plan().aliases(), false);
-        outcomes(outcomes, done, run);
+        outcomes(outcomes, done, run, unread);
         // After an interrupt, show only what was done and exit.
         if (!done.declined() && !journaled.isInterrupted()) {
             screen.out().println();
@@ -121,7 +128,7 @@ final class ChangeReport {
                                     .flatMap(outcome -> PlanSteps.checks(outcome.plan()).stream())
                                     .collect(Collectors.toSet()));
             if (!isReviewed) {
-            outcomes.showResume(run.id(), done.outcomes());
+                outcomes.showResume(run.id(), done.outcomes());
             } else if (!done.isAllApplied()) {
                 screen.out().println("  to try again after you have resolved the cause: " + typed.line());
             }
@@ -129,16 +136,16 @@ final class ChangeReport {
     }
 
     void afterUndo(ChangeOperation.Result done, Run run, String undone) {
-        outcomes(new FixView(screen, screen.out(), done.plan().aliases(), true), done, run);
+        outcomes(new FixView(screen, screen.out(), done.plan().aliases(), true), done, run, List.of());
         if (journaled.isInterrupted() && !done.isAllApplied()) {
             // The run ID is explicit, because 'last' may now refer to this undo.
             screen.out().println("to finish:   " + typed.line().replaceFirst(" last(?= |$)", " " + undone));
         }
     }
 
-    private void outcomes(FixView view, ChangeOperation.Result done, Run run) {
+    private void outcomes(FixView view, ChangeOperation.Result done, Run run, List<String> unread) {
         if (!done.outcomes().isEmpty()) {
-            view.show(run.id(), done.outcomes());
+            view.show(run.id(), done.outcomes(), unread);
         } else if (done.declined()) {
             screen.out().println("nothing was changed");
         } else if (!done.planned()) {

@@ -1,23 +1,26 @@
 package holdfast.cli.fix;
 
-import holdfast.cli.operation.Confirmation;
-import holdfast.base.problem.ExitCode;
-import holdfast.audit.result.PlanDocument;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
+import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
+import holdfast.audit.scan.FixObstacles;
 import holdfast.audit.scan.Scan;
+import holdfast.base.problem.ExitCode;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
+import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.CheckSelection;
@@ -118,7 +121,7 @@ public final class FixCommand implements Callable<Integer> {
     @Option(
             names = "--resume",
             paramLabel = "RUN",
-            description = "Resume an unfinished run with its inventory, checks and remaining nodes")
+            description = "Resume an unfinished run with its inventory, checks, pace and remaining nodes")
     private @Nullable String resume;
 
     @Option(
@@ -165,7 +168,10 @@ public final class FixCommand implements Callable<Integer> {
         CheckRegistry available = sources.load();
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
-        review.load(fixing.confirmation().isDryRun(), resume != null, hosts.stream().map(Host::name).toList());
+        review.load(
+                fixing.confirmation().isDryRun(),
+                resume != null,
+                hosts.stream().map(Host::name).toList());
         CheckRegistry registry = selection.withFrameworks(available, hosts, sources);
         List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
         List<String> quorumOverrides = fixing.overrides(screen);
@@ -246,7 +252,8 @@ public final class FixCommand implements Callable<Integer> {
                         Stream.concat(notProxmox(plan, before).stream(), securityKey(before).stream()),
                         new AnsibleAdvice(plan.changing(), before, shared, ansible).summary().stream())
                 .toList();
-        PlanDocument document = PlanDocuments.of(run.id(), plan, before, fixing.timer(fleet.sessions().factor()));
+        PlanDocument document = PlanDocuments.of(
+                run.id(), plan, before, fixing.timer(fleet.sessions().factor()));
         boolean differs = review.differs(document, before, report.planView());
         // Recorded as a dry run, so that --resume cannot apply what was not reviewed.
         Confirmation confirmation = differs ? new Confirmation(true, false) : fixing.confirmation();
@@ -266,6 +273,8 @@ public final class FixCommand implements Callable<Integer> {
                 /* clustersFirst= */ false,
                 /* restartsNothing= */ false);
         ChangeOperation.Result done = new ChangeOperation(run, confirmation, settings, editor)
+                .loggingTargets()
+                .resumingWith(partlyRead(before))
                 .execute(plan, scope(fleet, in), unreachable);
         archive.saveConfigChanges(done.configChanges());
         Scan.Result after =
@@ -276,16 +285,34 @@ public final class FixCommand implements Callable<Integer> {
                         Changes.onNodes(after.nodes(), plan, done.outcomes()),
                         Changes.onClusters(after.clusters(), plan, done.outcomes()))
                 .withWaivers(Waivers.reviewed(in.registry(), in.inventory(), in.nodes(), after, run.started()));
-        Runnable console = differs ? () -> {} : isDryRun
-                ? () -> report.dryRunOfFix(done, result, unknownResults(before), advice)
-                : () -> report.afterFix(done, result, review.hasSavedPlan());
-        int ofState = differs ? (unreachable.isEmpty() ? ExitCode.NEGATIVE : ExitCode.INCOMPLETE)
-                : review.isDetailed ? review.exitCode(document, before, result, selection.namesChecks(), isDryRun)
-                : result.exitCode(options.failOn);
+        Runnable console = differs
+                ? () -> {}
+                : isDryRun
+                        ? () -> report.dryRunOfFix(done, result, unknownResults(before), advice)
+                        : () -> report.afterFix(done, result, unreachable, review.hasSavedPlan());
+        int ofState = differs
+                ? (unreachable.isEmpty() ? ExitCode.NEGATIVE : ExitCode.INCOMPLETE)
+                : review.isDetailed
+                        ? review.exitCode(document, before, result, selection.namesChecks(), isDryRun)
+                        : result.exitCode(options.failOn);
         int code = report.finish(done, result, done.exitCode(ofState), archive, in.files(), console);
         saved.ifPresent(fleet.notices());
         new AnsibleAdvice(applied(done), before, shared, ansible).notices().forEach(fleet.notices());
         return code;
+    }
+
+    /** Returns the hosts of the clusters that have a member that was not read. */
+    private static List<String> partlyRead(Scan.Result scan) {
+        return scan.clusters().stream()
+                .map(ClusterResult::members)
+                .filter(hosts -> FixObstacles.unreadMembers(scan.seen().stream()
+                                .filter(seen -> hosts.contains(
+                                        seen.assignment().target().name()))
+                                .flatMap(seen -> seen.membership().stream())
+                                .toList())
+                        .isPresent())
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** An inventory that is shared with Ansible also lists guests and other servers. */
@@ -324,7 +351,13 @@ public final class FixCommand implements Callable<Integer> {
                 fleet.hostNames(),
                 in.checkIds(),
                 Optional.empty(),
-                Stream.of(customTemplates.arguments(), sources.arguments(), selection.frameworks.arguments())
+                Stream.of(
+                                customTemplates.arguments(),
+                                sources.arguments(),
+                                selection.frameworks.arguments(),
+                                fixing.arguments(),
+                                options.forks.arguments(),
+                                review.arguments())
                         .flatMap(List::stream)
                         .toList(),
                 recorded.directory());
@@ -371,11 +404,23 @@ public final class FixCommand implements Callable<Integer> {
             if (run.started().check() || !run.started().command().equals("fix")) {
                 throw new UsageError("--resume: run %s is a dry run or is not a fix run".formatted(run.id()));
             }
+            RecordedOptions recordedOptions = RecordedOptions.of(run.started());
+            if (recordedOptions.hasSavedPlan()) {
+                throw new UsageError(
+                        "--resume: run %s applied a saved plan, which a resume would not compare; repeat its command: %s %s"
+                                .formatted(
+                                        run.id(),
+                                        RunOptions.program(),
+                                        run.started().arguments().stream()
+                                                .map(Shell::word)
+                                                .collect(Collectors.joining(" "))));
+            }
             List<String> left = InventoryOptions.remainingNodes(run);
             if (left.isEmpty()) {
                 throw new UsageError("--resume: run %s is already complete".formatted(run.id()));
             }
-            RecordedOptions recordedOptions = RecordedOptions.of(run.started());
+            recordedOptions.applyTo(fixing, options.forks);
+            RecordedOptions.typed(run.started()).applyTo(fixing, options.forks);
             recordedOptions.applyTo(ssh);
             recordedOptions.applyTo(inventory);
             if (inventory.sources.isEmpty()) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,14 +47,14 @@ final class FixOptions {
             names = "--serial",
             paramLabel = "N|N%|LIST",
             description =
-                    "Nodes per batch, such as 1,5,20%% (default: all; the first node always runs alone, and members of a cluster run one at a time)")
+                    "Nodes or clusters per batch, such as 1,5,20%% (default: all; the first node always runs alone, and members of a cluster run one at a time)")
     private String serial = "";
 
     @Option(
             names = "--max-fail",
             paramLabel = "N|N%",
-            description = "Stop when more than this many nodes have failed (default: ${DEFAULT-VALUE})")
-    private String maxFail = "0";
+            description = "Stop when more than this many nodes have failed (default: 0)")
+    private @Nullable String maxFail;
 
     @Option(
             names = "--confirm-timeout",
@@ -83,6 +84,19 @@ final class FixOptions {
         confirmation().requireTerminal(terminal, "apply the changes");
     }
 
+    /** Returns the options that set the pace, for the journal. */
+    List<String> arguments() {
+        return Stream.concat(
+                        serial.isEmpty() ? Stream.empty() : Stream.of("--serial", serial),
+                        maxFail == null ? Stream.empty() : Stream.of("--max-fail", maxFail))
+                .toList();
+    }
+
+    void unlessGiven(FixOptions recorded) {
+        serial = serial.isEmpty() ? recorded.serial : serial;
+        maxFail = maxFail == null ? recorded.maxFail : maxFail;
+    }
+
     Confirmation confirmation() {
         return new Confirmation(check, yes);
     }
@@ -110,7 +124,7 @@ final class FixOptions {
     }
 
     private Share allowed() {
-        return parsed("--max-fail", maxFail, Share::parse);
+        return parsed("--max-fail", maxFail == null ? "0" : maxFail, Share::parse);
     }
 
     Duration timer(TimeFactor factor) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints the outcome for each target, then a summary: what changed, what did not, and how to undo it. */
 public final class FixView {
@@ -50,6 +51,11 @@ public final class FixView {
      * @param run the run ID
      */
     public void show(String run, List<Outcome> outcomes) {
+        show(run, outcomes, List.of());
+    }
+
+    /** Also names the selected nodes that could not be read, and so have no outcome. */
+    void show(String run, List<Outcome> outcomes, List<String> unread) {
         Map<String, List<Outcome>> same = outcomes.stream()
                 .collect(Collectors.groupingBy(
                         outcome -> outcome.state() + describe(outcome), LinkedHashMap::new, Collectors.toList()));
@@ -59,7 +65,7 @@ public final class FixView {
         }
         out.println();
         out.println((undoing ? "undone:      " : "changed:     ") + changed(outcomes));
-        out.println((undoing ? "not undone:  " : "not changed: ") + unchanged(outcomes));
+        out.println((undoing ? "not undone:  " : "not changed: ") + unchanged(outcomes, unread));
         out.println((undoing ? "to redo:     " : "to undo:     ") + undo(run, outcomes));
         List<TargetPlan> applied = outcomes.stream()
                 .filter(outcome -> outcome.state() == State.APPLIED)
@@ -148,7 +154,7 @@ public final class FixView {
     }
 
     /** Names the stages only of a node that has others applied. */
-    private String unchanged(List<Outcome> outcomes) {
+    private String unchanged(List<Outcome> outcomes, List<String> unread) {
         Set<String> begun = outcomes.stream()
                 .filter(outcome -> outcome.state() == State.APPLIED)
                 .map(this::shortName)
@@ -158,8 +164,15 @@ public final class FixView {
                 .filter(outcome -> outcome.state() != State.APPLIED)
                 .forEach(outcome -> names.computeIfAbsent(outcome.state(), state -> new LinkedHashSet<>())
                         .add(begun.contains(shortName(outcome)) ? name(outcome) : shortName(outcome)));
-        String parts = names.entrySet().stream()
-                .map(entry -> "%s (%s)".formatted(String.join(", ", entry.getValue()), label(entry.getKey())))
+        String parts = Stream.concat(
+                        names.entrySet().stream()
+                                .map(entry -> "%s (%s)"
+                                        .formatted(String.join(", ", entry.getValue()), label(entry.getKey()))),
+                        unread.isEmpty()
+                                ? Stream.empty()
+                                : Stream.of(unread.stream()
+                                        .map(this::withAliases)
+                                        .collect(Collectors.joining(", ", "", " (not read)"))))
                 .collect(Collectors.joining("; "));
         return parts.isEmpty() ? "nothing" : parts;
     }
@@ -203,7 +216,7 @@ public final class FixView {
         };
     }
 
-    private static String label(State state) {
+    static String label(State state) {
         return switch (state) {
             case APPLIED -> "changed";
             case UNCHANGED -> "already up to date";

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,6 +32,30 @@ record MemberLines(List<String> members) {
                                 PLACE,
                                 line.getValue().size() == 1 ? line.getValue().getFirst() : "NODE"))
                 .toList();
+    }
+
+    /** Replaces the lines that every member has with one that names none, so that other clusters can share it. */
+    List<PlanLine> generalized(List<PlanLine> lines) {
+        Set<PlanLine> all = Set.copyOf(lines);
+        List<PlanLine> result = new ArrayList<>();
+        for (PlanLine line : lines) {
+            String shape = line.text();
+            for (String member : members) {
+                shape = word(member, shape).replaceAll(PLACE);
+            }
+            String common = shape;
+            PlanLine general = new PlanLine(line.label(), common.replace(PLACE, "<each member>"));
+            boolean isForEach = members.stream()
+                                    .filter(name -> word(name, line.text()).find())
+                                    .count()
+                            == 1
+                    && members.stream()
+                            .allMatch(name -> all.contains(new PlanLine(line.label(), common.replace(PLACE, name))));
+            if (!isForEach || !result.contains(general)) {
+                result.add(isForEach ? general : line);
+            }
+        }
+        return result;
     }
 
     private static Matcher word(String name, String text) {

@@ -1,35 +1,35 @@
 package holdfast.cli.fix;
 
-import java.util.ArrayList;
-import holdfast.inventory.Assignment;
-import holdfast.remote.remedy.Change;
-import holdfast.base.text.Clean;
-import holdfast.audit.scan.ClusterKey;
-import java.util.stream.Collectors;
-import holdfast.base.text.Digests;
-import java.time.Duration;
-import holdfast.operation.fix.InventoryLogins;
-import java.util.List;
-import holdfast.operation.fix.LoginSwitch;
-import java.util.Map;
-import holdfast.model.proxmox.Membership;
 import holdfast.audit.result.NodeResult;
-import java.util.Objects;
-import java.nio.file.Path;
-import holdfast.operation.fix.Plan;
-import holdfast.operation.fix.PlannedCommand;
-import holdfast.operation.fix.PlannedFile;
-import holdfast.model.policy.Policies;
-import holdfast.model.policy.Policy;
-import holdfast.audit.scan.Scan;
-import holdfast.operation.fix.Stage;
-import java.util.stream.Stream;
-import holdfast.operation.fix.TargetPlan;
-import java.util.TreeMap;
-import holdfast.cli.console.Version;
 import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.PlanDocument.Kind;
 import holdfast.audit.result.PlanDocument.Line;
+import holdfast.audit.scan.ClusterKey;
+import holdfast.audit.scan.Scan;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Digests;
+import holdfast.cli.console.Version;
+import holdfast.inventory.Assignment;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Membership;
+import holdfast.operation.fix.InventoryLogins;
+import holdfast.operation.fix.LoginSwitch;
+import holdfast.operation.fix.Plan;
+import holdfast.operation.fix.PlannedCommand;
+import holdfast.operation.fix.PlannedFile;
+import holdfast.operation.fix.Stage;
+import holdfast.operation.fix.TargetPlan;
+import holdfast.remote.remedy.Change;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Describes a plan so that it is the same on another day, in another clone and for another operator. */
 final class PlanDocuments {
@@ -42,12 +42,22 @@ final class PlanDocuments {
      * @param timer how long a node waits for confirmation
      */
     static PlanDocument of(String run, Plan plan, Scan.Result scan, Duration timer) {
-        Map<String, Scan.Seen> seen = scan.seen().stream().collect(Collectors.toMap(one -> one.assignment().target().name(), one -> one));
-        return new PlanDocument(run, Version.number(),
+        Map<String, Scan.Seen> seen = scan.seen().stream()
+                .collect(Collectors.toMap(one -> one.assignment().target().name(), one -> one));
+        return new PlanDocument(
+                run,
+                Version.number(),
                 scan.nodes().stream().map(NodeResult::name).toList(),
-                scan.nodes().stream().filter(node -> node.state() != NodeResult.State.OK).map(NodeResult::name).toList(),
-                plan.changing().stream().map(target -> target(target, seen, timer)).toList(),
-                PlanView.refusalsOf(plan).stream().map(one -> new PlanDocument.Refusal(one.target(), one.check(), one.why())).toList());
+                scan.nodes().stream()
+                        .filter(node -> node.state() != NodeResult.State.OK)
+                        .map(NodeResult::name)
+                        .toList(),
+                plan.changing().stream()
+                        .map(target -> target(target, seen, timer))
+                        .toList(),
+                PlanView.refusalsOf(plan).stream()
+                        .map(one -> new PlanDocument.Refusal(one.target(), one.check(), one.why()))
+                        .toList());
     }
 
     private static PlanDocument.Target target(TargetPlan target, Map<String, Scan.Seen> seen, Duration timer) {
@@ -57,26 +67,49 @@ final class PlanDocuments {
             Scan.Seen host = Objects.requireNonNull(seen.get(node.target().name()));
             policies.put(node.target().name(), host.assignment().policy());
             // Another inventory can have the same names.
-            lines.add(plain(Kind.MACHINE, "%s with the CA %s".formatted(
-                    host.membership().map(Membership::nodeName).orElse("unknown"), ClusterKey.of(host.source()).authority().orElse("unknown"))));
+            lines.add(plain(
+                    Kind.MACHINE,
+                    "%s with the CA %s"
+                            .formatted(
+                                    host.membership().map(Membership::nodeName).orElse("unknown"),
+                                    ClusterKey.of(host.source()).authority().orElse("unknown"))));
         }
         target.access().gains().forEach(access -> lines.add(plain(Kind.GRANTS, access)));
-        target.checks().stream().flatMap(check -> check.losses().stream()).distinct()
-                .forEach(loss -> lines.add(new Line(Kind.ENDS, loss.text(), loss.keys().stream().map(Clean::line).toList(), loss.isOwn(), "")));
+        target.checks().stream()
+                .flatMap(check -> check.losses().stream())
+                .distinct()
+                .forEach(loss -> lines.add(new Line(
+                        Kind.ENDS,
+                        loss.text(),
+                        loss.keys().stream().map(Clean::line).toList(),
+                        loss.isOwn(),
+                        "")));
         lines.addAll(target.stage() == Stage.INVENTORY ? List.of(inventory(target)) : steps(target));
         Stream.concat(target.access().remains().stream(), target.notes().stream())
                 .forEach(note -> lines.add(new Line(Kind.NOTE, note, List.of(), /* isOwn= */ false, "")));
         return new PlanDocument.Target(
-                target.cluster().isPresent() ? target.target() : target.executor().target().name() + PlanView.part(target),
-                target.stage().label(), List.copyOf(policies.keySet()), Policies.digest(policies),
-                PlanSteps.risk(List.of(target), timer), PlanSteps.checks(target), lines);
+                target.cluster().isPresent()
+                        ? target.target()
+                        : target.executor().target().name() + PlanView.part(target),
+                target.stage().label(),
+                List.copyOf(policies.keySet()),
+                Policies.digest(policies),
+                PlanSteps.risk(List.of(target), timer),
+                PlanSteps.checks(target),
+                lines);
     }
 
     private static Line inventory(TargetPlan target) {
         PlannedCommand edit = target.commands().getFirst();
         String file = String.valueOf(Path.of(edit.touches().getFirst()).getFileName());
         InventoryLogins.Variables variables = LoginSwitch.variables(target);
-        return step(Kind.FILE, "edit %s: %s".formatted(file, edit.purpose()), "", file, variables.written(), variables.become());
+        return step(
+                Kind.FILE,
+                "edit %s: %s".formatted(file, edit.purpose()),
+                "",
+                file,
+                variables.written(),
+                variables.become());
     }
 
     private static List<Line> steps(TargetPlan target) {
@@ -84,15 +117,34 @@ final class PlanDocuments {
         for (PlannedFile file : target.files()) {
             if (file.keptOnNode() || file.changes()) {
                 // A file that stays on the node is a secret, or one that a command edits.
-                lines.add(step(Kind.FILE, PlanSteps.action(file) + " " + file.named(), String.join("\n", file.diff()),
-                        file.path(), file.mode(), file.keptOnNode() ? "" : file.beforeDigest(), file.after().map(Digests::sha256).orElse(PlannedFile.ABSENT)));
+                lines.add(step(
+                        Kind.FILE,
+                        PlanSteps.action(file) + " " + file.named(),
+                        String.join("\n", file.diff()),
+                        file.path(),
+                        file.mode(),
+                        file.keptOnNode() ? "" : file.beforeDigest(),
+                        file.after().map(Digests::sha256).orElse(PlannedFile.ABSENT)));
             }
         }
-        List<Change.Lifetime> lifetimes = target.checks().stream().flatMap(check -> check.changes().stream())
-                .filter(Change.Lifetime.class::isInstance).map(Change.Lifetime.class::cast).toList();
-        target.validations().forEach(one -> lines.add(step(Kind.RUN, "validate " + one.purpose(), one.command(), one.command())));
-        target.commands().forEach(one -> lines.add(step(Kind.RUN, one.purpose(), one.command(), undated(one.command(), lifetimes), undated(one.undo(), lifetimes))));
-        target.reloads().forEach(one -> lines.add(step(Kind.RUN, one.purpose(), one.command(), one.command())));
+        List<Change.Lifetime> lifetimes = target.checks().stream()
+                .flatMap(check -> check.changes().stream())
+                .filter(Change.Lifetime.class::isInstance)
+                .map(Change.Lifetime.class::cast)
+                .toList();
+        target.validations()
+                .forEach(one -> lines.add(step(Kind.RUN, "validate " + one.purpose(), one.command(), one.command())));
+        target.commands()
+                .forEach(one -> lines.add(step(
+                        Kind.RUN,
+                        one.purpose(),
+                        one.command(),
+                        undated(one.command(), lifetimes),
+                        undated(one.undo(), lifetimes),
+                        String.valueOf(one.keepsVote()))));
+        target.reloads()
+                .forEach(one -> lines.add(
+                        step(Kind.RUN, one.purpose(), one.command(), one.command(), String.valueOf(one.keepsVote()))));
         return lines;
     }
 

@@ -1,33 +1,33 @@
 package holdfast.cli.fix;
 
-import holdfast.base.text.Clean;
 import holdfast.audit.result.ClusterResult;
-import holdfast.base.problem.ExitCode;
-import java.nio.file.Files;
 import holdfast.audit.result.Finding;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
-import java.util.Map;
 import holdfast.audit.result.NodeResult;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
-import java.util.Optional;
-import holdfast.cli.console.OutputFile;
-import java.nio.file.Path;
 import holdfast.audit.result.PlanDocument;
-import holdfast.output.report.json.PlanJson;
-import holdfast.base.text.Plural;
-import java.util.function.Predicate;
-import holdfast.base.problem.Problems;
-import holdfast.base.text.Reasons;
 import holdfast.audit.result.Run;
 import holdfast.audit.scan.Scan;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import holdfast.base.yaml.TextFile;
-import holdfast.cli.console.UsageError;
+import holdfast.base.problem.ExitCode;
+import holdfast.base.problem.Problems;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Reasons;
 import holdfast.base.yaml.Json;
+import holdfast.base.yaml.TextFile;
+import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.UsageError;
+import holdfast.output.report.json.PlanJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /** The options of {@code fix} for a review and for CI: the saved plan, and the exit codes about changes. */
 final class PlanOptions {
@@ -39,10 +39,16 @@ final class PlanOptions {
     @Option(names = "--out", paramLabel = "FILE", description = "Save the plan of a dry run, for --plan")
     private @Nullable Path out;
 
-    @Option(names = "--plan", paramLabel = "FILE", description = "Plan again, and change nothing if the result differs from this saved plan")
+    @Option(
+            names = "--plan",
+            paramLabel = "FILE",
+            description = "Plan again, and change nothing if the result differs from this saved plan")
     private @Nullable Path plan;
 
-    @Option(names = "--detailed-exitcode", description = "Let the exit code describe only the changes: 0 none or all applied, 6 pending, 1 refused; 3, 4 and 5 as below")
+    @Option(
+            names = "--detailed-exitcode",
+            description =
+                    "Let the exit code describe only the changes: 0 none or all applied, 6 pending, 1 refused; 3, 4 and 5 as below")
     boolean isDetailed;
 
     private Optional<PlanDocument> saved = Optional.empty();
@@ -59,10 +65,14 @@ final class PlanOptions {
             new OutputFile("--out", out).check(/* replace= */ true);
         }
         saved = Optional.ofNullable(plan).map(PlanOptions::read);
-        List<String> missing = saved.stream().flatMap(one -> one.hosts().stream()).filter(host -> !hosts.contains(host)).toList();
+        List<String> missing = saved.stream()
+                .flatMap(one -> one.hosts().stream())
+                .filter(host -> !hosts.contains(host))
+                .toList();
         if (!missing.isEmpty()) {
-            throw new UsageError("--plan: %s is for hosts that are not selected (%s); use the inventory and options of its dry run; %s"
-                    .formatted(plan, Clean.line(Plural.list(missing, 5), 300), SAVE));
+            throw new UsageError(
+                    "--plan: %s is for hosts that are not selected (%s); use the inventory and options of its dry run; %s"
+                            .formatted(plan, Clean.line(Plural.list(missing, 5), 300), SAVE));
         }
     }
 
@@ -75,16 +85,25 @@ final class PlanOptions {
             Problems problems = new Problems();
             return PlanJson.read(TextFile.decode(bytes, file.toString(), problems)
                     .flatMap(text -> Json.read(file.toString(), text, problems))
-                    .orElseThrow(() -> new IllegalArgumentException(problems.list().getFirst().message())));
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            problems.list().getFirst().message())));
         } catch (IOException e) {
             throw new UsageError("--plan: cannot read %s: %s; %s".formatted(file, Reasons.of(e), SAVE));
         } catch (IllegalArgumentException e) {
-            throw new UsageError("--plan: %s is not a valid plan: %s; %s".formatted(file, Clean.line(String.valueOf(e.getMessage()), 200), SAVE));
+            throw new UsageError("--plan: %s is not a valid plan: %s; %s"
+                    .formatted(file, Clean.line(String.valueOf(e.getMessage()), 200), SAVE));
         }
     }
 
+    /** Returns the option for the journal. */
+    List<String> arguments() {
+        return plan == null
+                ? List.of()
+                : List.of("--plan", plan.toAbsolutePath().toString());
+    }
+
     boolean hasSavedPlan() {
-        return saved.isPresent();
+        return plan != null;
     }
 
     /** Writes the plan, and returns a note on it. */
@@ -94,7 +113,8 @@ final class PlanOptions {
         }
         byte[] content = PlanJson.render(document).getBytes(StandardCharsets.UTF_8);
         if (content.length > MAX_MIB << 20) {
-            throw new UsageError("--out: the plan is larger than %d MiB; divide the fleet with --limit".formatted(MAX_MIB));
+            throw new UsageError(
+                    "--out: the plan is larger than %d MiB; divide the fleet with --limit".formatted(MAX_MIB));
         }
         new OutputFile("--out", out).write(content, /* replace= */ true);
         return Optional.of("saved the plan to " + out);
@@ -102,12 +122,26 @@ final class PlanOptions {
 
     /** Compares a plan with the saved one, and prints any difference. */
     boolean differs(PlanDocument now, Scan.Result scan, PlanView view) {
-        Map<String, List<PlanLine>> differences = saved
-                .map(before -> new PlanComparison(before, now, (hosts, check) -> findings(scan, hosts::contains, check).map(Finding::status).toList(), target -> hostsOf(target, scan)).differences())
+        Map<String, List<PlanLine>> differences = saved.map(before -> new PlanComparison(
+                                before,
+                                now,
+                                (hosts, check) -> findings(scan, hosts::contains, check)
+                                        .map(Finding::status)
+                                        .toList(),
+                                target -> hostsOf(target, scan))
+                        .differences())
                 .orElse(Map.of());
         if (!differences.isEmpty()) {
-            view.differences(differences, "The plan differs from %s%s, so nothing was changed. Review it again; %s".formatted(plan,
-                    saved.map(PlanDocument::version).filter(version -> !version.equals(now.version())).map(", which holdfast %s saved"::formatted).orElse(""), SAVE));
+            view.differences(
+                    differences,
+                    "The plan differs from %s%s, so nothing was changed. Review it again; %s"
+                            .formatted(
+                                    plan,
+                                    saved.map(PlanDocument::version)
+                                            .filter(version -> !version.equals(now.version()))
+                                            .map(", which holdfast %s saved"::formatted)
+                                            .orElse(""),
+                                    SAVE));
         }
         return !differences.isEmpty();
     }
@@ -117,24 +151,37 @@ final class PlanOptions {
      * a decision, or is unknown, counts only if its check was selected by name or tag.
      */
     int exitCode(PlanDocument now, Scan.Result before, Run after, boolean selectsChecks, boolean isDryRun) {
-        if (!now.unread().isEmpty() || !after.unread().isEmpty() || (selectsChecks && after.counts().of(Finding.Status.UNKNOWN) > 0)) {
+        if (!now.unread().isEmpty()
+                || !after.unread().isEmpty()
+                || (selectsChecks && after.counts().of(Finding.Status.UNKNOWN) > 0)) {
             return ExitCode.INCOMPLETE;
         }
         boolean isRefused = now.refusals().stream()
                 .filter(one -> saved.filter(reviewed -> reviewed.refuses(one)).isEmpty())
-                .anyMatch(one -> selectsChecks || findings(before, hostsOf(one.target(), before)::contains, one.check()).anyMatch(Finding::fixable));
+                .anyMatch(one -> selectsChecks
+                        || findings(before, hostsOf(one.target(), before)::contains, one.check())
+                                .anyMatch(Finding::fixable));
         return isRefused ? ExitCode.NEGATIVE : isDryRun && !now.targets().isEmpty() ? ExitCode.PENDING : ExitCode.OK;
     }
 
     private static List<String> hostsOf(String target, Scan.Result scan) {
-        return Stream.concat(Stream.of(target), scan.clusters().stream()
-                .filter(cluster -> (target + " ").startsWith("cluster " + cluster.name() + " ")).flatMap(cluster -> cluster.members().stream())).toList();
+        return Stream.concat(
+                        Stream.of(target),
+                        scan.clusters().stream()
+                                .filter(cluster -> (target + " ").startsWith("cluster " + cluster.name() + " "))
+                                .flatMap(cluster -> cluster.members().stream()))
+                .toList();
     }
 
     private static Stream<Finding> findings(Scan.Result scan, Predicate<String> hosts, String check) {
         return Stream.concat(
-                        scan.nodes().stream().filter(node -> hosts.test(node.name())).map(NodeResult::findings),
-                        scan.clusters().stream().filter(cluster -> cluster.members().stream().anyMatch(hosts)).map(ClusterResult::findings))
-                .flatMap(List::stream).filter(finding -> finding.check().equals(check));
+                        scan.nodes().stream()
+                                .filter(node -> hosts.test(node.name()))
+                                .map(NodeResult::findings),
+                        scan.clusters().stream()
+                                .filter(cluster -> cluster.members().stream().anyMatch(hosts))
+                                .map(ClusterResult::findings))
+                .flatMap(List::stream)
+                .filter(finding -> finding.check().equals(check));
     }
 }

@@ -86,11 +86,16 @@ public final class PlanView {
             out.println();
         }
         MemberLines members = new MemberLines(plan.targets().stream()
-                .filter(target -> target.cluster().isPresent())
+                .filter(target ->
+                        target.cluster().isPresent() || target.inCluster().isEmpty())
                 .flatMap(target -> verifiedOn(target).stream())
                 .distinct()
                 .toList());
         boolean isOne = isOne(plan.changing());
+        boolean hasClusters = plan.targets().stream()
+                        .filter(target -> target.cluster().isPresent())
+                        .count()
+                > 1;
         Map<String, PlanGroups> parts = new LinkedHashMap<>();
         for (TargetPlan target : plan.targets()) {
             PlanGroups groups = parts.computeIfAbsent(part(target), unused -> new PlanGroups());
@@ -99,6 +104,10 @@ public final class PlanView {
             lines.removeIf(line -> isOne && List.of("grants", "ends").contains(line.label()));
             if (exact) {
                 groups.add(heading(target), lines);
+            } else if (hasClusters && target.cluster().isPresent()) {
+                new MemberLines(verifiedOn(target))
+                        .generalized(lines)
+                        .forEach(line -> groups.add(target.target(), List.of(line)));
             } else {
                 lines.forEach(line -> groups.add(heading(target), List.of(line)));
             }
@@ -206,7 +215,10 @@ public final class PlanView {
     /** Prints how a plan differs from a saved one, by target. */
     void differences(Map<String, List<PlanLine>> differences, String conclusion) {
         differences.entrySet().stream()
-                .collect(Collectors.groupingBy(Map.Entry::getValue, LinkedHashMap::new, Collectors.mapping(Map.Entry::getKey, Collectors.joining(", "))))
+                .collect(Collectors.groupingBy(
+                        Map.Entry::getValue,
+                        LinkedHashMap::new,
+                        Collectors.mapping(Map.Entry::getKey, Collectors.joining(", "))))
                 .forEach((lines, names) -> {
                     Text.wrap(Clean.line(names), terminal.columns()).forEach(out::println);
                     for (PlanLine line : lines) {
@@ -222,7 +234,9 @@ public final class PlanView {
     }
 
     static List<Refusal> refusalsOf(Plan plan) {
-        return plan.refusals().stream().filter(refusal -> !isFixedIndirectly(refusal, plan)).toList();
+        return plan.refusals().stream()
+                .filter(refusal -> !isFixedIndirectly(refusal, plan))
+                .toList();
     }
 
     /** Whether the plan fixes the cause of the refused check on that node. */

@@ -3,6 +3,7 @@ package holdfast.cli.fix;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FrameworkOption;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.SshOptionGroup;
@@ -51,6 +52,17 @@ public final class RecordedOptions {
                     .ifPresent(options::startedIn);
         }
         return options;
+    }
+
+    /** Reads the command line as it was typed, which is where older versions recorded the pace. */
+    static RecordedOptions typed(Entry.Started started) {
+        RecordedOptions options = new RecordedOptions();
+        options.parse(started.arguments());
+        return options;
+    }
+
+    boolean hasSavedPlan() {
+        return group(PlanOptions.class).filter(PlanOptions::hasSavedPlan).isPresent();
     }
 
     private void parse(List<String> arguments) {
@@ -133,6 +145,12 @@ public final class RecordedOptions {
             recorded.ansible.asRecorded();
             inventory.unlessGiven(recorded);
         });
+    }
+
+    /** Applies the recorded pace. */
+    void applyTo(FixOptions fixing, ForksOption forks) {
+        group(FixOptions.class).ifPresent(fixing::unlessGiven);
+        group(ForksOption.class).ifPresent(forks::unlessGiven);
     }
 
     /** Applies the recorded custom templates. */

@@ -218,6 +218,7 @@ public final class UndoCommand implements Callable<Integer> {
         Rollout.Settings settings = fixing.rollout(
                 run, options.forks.changes(), in.quorumOverrides(), /* clustersFirst= */ true, restartsNothing);
         ChangeOperation.Result done = new ChangeOperation(run, fixing.confirmation(), settings, editor)
+                .loggingTargets()
                 .execute(
                         plan,
                         new JournaledRun.Scope(

@@ -2,6 +2,7 @@ package holdfast.cli.options;
 
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -29,6 +30,16 @@ public final class ForksOption {
     /** Returns how many clusters and standalone nodes may be changed in parallel. */
     public int changes() {
         return given().orElse(DEFAULT_CHANGES);
+    }
+
+    /** Returns the option for the journal. */
+    public List<String> arguments() {
+        return given().map(limit -> List.of("--forks", limit.toString())).orElse(List.of());
+    }
+
+    /** Uses the recorded limit unless the command line sets one. */
+    public void unlessGiven(ForksOption recorded) {
+        forks = forks == null ? recorded.forks : forks;
     }
 
     /** Returns the option's value, or else the configured one. */

@@ -324,6 +324,14 @@ public final class InventoryOptions {
                         .isEmpty())
                 .flatMap(planned -> planned.members().stream())
                 .toList();
-        return Stream.concat(failed.stream(), members.stream()).distinct().toList();
+        List<String> ofUnread = failed.stream()
+                .flatMap(node -> run.steps(node).stream())
+                .filter(step -> step.step().equals(Entry.Step.RESUME_WITH))
+                .flatMap(step -> Stream.of(step.message().split(",")))
+                .toList();
+        return Stream.of(failed, members, ofUnread)
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.fix.Team.Operator;
 import holdfast.cli.fix.Team.Result;
+import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +47,22 @@ final class EndedAccessTest {
             assertThat(team.second.fix("--restore-key", fingerprint(2)).exits(0).summary("grants"))
                     .contains(fingerprint(2));
             assertThat(team.working(1, "bob")).containsExactly(2);
+        }
+    }
+
+    @Test
+    void removalCountsOnEveryNodeOfTheRunAndARestoreOnlyWhereItWasMade() throws IOException {
+        try (Team team = new Team(SimulatedCluster.fleet(1, 1))) {
+            team.first.lists("bob", 1, 2).fix("-l c1n1").exits(0);
+            team.first.lists("bob", 2).fix("-l c1n1").exits(0);
+
+            assertThat(team.second.lists("bob", 1, 2).fix().exits(1).text()).contains("on c1n1 removed the key");
+            team.second.fix("-l c1n1 --restore-key", fingerprint(1)).exits(0);
+            team.second.fix().exits(1);
+            assertThat(team.working(2, "bob")).isEmpty();
+
+            team.second.fix("--restore-key", fingerprint(1)).exits(0);
+            assertThat(team.working(2, "bob")).containsExactly(1, 2);
         }
     }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
 import holdfast.cli.Program;
+import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import holdfast.operation.journal.Entry;
@@ -85,6 +86,27 @@ final class FleetTest extends OwnState {
             Span canary = first.get(0);
             assertThat(canary.target()).isEqualTo("c1n1");
             assertThat(second).noneMatch(canary::overlaps);
+        }
+    }
+
+    @Test
+    void resumeSelectsEntireClustersAndChangesThemAtTheRecordedPace() throws IOException, JournalException {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(3, 3, 3, 1)) {
+            fleet.share("/etc/pve/firewall/cluster.fw", "[OPTIONS]\nenable: 0\n");
+            List.of(2, 5, 8).forEach(i -> fleet.node(i).fault(new Fault.RefuseLogins()));
+            Invocation first = fix(fleet, "--checks", "firewall.enabled", "--serial", "1");
+            assertThat(first.out()).contains("not changed: c1n2, c2n2, c3n2 (not read)");
+
+            fleet.nodes().forEach(SimulatedNode::withoutFaults);
+            Invocation resumed = fix(fleet, "--resume", journal(first).id());
+            assertThat(resumed.code()).as(resumed.out() + resumed.err()).isZero();
+            assertThat(journal(resumed).started().nodes()).hasSize(9);
+            List<Span> clusters = spans(journal(resumed), "cluster ");
+            assertThat(clusters).hasSize(3).allSatisfy(one -> {
+                assertThat(clusters).filteredOn(one::overlaps).containsExactly(one);
+                assertThat(resumed.err()).contains(one.target() + ": changed\n");
+                assertThat(resumed.out().split("Summary: ", -1)[0]).containsOnlyOnce(one.target());
+            });
         }
     }
 

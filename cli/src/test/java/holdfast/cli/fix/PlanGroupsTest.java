@@ -3,6 +3,7 @@ package holdfast.cli.fix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class PlanGroupsTest {
@@ -29,6 +30,16 @@ final class PlanGroupsTest {
                         "[pve1, pve2] [edit /nodes/<node>/host.fw, allow pve1 and pve2]",
                         "[pve1] [only pve1 and pve10]",
                         "[pve2] [only pve2 and pve20]");
+    }
+
+    @Test
+    void onlyALineOfEveryMemberIsGeneralized() {
+        List<PlanLine> lines = Stream.of("port 1 on a1", "port 1 on a2", "port 2 on a1", "restart", "restart")
+                .map(text -> new PlanLine("ends", text))
+                .toList();
+        assertThat(new MemberLines(List.of("a1", "a2")).generalized(lines))
+                .extracting(PlanLine::text)
+                .containsExactly("port 1 on <each member>", "port 2 on a1", "restart", "restart");
     }
 
     @Test

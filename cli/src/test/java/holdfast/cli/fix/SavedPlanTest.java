@@ -1,25 +1,27 @@
 package holdfast.cli.fix;
 
-import java.time.Clock;
-import java.time.Duration;
-import java.util.function.Supplier;
-import java.nio.file.Files;
-import java.io.IOException;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.networknt.schema.InputFormat;
+import holdfast.audit.result.PlanDocument;
 import holdfast.cli.Invocation;
 import holdfast.cli.JsonSchemas;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-import holdfast.audit.result.PlanDocument;
-import holdfast.output.report.json.PlanJson;
 import holdfast.cli.Program;
 import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.output.report.json.PlanJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
+
 @Tag("integration")
 final class SavedPlanTest {
 
@@ -27,24 +29,54 @@ final class SavedPlanTest {
 
     private static Invocation fix(Program program, SimulatedCluster cluster, String checks, String... more) {
         return program.run(Stream.concat(
-                Stream.of("fix", "--detailed-exitcode", "--checks", checks, "-i", cluster.inventory().toString(), "-F", cluster.sshConfig().toString()),
-                Stream.of(more)).toArray(String[]::new));
+                        Stream.of(
+                                "fix",
+                                "--detailed-exitcode",
+                                "--checks",
+                                checks,
+                                "-i",
+                                cluster.inventory().toString(),
+                                "-F",
+                                cluster.sshConfig().toString()),
+                        Stream.of(more))
+                .toArray(String[]::new));
     }
 
     @Test
     void planAppliesOnALaterDayUnlessItDiffersAndCanBeRepeated(@TempDir Path directory) throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
-            cluster.node(1).file("/etc/pve/user.cfg", USERS).file("/etc/pve/priv/token.cfg", "ci@pve!one a\nci@pve!two b\n");
+            cluster.node(1)
+                    .file("/etc/pve/user.cfg", USERS)
+                    .file("/etc/pve/priv/token.cfg", "ci@pve!one a\nci@pve!two b\n");
             String plan = directory.resolve("plan.json").toString();
             String check = "access.token-expiry";
             Program program = Program.of(cluster);
-            Invocation saved = fix(new Program(directory.resolve("state"), Supplier::get, Clock.offset(Clock.systemUTC(), Duration.ofDays(-2))), cluster, check, "--check", "--out", plan,
-                    "--report", "markdown=" + directory.resolve("md"), "--report", "html=" + directory.resolve("html"), "--report", "json=" + directory.resolve("json"));
+            Invocation saved = fix(
+                    new Program(
+                            directory.resolve("state"),
+                            Supplier::get,
+                            Clock.offset(Clock.systemUTC(), Duration.ofDays(-2))),
+                    cluster,
+                    check,
+                    "--check",
+                    "--out",
+                    plan,
+                    "--report",
+                    "markdown=" + directory.resolve("md"),
+                    "--report",
+                    "html=" + directory.resolve("html"),
+                    "--report",
+                    "json=" + directory.resolve("json"));
             assertThat(saved.code()).as(saved.out() + saved.err()).isEqualTo(6);
             assertThat(saved.out()).contains("--plan " + plan);
-            assertThat(JsonSchemas.at(PlanJson.SCHEMA_RESOURCE).validate(Files.readString(Path.of(plan)), InputFormat.JSON)).isEmpty();
+            assertThat(JsonSchemas.at(PlanJson.SCHEMA_RESOURCE)
+                            .validate(Files.readString(Path.of(plan)), InputFormat.JSON))
+                    .isEmpty();
             assertThat(Path.of(plan)).content().doesNotContain("pveum");
-            Stream.of("md", "html", "json").forEach(name -> assertThat(directory.resolve(name)).content().contains("will stop working", "affects others"));
+            Stream.of("md", "html", "json")
+                    .forEach(name -> assertThat(directory.resolve(name))
+                            .content()
+                            .contains("will stop working", "affects others"));
 
             cluster.node(1).file("/etc/pve/user.cfg", USERS + "token:ci@pve!two:0:1::\n");
             Invocation refused = fix(program, cluster, check, "--plan", plan, "--yes");
@@ -56,19 +88,48 @@ final class SavedPlanTest {
             Invocation applied = fix(program, cluster, check, "--plan", plan, "--yes");
             assertThat(applied.code()).as(applied.out() + applied.err()).isZero();
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).doesNotContain("one:0:");
-            assertThat(Path.of(plan)).content().doesNotContain(applied.out().replaceFirst("(?s).*(expire on \\S+).*", "$1"));
-            assertThat(fix(program, cluster, check, "--plan", plan, "--yes").code()).isZero();
+            assertThat(Path.of(plan))
+                    .content()
+                    .doesNotContain(applied.out().replaceFirst("(?s).*(expire on \\S+).*", "$1"));
+            assertThat(fix(
+                                    program,
+                                    cluster,
+                                    check,
+                                    "--resume",
+                                    applied.out().replaceFirst("(?s).*holdfast undo (\\S+).*", "$1"),
+                                    "--yes")
+                            .err())
+                    .contains("repeat its command", "--plan " + plan);
+            assertThat(fix(program, cluster, check, "--plan", plan, "--yes").code())
+                    .isZero();
         }
     }
 
     @Test
     void invalidFileIsRejectedBeforeAnyLogin(@TempDir Path directory) throws IOException {
-        String foreign = PlanJson.render(new PlanDocument("run", "1", List.of("other"), List.of(), List.of(), List.of()));
+        String foreign =
+                PlanJson.render(new PlanDocument("run", "1", List.of("other"), List.of(), List.of(), List.of()));
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             for (Map.Entry<String, String> file : Map.of(
-                    foreign, "not selected (other)", foreign.substring(0, 50), "not valid JSON", foreign.replace("plan/1", "plan/2"), "holdfast.plan/2",
-                    foreign.replace("targets", "x"), "'targets'", " ".repeat(65 << 20), "64 MiB").entrySet()) {
-                Invocation run = fix(Program.of(cluster), cluster, "sshd.*", "--yes", "--plan", Files.writeString(directory.resolve("plan"), file.getKey()).toString());
+                            foreign,
+                            "not selected (other)",
+                            foreign.substring(0, 50),
+                            "not valid JSON",
+                            foreign.replace("plan/1", "plan/2"),
+                            "holdfast.plan/2",
+                            foreign.replace("targets", "x"),
+                            "'targets'",
+                            " ".repeat(65 << 20),
+                            "64 MiB")
+                    .entrySet()) {
+                Invocation run = fix(
+                        Program.of(cluster),
+                        cluster,
+                        "sshd.*",
+                        "--yes",
+                        "--plan",
+                        Files.writeString(directory.resolve("plan"), file.getKey())
+                                .toString());
                 assertThat(run.code()).isEqualTo(2);
                 assertThat(run.err()).contains(file.getValue());
             }

@@ -30,11 +30,19 @@ final class Team implements AutoCloseable {
     final Operator second;
 
     Team(int size) throws IOException {
-        TokenNodes.assumePerl();
-        cluster = TokenNodes.start(size).withoutTcpDelays();
+        this(started(size));
+    }
+
+    Team(SimulatedCluster nodes) {
+        cluster = nodes.withoutTcpDelays();
         cluster.share("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
         first = new Operator("first");
         second = new Operator("second");
+    }
+
+    private static SimulatedCluster started(int size) throws IOException {
+        TokenNodes.assumePerl();
+        return TokenNodes.start(size);
     }
 
     static PublicKeyLine key(int number) {

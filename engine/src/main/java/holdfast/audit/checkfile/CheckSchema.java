@@ -193,11 +193,10 @@ public final class CheckSchema {
         key(run, "undo", VALUE, "The command that reverses it");
         key(run, "name", VALUE, "What the command does, for the plan");
         key(run, "timeout", VALUE, "The time limit (default: 30s)");
-        key(
-                object(steps.addObject(), "reload"),
-                "reload",
-                VALUE,
-                "A command that activates the files, also after an undo");
+        ObjectNode reload = object(steps.addObject(), "reload");
+        key(reload, "reload", VALUE, "A command that activates the files, also after an undo");
+        Stream.of(run, reload)
+                .forEach(step -> flag(step, "keeps_vote", "Whether the step cannot cost a cluster member its vote"));
     }
 
     private void test() {

@@ -33,8 +33,8 @@ final class StepReader {
         WRITE(0, "template", "mode"),
         LINE(0, "in", "replaces", "mode"),
         VALIDATE(1),
-        RUN(2, "undo", "timeout", "name"),
-        RELOAD(3);
+        RUN(2, "undo", "timeout", "name", "keeps_vote"),
+        RELOAD(3, "keeps_vote");
 
         final int phase;
         final String others;
@@ -127,13 +127,19 @@ final class StepReader {
                 // The reloads share one script, which an exit or a comment in a command must not affect.
                 fields.shell(value, "reload")
                         .map(command -> List.of(new Change.Reload(
-                                command.matches("[a-z][A-Za-z0-9 ._@/=-]*") && !command.matches("ex(it|ec)\\b.*")
-                                        ? command
-                                        : "sh -c " + Shell.quote(command),
-                                brief(command),
-                                command)));
+                                        command.matches("[a-z][A-Za-z0-9 ._@/=-]*")
+                                                        && !command.matches("ex(it|ec)\\b.*")
+                                                ? command
+                                                : "sh -c " + Shell.quote(command),
+                                        brief(command))
+                                .manual(command)));
         };
-        return changes.orElse(List.of());
+        boolean keepsVote = map.get("keeps_vote")
+                .flatMap(flag -> fields.flag(flag, "keeps_vote"))
+                .orElse(false);
+        return changes.orElse(List.of()).stream()
+                .map(change -> keepsVote ? change.keepingVote() : change)
+                .toList();
     }
 
     /** An edit keeps the mode of an existing file, so the fix is refused if the step asks for another one. */

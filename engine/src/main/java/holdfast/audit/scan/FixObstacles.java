@@ -79,10 +79,18 @@ public final class FixObstacles {
                         "select all cluster members and make sure that each is reachable"));
     }
 
-    /** Whether these commands or changed files can cost a member its vote. */
-    public static boolean risksVote(Stream<String> commands, Stream<String> paths) {
-        // The commands of the fail2ban fix replace a reload, and fail2ban does not ban members.
-        return commands.anyMatch(command -> !command.contains("fail2ban"))
-                || paths.anyMatch(path -> path.startsWith("/etc/pve/"));
+    /** Whether a step can cost a member its vote. A command can, unless it declares otherwise. */
+    public static boolean risksVote(Change change) {
+        return switch (change) {
+            case Change.Run run when !run.keepsVote() -> true;
+            case Change.Reload reload -> !reload.keepsVote();
+            case Change.Rescue rescue -> true;
+            default -> change.paths().anyMatch(FixObstacles::risksVote);
+        };
+    }
+
+    /** Whether a change of this file can cost a member its vote. */
+    public static boolean risksVote(String path) {
+        return path.startsWith("/etc/pve/");
     }
 }

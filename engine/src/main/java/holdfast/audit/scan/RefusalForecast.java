@@ -9,7 +9,6 @@ import holdfast.model.quorum.MemberState;
 import holdfast.model.quorum.QuorumAssessment;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.probe.LoginUsed;
-import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.FixRisk;
 import holdfast.remote.remedy.Remedy;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /** Marks the failures of a scan whose fix is already known to be refused. */
 final class RefusalForecast {
@@ -52,13 +50,7 @@ final class RefusalForecast {
                         FixObstacles.changesSshd(steps),
                         FixObstacles.isForCluster(steps),
                         !steps.needs().contains(Remedy.Need.ADMIN_KEY)
-                                && steps.changes().stream().anyMatch(RefusalForecast::risksVote)));
-    }
-
-    private static boolean risksVote(Change change) {
-        return change instanceof Change.Run run
-                ? FixObstacles.risksVote(Stream.of(run.command()), Stream.empty())
-                : change instanceof Change.Rescue || FixObstacles.risksVote(Stream.empty(), change.paths());
+                                && steps.changes().stream().anyMatch(FixObstacles::risksVote)));
     }
 
     /** Returns the findings of a node, or those of the cluster whose fixes run on that node. */

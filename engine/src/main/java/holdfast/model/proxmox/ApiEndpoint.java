@@ -53,6 +53,7 @@ public record ApiEndpoint(
     public static final Change.Reload RELOAD = new Change.Reload(
                     "! systemctl is-active -q pveproxy.service || systemctl reload pveproxy.service",
                     "reload pveproxy to apply its certificate and settings")
+            .keepingVote()
             .manual("systemctl reload pveproxy");
 
     /** How long a reload takes: pveproxy replaces its workers one by one. */

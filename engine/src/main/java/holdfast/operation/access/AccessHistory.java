@@ -158,6 +158,21 @@ public record AccessHistory(List<Run> runs) {
                 .filter(run -> run.did(access -> !access.after().isActive(account)));
     }
 
+    /** Returns the last removal of a key, even if a later run restored it. */
+    public Optional<Run> everRemoved(String account, String key) {
+        return inEffect(access ->
+                        access.before().accepts(account, key) && !access.after().accepts(account, key))
+                .findFirst();
+    }
+
+    /** Returns the last offboarding of an account, even if a later run has set it up again. */
+    public Optional<Run> everOffboarded(String account) {
+        return inEffect(access ->
+                        access.accounts().contains(account) && !access.after().isActive(account))
+                .filter(AccessHistory::isOffboarding)
+                .findFirst();
+    }
+
     private static boolean isOffboarding(Run run) {
         return run.record().command().equals("access offboard");
     }

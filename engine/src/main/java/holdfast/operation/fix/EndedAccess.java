@@ -26,7 +26,6 @@ import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +38,8 @@ import java.util.stream.Stream;
 
 /**
  * Keeps an outdated policy from restoring a key that a run removed, or an account that a run offboarded. The records of
- * all members count, because a new member, or one that was down, has none of its own.
+ * all members count, because a new member, or one that was down, has none of its own. So do the records of the other
+ * nodes of the run, except that a restore counts only in the cluster that recorded it.
  *
  * @param restored the fingerprints of the keys that the operator restores on purpose
  * @param others the hosts that are not selected
@@ -72,12 +72,21 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
                         Stream.of(scanned.seen().get(index).assignment()),
                         members.values().stream().flatMap(Optional::stream))
                 .forEach(node -> wanted.putIfAbsent(node.target().name(), node)));
-        Map<String, Reading<Node>> read = new HashMap<>();
+        if (witnesses.keySet().stream()
+                .flatMap(index -> scanned.nodes().get(index).findings().stream())
+                .anyMatch(finding -> isConcerned(finding) && grants(finding))) {
+            scanned.seen().stream()
+                    .filter(seen -> seen.source().toOptional().isPresent())
+                    .map(Scan.Seen::assignment)
+                    .forEach(node -> wanted.putIfAbsent(node.target().name(), node));
+        }
+        Map<String, Reading<Node>> read = new LinkedHashMap<>();
         Parallel.map(
                         forks,
                         List.copyOf(wanted.values()),
                         node -> Map.entry(node.target().name(), read(node)))
                 .forEach(entry -> read.put(entry.getKey(), entry.getValue()));
+        List<Node> fleet = read.values().stream().flatMap(Reading::stream).toList();
         List<NodeResult> nodes = new ArrayList<>(scanned.nodes());
         List<Scan.Seen> all = new ArrayList<>(scanned.seen());
         witnesses.forEach((index, members) -> {
@@ -90,7 +99,7 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
                             one -> read.get(one.target().name()))
                     .flatMap(Reading::toOptional)
                     .ifPresentOrElse(known::add, () -> unread.add(Clean.line(member, 64))));
-            Map<String, RefusalReason> held = held(seen.assignment().policy(), own, known);
+            Map<String, RefusalReason> held = held(seen.assignment().policy(), own, known, fleet);
             held.values()
                     .forEach(reason -> refusals.add(
                             new Refusal(node.name(), AdminHandover.CHECK, reason.why(), reason.instead())));
@@ -145,11 +154,16 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
         return !unread.isEmpty()
                         && !finding.check().startsWith("firewall.")
                         && finding.remedy().orElse(null) instanceof Remedy.Steps steps
-                        && steps.changes().stream().anyMatch(Change.Gain.class::isInstance)
+                        && grants(finding)
                 ? finding.withRemedy(steps.noting(
                         "the records on %s were not read, so a run there may have ended the access that this plan grants",
                         Plural.list(unread, 8)))
                 : finding;
+    }
+
+    private static boolean grants(Finding finding) {
+        return finding.remedy().orElse(null) instanceof Remedy.Steps steps
+                && steps.changes().stream().anyMatch(Change.Gain.class::isInstance);
     }
 
     private static boolean isConcerned(Finding finding) {
@@ -168,12 +182,12 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
         }
     }
 
-    private Map<String, RefusalReason> held(Policy policy, Reading<Node> node, List<Node> members) {
+    private Map<String, RefusalReason> held(Policy policy, Reading<Node> node, List<Node> members, List<Node> fleet) {
         Map<String, RefusalReason> held = new LinkedHashMap<>();
         for (Admin admin : policy.host().accounts()) {
             (switch (node) {
                         case Reading.Known<Node>(var own) ->
-                            offboarded(admin, own, members).or(() -> removed(admin, own, members));
+                            offboarded(admin, own, members, fleet).or(() -> removed(admin, own, members, fleet));
                         case Reading.Unknown<Node>(var why) ->
                             Optional.of(new RefusalReason(
                                     "could not determine whether a run has ended the access of an administrator: "
@@ -185,7 +199,7 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
         return held;
     }
 
-    private Optional<RefusalReason> offboarded(Admin admin, Node own, List<Node> members) {
+    private Optional<RefusalReason> offboarded(Admin admin, Node own, List<Node> members, List<Node> fleet) {
         String name = admin.name();
         boolean exists = own.state().exists(name);
         if (own.state().isActive(name) || (!exists && restored.containsAll(admin.fingerprints()))) {
@@ -213,10 +227,15 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
                         .findFirst()
                         .map(node -> new RefusalReason(
                                 "the account %s has expired on %s, so it is not created".formatted(name, node.name()),
+                                List.of(UPDATE, create))))
+                .or(() -> elsewhere(members, fleet, node -> node.history().everOffboarded(name))
+                        .filter(run -> !restored.containsAll(admin.fingerprints()))
+                        .map(run -> new RefusalReason(
+                                "%s offboarded the account %s, so it is not restored".formatted(run, name),
                                 List.of(UPDATE, create))));
     }
 
-    private Optional<RefusalReason> removed(Admin admin, Node own, List<Node> members) {
+    private Optional<RefusalReason> removed(Admin admin, Node own, List<Node> members, List<Node> fleet) {
         String name = admin.name();
         List<String> reasons = new ArrayList<>();
         List<String> advice = new ArrayList<>(List.of(UPDATE));
@@ -228,8 +247,11 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
                                 node -> node.history()
                                         .removed(name, fingerprint)
                                         .filter(run -> !node.state().accepts(name, fingerprint)))
+                        .map(AccessHistory.Run::describe)
+                        .or(() ->
+                                elsewhere(members, fleet, node -> node.history().everRemoved(name, fingerprint)))
                         .ifPresent(run -> {
-                            reasons.add("%s removed the key %s".formatted(run.describe(), key.describe()));
+                            reasons.add("%s removed the key %s".formatted(run, key.describe()));
                             advice.add("or, to restore that key on purpose, add the option: " + option(List.of(key)));
                         });
             }
@@ -245,6 +267,16 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
     private static Optional<AccessHistory.Run> first(
             List<Node> members, Function<Node, Optional<AccessHistory.Run>> query) {
         return members.stream().map(query).flatMap(Optional::stream).findFirst();
+    }
+
+    /** Describes a run that ended an access outside the cluster. If the cluster has such a record itself, that decides. */
+    private static Optional<String> elsewhere(
+            List<Node> members, List<Node> fleet, Function<Node, Optional<AccessHistory.Run>> query) {
+        return first(members, query).isPresent()
+                ? Optional.empty()
+                : fleet.stream()
+                        .flatMap(node -> query.apply(node).map(run -> run.describe() + " on " + node.name()).stream())
+                        .findFirst();
     }
 
     private static String option(List<PublicKeyLine> keys) {

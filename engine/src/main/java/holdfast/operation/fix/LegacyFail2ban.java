@@ -47,12 +47,13 @@ final class LegacyFail2ban {
         }
         String services = Shell.quote("%s/%s/services".formatted(NodeScript.BASE, state));
         return List.of(new PlannedCommand(
-                "{ test -e /etc/fail2ban/jail.d/holdfast.conf || rm -f %s; } && if grep -qsx fail2ban.service %s; then systemctl try-restart fail2ban.service; else systemctl stop fail2ban.service; fi"
-                        .formatted(EXEMPTIONS, services),
-                "stop fail2ban, unless it was running before the fix",
-                "systemctl try-restart fail2ban.service",
-                List.of(),
-                Duration.ofSeconds(90),
-                true));
+                        "{ test -e /etc/fail2ban/jail.d/holdfast.conf || rm -f %s; } && if grep -qsx fail2ban.service %s; then systemctl try-restart fail2ban.service; else systemctl stop fail2ban.service; fi"
+                                .formatted(EXEMPTIONS, services),
+                        "stop fail2ban, unless it was running before the fix",
+                        "systemctl try-restart fail2ban.service",
+                        List.of(),
+                        Duration.ofSeconds(90),
+                        true)
+                .keepingVote(true));
     }
 }

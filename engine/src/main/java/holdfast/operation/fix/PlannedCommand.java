@@ -13,6 +13,7 @@ import java.util.List;
  * @param limit its timeout
  * @param guarded whether it can cut off access, and so runs only after the rollback timer is armed
  * @param revokesToken whether it deletes a token's secret, which nothing can restore
+ * @param keepsVote whether it is declared that it cannot cost a cluster member its vote
  */
 public record PlannedCommand(
         String command,
@@ -21,19 +22,24 @@ public record PlannedCommand(
         List<String> touches,
         Duration limit,
         boolean guarded,
-        boolean revokesToken) {
+        boolean revokesToken,
+        boolean keepsVote) {
     public PlannedCommand {
         touches = List.copyOf(touches);
     }
 
     public PlannedCommand(
             String command, String purpose, String undo, List<String> touches, Duration limit, boolean guarded) {
-        this(command, purpose, undo, touches, limit, guarded, false);
+        this(command, purpose, undo, touches, limit, guarded, false, false);
     }
 
     /** Returns this command, marked as one that revokes a token. */
     public PlannedCommand revokingToken() {
-        return new PlannedCommand(command, purpose, undo, touches, limit, guarded, true);
+        return new PlannedCommand(command, purpose, undo, touches, limit, guarded, true, keepsVote);
+    }
+
+    PlannedCommand keepingVote(boolean keeps) {
+        return new PlannedCommand(command, purpose, undo, touches, limit, guarded, revokesToken, keeps);
     }
 
     /** Whether nothing is run, and there is only something to undo. */

@@ -187,7 +187,8 @@ public final class Planner {
                     case Change.Run run -> {
                         touched.addAll(run.touches());
                         commands.add(new PlannedCommand(
-                                run.command(), run.purpose(), run.undo(), run.touches(), run.limit(), guarded));
+                                        run.command(), run.purpose(), run.undo(), run.touches(), run.limit(), guarded)
+                                .keepingVote(run.keepsVote()));
                     }
                     case Change.Reload reload -> reloads.add(reload);
                     case Change.Precondition precondition -> {}

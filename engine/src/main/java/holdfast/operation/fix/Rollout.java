@@ -149,9 +149,7 @@ public final class Rollout {
             if (stage != Stage.CLUSTER || !isReversed) {
                 collect(outcomes, lanes(applier, targets.subList(0, 1), allowed));
             }
-            for (List<TargetPlan> batch : stage == Stage.CLUSTER
-                    ? List.of(targets)
-                    : settings.serial().batches(targets)) {
+            for (List<TargetPlan> batch : settings.serial().batches(targets)) {
                 List<TargetPlan> rest = batch.stream()
                         .filter(target -> !outcomes.containsKey(target.target()))
                         .toList();

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How many nodes are changed in each batch, as Ansible's {@code serial}: {@code 5}, {@code 20%}, or a list such as
+ * How many nodes or clusters are changed in each batch, as Ansible's {@code serial}: {@code 5}, {@code 20%}, or a list such as
  * {@code 1,5,20%} whose last entry repeats. Within a batch no two nodes of one cluster are changed at the same time.
  *
  * @param steps in order; empty for one batch of all

@@ -118,12 +118,14 @@ public record TargetPlan(
         if (writesOnly()) {
             return QuorumGuard.QuorumImpact.NOTHING;
         }
-        boolean reloads = leftBy.isEmpty()
+        boolean keepsVote = leftBy.isEmpty()
                 && rescues.isEmpty()
-                && !FixObstacles.risksVote(
-                        commands.stream().map(PlannedCommand::command),
-                        files.stream().map(file -> file.path()));
-        return reloads || stage() == Stage.ACCOUNT ? QuorumGuard.QuorumImpact.SERVICE : QuorumGuard.QuorumImpact.MEMBER;
+                && commands.stream().allMatch(PlannedCommand::keepsVote)
+                && reloads.stream().allMatch(Change.Reload::keepsVote)
+                && files.stream().map(PlannedFile::path).noneMatch(FixObstacles::risksVote);
+        return keepsVote || stage() == Stage.ACCOUNT
+                ? QuorumGuard.QuorumImpact.SERVICE
+                : QuorumGuard.QuorumImpact.MEMBER;
     }
 
     /** Whether a step of this guarded plan can keep an administrator from logging in. */
@@ -220,13 +222,19 @@ public record TargetPlan(
                 files.stream().map(PlannedFile::entry).toList(),
                 commands.stream()
                         .map(command -> new Entry.CommandChange(
-                                command.command(), command.purpose(), command.undo(), command.touches()))
+                                command.command(),
+                                command.purpose(),
+                                command.undo(),
+                                command.touches(),
+                                Optional.empty(),
+                                Optional.of(command.keepsVote())))
                         .toList(),
                 validations.stream()
                         .map(validate -> new Entry.Purpose(validate.command(), validate.purpose()))
                         .toList(),
                 reloads.stream()
-                        .map(reload -> new Entry.Purpose(reload.command(), reload.purpose()))
+                        .map(reload ->
+                                new Entry.Purpose(reload.command(), reload.purpose(), Optional.of(reload.keepsVote())))
                         .toList(),
                 Optional.of(stage.label()),
                 account);

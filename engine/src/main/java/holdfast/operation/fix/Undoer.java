@@ -203,7 +203,8 @@ public final class Undoer {
                             ? List.of()
                             : entry.reloads().stream()
                                     .filter(one -> !LegacyFail2ban.replaces(one.command()))
-                                    .map(one -> new Change.Reload(one.command(), one.purpose()))
+                                    .map(one -> new Change.Reload(
+                                            one.command(), one.purpose(), one.command(), one.keepsVote()))
                                     .toList(),
                     List.of(),
                     Stream.concat(notes.stream(), reverted(run, entry).stream()).toList(),
@@ -404,24 +405,27 @@ public final class Undoer {
             if (file.keptOnNode()) {
                 String kept = backup(run, entry, i);
                 commands.add(new PlannedCommand(
-                        "COPY=" + Shell.quote(kept) + " FILE=" + Shell.quote(file.path()) + "\n" + RESTORE_SCRIPT,
-                        "restore %s from the backup on the node".formatted(file.path()),
-                        "",
-                        List.of(file.path()),
-                        COMMAND_LIMIT,
-                        entry.guarded()));
+                                "COPY=" + Shell.quote(kept) + " FILE=" + Shell.quote(file.path()) + "\n"
+                                        + RESTORE_SCRIPT,
+                                "restore %s from the backup on the node".formatted(file.path()),
+                                "",
+                                List.of(file.path()),
+                                COMMAND_LIMIT,
+                                entry.guarded())
+                        .keepingVote(entry.commands().stream().allMatch(Entry.CommandChange::keepsVote)));
             }
         }
         for (Entry.CommandChange command : entry.commands().reversed()) {
             Optional<UndoScript> described = UndoScript.parse(command.undo());
             if (described.isPresent()) {
                 commands.add(new PlannedCommand(
-                        described.get().command(),
-                        described.get().purpose(),
-                        new UndoScript(command.purpose(), command.command()).text(),
-                        List.of(),
-                        COMMAND_LIMIT,
-                        entry.guarded()));
+                                described.get().command(),
+                                described.get().purpose(),
+                                new UndoScript(command.purpose(), command.command()).text(),
+                                List.of(),
+                                COMMAND_LIMIT,
+                                entry.guarded())
+                        .keepingVote(command.keepsVote()));
             } else if (!command.undo().isBlank()) {
                 commands.add(new PlannedCommand(
                         /* command= */ command.undo(),
@@ -432,7 +436,8 @@ public final class Undoer {
                         COMMAND_LIMIT,
                         entry.guarded(),
                         run.started().command().startsWith("token ")
-                                && command.undo().contains("pveum user token remove ")));
+                                && command.undo().contains("pveum user token remove "),
+                        command.keepsVote()));
             }
         }
         return commands;

@@ -1,5 +1,6 @@
 package holdfast.operation.journal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -178,6 +179,9 @@ public sealed interface Entry {
             @JsonProperty("message") String message)
             implements Entry {
 
+        /** Its message lists the members, with commas, of the clusters that a fix could read only in part. */
+        public static final String RESUME_WITH = "resume with";
+
         /** Returns the step name shown to users. The journal stores the stable internal name. */
         public String displayName() {
             return switch (step) {
@@ -290,7 +294,10 @@ public sealed interface Entry {
             @JsonProperty("purpose") String purpose,
             @JsonProperty("undo") String undo,
             @JsonProperty("touches") List<String> touches,
-            @JsonProperty("kind") Optional<String> kind) {
+            @JsonProperty("kind") Optional<String> kind,
+
+            @JsonProperty("voteKept") @JsonInclude(JsonInclude.Include.NON_ABSENT)
+            Optional<Boolean> voteKept) {
         public CommandChange {
             touches = List.copyOf(touches);
             // Journals of older versions have no kinds.
@@ -298,7 +305,12 @@ public sealed interface Entry {
         }
 
         public CommandChange(String command, String purpose, String undo, List<String> touches) {
-            this(command, purpose, undo, touches, Optional.empty());
+            this(command, purpose, undo, touches, Optional.empty(), Optional.empty());
+        }
+
+        /** Older journals declare nothing. Of their commands, only those of the fail2ban fix keep the vote. */
+        public boolean keepsVote() {
+            return voteKept.orElseGet(() -> command.contains("fail2ban") && !namesClusterService(command));
         }
 
         public boolean is(StepKind wanted) {
@@ -309,5 +321,21 @@ public sealed interface Entry {
     /** A command and its purpose. */
     record Purpose(
             @JsonProperty("command") String command,
-            @JsonProperty("purpose") String purpose) {}
+            @JsonProperty("purpose") String purpose,
+
+            @JsonProperty("voteKept") @JsonInclude(JsonInclude.Include.NON_ABSENT)
+            Optional<Boolean> voteKept) {
+        public Purpose(String command, String purpose) {
+            this(command, purpose, Optional.empty());
+        }
+
+        /** For a reload. Older journals declare nothing. */
+        public boolean keepsVote() {
+            return voteKept.orElseGet(() -> !namesClusterService(command));
+        }
+    }
+
+    private static boolean namesClusterService(String command) {
+        return command.matches("(?s).*\\b(corosync|pve-cluster|networking|ifreload|ifdown)\\b.*");
+    }
 }

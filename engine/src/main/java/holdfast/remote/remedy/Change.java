@@ -14,6 +14,11 @@ import java.util.stream.Stream;
  */
 public sealed interface Change {
 
+    /** Declares that a command or reload, and its undo, cannot cost a cluster member its vote. */
+    default Change keepingVote() {
+        return this;
+    }
+
     /** The files that it writes or replaces. */
     default Stream<String> paths() {
         return switch (this) {
@@ -34,7 +39,12 @@ public sealed interface Change {
      * @param keeping returns the fix that keeps the listed users working
      */
     record Precondition(
-            Kind kind, String command, String why, String instead, Optional<Function<List<String>, Remedy>> keeping, Identity identity)
+            Kind kind,
+            String command,
+            String why,
+            String instead,
+            Optional<Function<List<String>, Remedy>> keeping,
+            Identity identity)
             implements Change {
 
         /**
@@ -57,7 +67,12 @@ public sealed interface Change {
             }
         }
 
-        public Precondition(Kind kind, String command, String why, String instead, Optional<Function<List<String>, Remedy>> keeping) {
+        public Precondition(
+                Kind kind,
+                String command,
+                String why,
+                String instead,
+                Optional<Function<List<String>, Remedy>> keeping) {
             this(kind, command, why, instead, keeping, Identity.TEXT);
         }
 
@@ -215,8 +230,16 @@ public sealed interface Change {
      * @param touches the files that the command replaces; they are backed up on the node and restored in a rollback
      * @param limit the timeout
      * @param manual the equivalent manual command, without the guards
+     * @param keepsVote see {@link #keepingVote}
      */
-    record Run(String command, String purpose, String undo, List<String> touches, Duration limit, String manual)
+    record Run(
+            String command,
+            String purpose,
+            String undo,
+            List<String> touches,
+            Duration limit,
+            String manual,
+            boolean keepsVote)
             implements Change {
         /**
          * Ends an undo that expects its command to have succeeded, as rmdir does after mkdir. If both fail, the rollback
@@ -229,11 +252,20 @@ public sealed interface Change {
         }
 
         public Run(String command, String purpose, String undo, List<String> touches, Duration limit) {
-            this(command, purpose, undo, touches, limit, command);
+            this(command, purpose, undo, touches, limit, command, false);
+        }
+
+        public Run(String command, String purpose, String undo, List<String> touches, Duration limit, String manual) {
+            this(command, purpose, undo, touches, limit, manual, false);
         }
 
         public Run manual(String typed) {
-            return new Run(command, purpose, undo, touches, limit, typed);
+            return new Run(command, purpose, undo, touches, limit, typed, keepsVote);
+        }
+
+        @Override
+        public Run keepingVote() {
+            return new Run(command, purpose, undo, touches, limit, manual, true);
         }
     }
 
@@ -261,14 +293,24 @@ public sealed interface Change {
      * @param command POSIX shell text, such as {@code systemctl reload ssh.service}
      * @param purpose what it does, in the imperative
      * @param manual the equivalent manual command
+     * @param keepsVote see {@link #keepingVote}
      */
-    record Reload(String command, String purpose, String manual) implements Change {
+    record Reload(String command, String purpose, String manual, boolean keepsVote) implements Change {
         public Reload(String command, String purpose) {
-            this(command, purpose, command);
+            this(command, purpose, command, false);
+        }
+
+        public Reload(String command, String purpose, String manual) {
+            this(command, purpose, manual, false);
         }
 
         public Reload manual(String typed) {
-            return new Reload(command, purpose, typed);
+            return new Reload(command, purpose, typed, keepsVote);
+        }
+
+        @Override
+        public Reload keepingVote() {
+            return new Reload(command, purpose, manual, true);
         }
     }
 }

@@ -7,9 +7,10 @@ public final class SshdService {
 
     /** A reload terminates a socket-activated sshd. This is decided on the node, since an undo repeats the command. */
     public static final Change.Reload RELOAD = new Change.Reload(
-            "if systemctl is-active --quiet ssh.socket; then systemctl try-restart ssh.service; else systemctl reload ssh.service; fi",
-            "reload sshd (existing sessions stay open)",
-            "systemctl reload ssh");
+                    "if systemctl is-active --quiet ssh.socket; then systemctl try-restart ssh.service; else systemctl reload ssh.service; fi",
+                    "reload sshd (existing sessions stay open)",
+                    "systemctl reload ssh")
+            .keepingVote();
 
     private SshdService() {}
 }

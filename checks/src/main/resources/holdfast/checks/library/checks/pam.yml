@@ -160,7 +160,7 @@
         Auth:
           required pam_faillock.so authsucc
     # With the umask of a fix, only root could read debconf's database afterwards.
-    - &update {reload: umask 022; DEBIAN_FRONTEND=noninteractive pam-auth-update --package}
+    - &update {reload: umask 022; DEBIAN_FRONTEND=noninteractive pam-auth-update --package, keeps_vote: true}
 
 - id: cis.lockout-attempts
   title: The lockout is set to at most five wrong passwords

@@ -451,7 +451,7 @@
       problem: these scripts may also print system details
       advice: change them or turn them off with chmod -x, then run the fix again
     - auto
-    - reload: rm -f /run/motd.dynamic
+    - {reload: rm -f /run/motd.dynamic, keeps_vote: true}
 
 - id: cis.banner-motd-permissions
   title: Permissions of /etc/motd are at most 0644

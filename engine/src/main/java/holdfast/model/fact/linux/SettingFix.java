@@ -182,6 +182,7 @@ record SettingFix(SettingValues values) {
         changes.add(new Change.EditFile(edit.path(), edit, true));
         if (!source.activation().isEmpty()) {
             changes.add(new Change.Reload(source.activation(), "load the new settings of " + source.name())
+                    .keepingVote()
                     .manual(source.activation().replaceFirst("^if .*? && (.*); fi$", "$1")));
         }
         return Remedy.steps(changes.toArray(Change[]::new)).guarded();
