@@ -101,6 +101,8 @@ final class Transport extends SshClient {
         CoreModuleProperties.AUTH_TIMEOUT.set(client, Duration.ZERO);
         CoreModuleProperties.IDLE_TIMEOUT.set(client, Duration.ZERO);
         CoreModuleProperties.NIO2_READ_TIMEOUT.set(client, Duration.ZERO);
+        // A command is several small packets. Nagle's algorithm would hold them until the node's delayed ACK (40 ms).
+        CoreModuleProperties.TCP_NODELAY.set(client, true);
         CoreModuleProperties.STOP_WAIT_TIME.set(client, Duration.ofSeconds(2));
         client.start();
         return client;
