@@ -9,6 +9,7 @@ import holdfast.inventory.Assignment;
 import holdfast.model.policy.Policy;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Target;
+import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Change;
@@ -68,14 +69,14 @@ final class ChangeVerifier {
             if (guarded.isEmpty()) {
                 awaitEffect(attempt);
             }
-            logIn(attempt);
-            health.after(attempt, healthy);
-            Duration settling = longest(others);
-            if (!others.isEmpty() && settling.compareTo(attempt.left()) > 0) {
-                // Access is verified, so the remaining checks can have a longer window.
-                attempt.step("arm the way back again");
-                try (RootSession session = logins.open(attempt.target, attempt.connectDeadline)) {
-                    attempt.arm(session, Applier.SETTLING, Applier.CONFIRMING, settling.plus(confirm));
+            try (LoginRound round = new LoginRound(logins, attempt.connectDeadline)) {
+                logIn(attempt, round);
+                health.after(attempt, healthy, round);
+                Duration settling = longest(others);
+                if (!others.isEmpty() && settling.compareTo(attempt.left()) > 0) {
+                    // Access is verified, so the remaining checks can have a longer window.
+                    attempt.step("arm the way back again");
+                    attempt.arm(round.on(attempt.target), Applier.SETTLING, Applier.CONFIRMING, settling.plus(confirm));
                 }
             }
         }
@@ -100,10 +101,10 @@ final class ChangeVerifier {
         Thread.sleep(Math.min(most, live ? 13_000 : 1_000));
     }
 
-    private void logIn(Attempt attempt) throws StepFailedException, InterruptedException {
+    private void logIn(Attempt attempt, LoginRound round) throws StepFailedException, InterruptedException {
         attempt.step("log in anew");
-        Map<String, Optional<String>> problems =
-                onEach(attempt.plan.verifiedOn(), assignment -> loginFailure(assignment, attempt.connectDeadline));
+        Map<String, Optional<String>> problems = onEach(
+                attempt.plan.verifiedOn(), assignment -> loginFailure(assignment, round, attempt.connectDeadline));
         Optional<String> problem =
                 problems.values().stream().flatMap(Optional::stream).findFirst();
         if (problem.isPresent()) {
@@ -113,18 +114,22 @@ final class ChangeVerifier {
     }
 
     /** Returns an error if this run's user or a break-glass user cannot log in to the node. */
-    private Optional<String> loginFailure(Assignment assignment, long until) throws InterruptedException {
+    private Optional<String> loginFailure(Assignment assignment, LoginRound round, long until)
+            throws InterruptedException {
         Target target = assignment.target();
-        Optional<String> problem = logins.asRunUser(target, until);
-        if (problem.isPresent()) {
-            return Optional.of("a new login on %s failed: %s".formatted(target.name(), Clean.line(problem.get(), 500)));
+        LoginUsed login;
+        try {
+            RootSession session = round.on(target);
+            Logins.requireRoot(session);
+            login = session.login();
+        } catch (NodeException e) {
+            return Optional.of("a new login on %s failed: %s".formatted(target.name(), Clean.line(e.why(), 500)));
         }
         for (String user : assignment.policy().sshd().breakGlass()) {
-            if (user.equals("root")) {
+            if (user.equals("root") || Logins.isBreakGlass(login, user)) {
                 continue;
             }
-            Optional<String> denied =
-                    logins.breakGlass(target, user, target.user().orElse(""), until);
+            Optional<String> denied = logins.breakGlass(target, user, login.user(), until);
             if (denied.isPresent()) {
                 return Optional.of("break-glass user %s cannot log in to %s: %s"
                         .formatted(user, target.name(), Clean.line(denied.get(), 500)));
@@ -139,16 +144,10 @@ final class ChangeVerifier {
             return;
         }
         attempt.step("check again");
-        Map<String, String> problems = stillFailing(attempt, checks);
+        Map<String, String> problems = recheckOnce(attempt, checks, Map.of());
         // Count from the first response, which may have been slow.
         long settled = System.nanoTime() + longest(checks).toNanos();
-        Map<String, String> awaited = Map.of();
         while (!problems.isEmpty()) {
-            // After the timer's rollback, every check fails again. Only the earlier results show the cause.
-            if (hasRolledBack(attempt)) {
-                throw tooLate(attempt, awaited);
-            }
-            awaited = problems;
             if (System.nanoTime() > settled) {
                 throw new StepFailedException(false, true, blame(attempt, problems));
             }
@@ -156,7 +155,19 @@ final class ChangeVerifier {
                 throw tooLate(attempt, problems);
             }
             Thread.sleep(RETRY_INTERVAL.toMillis());
-            problems = stillFailing(attempt, checks);
+            problems = recheckOnce(attempt, checks, problems);
+        }
+    }
+
+    private Map<String, String> recheckOnce(Attempt attempt, List<PlannedCheck> checks, Map<String, String> earlier)
+            throws StepFailedException, InterruptedException {
+        try (LoginRound round = new LoginRound(logins, attempt.connectDeadline)) {
+            Map<String, String> problems = stillFailing(attempt, checks, round);
+            // After the timer's rollback, every check fails again. Only the earlier results show the cause.
+            if (!problems.isEmpty() && hasRolledBack(attempt, round)) {
+                throw tooLate(attempt, earlier);
+            }
+            return problems;
         }
     }
 
@@ -180,10 +191,10 @@ final class ChangeVerifier {
     }
 
     /** Queries the node, because its timer can fire earlier than this machine's clock suggests. */
-    private boolean hasRolledBack(Attempt attempt) throws InterruptedException {
-        try (RootSession session = logins.open(attempt.target, attempt.connectDeadline)) {
-            String output = session.query(
-                            attempt.script().call("decided").text(), Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT)
+    private static boolean hasRolledBack(Attempt attempt, LoginRound round) throws InterruptedException {
+        try {
+            String output = round.on(attempt.target)
+                    .query(attempt.script().call("decided").text(), Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT)
                     .output();
             return NodeScript.value(output, "failed").isPresent();
         } catch (NodeException e) {
@@ -196,14 +207,15 @@ final class ChangeVerifier {
      *
      * @throws StepFailedException if a login fails; it is not retried, because sshd counts failed logins
      */
-    private Map<String, String> stillFailing(Attempt attempt, List<PlannedCheck> checks)
+    private Map<String, String> stillFailing(Attempt attempt, List<PlannedCheck> checks, LoginRound round)
             throws StepFailedException, InterruptedException {
         Map<String, Reading<Source>> sources = new ConcurrentHashMap<>();
         Map<String, String> inactive = new ConcurrentHashMap<>();
         Attempt.checkInterrupted();
         Map<String, Optional<String>> problems = onEach(attempt.plan.verifiedOn(), assignment -> {
             String name = assignment.target().name();
-            try (RootSession session = logins.open(assignment.target(), attempt.connectDeadline)) {
+            try {
+                RootSession session = round.on(assignment.target());
                 // First, so that the checks and the next login see the effect.
                 inactive.putAll(inactive(session, name, checks));
                 sources.put(name, tryRead(session, checks, assignment.policy()));

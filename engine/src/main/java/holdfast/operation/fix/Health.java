@@ -173,10 +173,11 @@ final class Health {
         return new Tested(new Baseline(node, items), failures);
     }
 
-    /** Tests again what worked before, through new connections. */
-    void after(Attempt attempt, List<Baseline> baselines) throws StepFailedException, InterruptedException {
+    /** Tests again what worked before, over the logins that were made after the change. */
+    void after(Attempt attempt, List<Baseline> baselines, LoginRound round)
+            throws StepFailedException, InterruptedException {
         attempt.step(STEP);
-        for (Optional<String> broken : Parallel.map(PARALLEL, baselines, before -> broken(before, attempt))) {
+        for (Optional<String> broken : Parallel.map(PARALLEL, baselines, before -> broken(before, attempt, round))) {
             if (broken.isPresent()) {
                 throw new StepFailedException(false, true, broken.get());
             }
@@ -184,9 +185,10 @@ final class Health {
         attempt.requireTimeLeft();
     }
 
-    private Optional<String> broken(Baseline before, Attempt attempt) throws InterruptedException {
+    private Optional<String> broken(Baseline before, Attempt attempt, LoginRound round) throws InterruptedException {
         long settled = System.nanoTime() + SETTLE.toNanos();
-        try (RootSession session = logins.open(before.node(), attempt.connectDeadline)) {
+        try {
+            RootSession session = round.on(before.node());
             List<Failure> failures = unexpected(test(before.node(), session, before.working()), attempt.plan);
             while (!failures.isEmpty()
                     && System.nanoTime() - attempt.connectDeadline < 0

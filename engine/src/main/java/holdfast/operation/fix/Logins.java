@@ -4,6 +4,7 @@ import holdfast.base.text.Cidr;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
+import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.net.SocketException;
@@ -53,22 +54,12 @@ final class Logins {
      * Logs in as a break-glass user with a key and becomes root. Returns the error, or empty on success.
      *
      * @param user a user other than root
-     * @param self this run's login user, the only one that the sudo password is used for; empty if the SSH
-     *     configuration selects it
+     * @param self this run's login user, the only one that the sudo password is used for
      * @param until the retry deadline
      */
     Optional<String> breakGlass(Target target, String user, String self, long until) throws InterruptedException {
-        String owner = self;
-        if (self.isEmpty()
-                && (target.sudoPassword().isPresent() || sessions.sudoPassword().isPresent())) {
-            try (RootSession session = open(target, until)) {
-                owner = session.login().user();
-            } catch (NodeException e) {
-                return Optional.of(e.why());
-            }
-        }
         Target other = target.as(user);
-        return user.equals(owner)
+        return user.equals(self)
                 ? root(sessions, other.withSudoPassword(target.sudoPassword()), true, until)
                 : root(sessions.withoutPassword(), other, true, until);
     }
@@ -79,11 +70,22 @@ final class Logins {
             if (byKey && !session.login().byKey()) {
                 return Optional.of("the login used a password instead of a key");
             }
-            RootSession.ScriptResult result = session.query("id -u", LIMIT, 1024);
-            return result.ok() ? Optional.empty() : Optional.of("could not run a command as root");
+            requireRoot(session);
+            return Optional.empty();
         } catch (NodeException e) {
             return Optional.of(e.why());
         }
+    }
+
+    static void requireRoot(RootSession session) throws NodeException {
+        if (!session.query("id -u", LIMIT, 1024).ok()) {
+            throw new NodeException(Phase.BECOME, "could not run a command as root");
+        }
+    }
+
+    /** Whether a login that has become root is the one that {@link #breakGlass} would make for this user. */
+    static boolean isBreakGlass(LoginUsed login, String user) {
+        return login.byKey() && login.user().equals(user);
     }
 
     /** Opens a new session as this run's user. */

@@ -162,8 +162,7 @@ final class Preconditions {
         Optional<String> verified = policy.host()
                 .accountOf(login(seen))
                 .map(Admin::name)
-                .filter(admin -> handover(seen).isReady()
-                        || (admin.equals(self) && login(seen).byKey()));
+                .filter(admin -> handover(seen).isReady() || Logins.isBreakGlass(login(seen), admin));
         Optional<String> own = policy.host().accountOf(login(seen)).map(Admin::name);
         Optional<RefusalReason> unready = own.flatMap(admin -> handover(seen)
                 .obstacle()
@@ -175,7 +174,7 @@ final class Preconditions {
             return unready.or(() -> Optional.of(RefusalReason.of(FixObstacles.onlyRoot(target.name()))));
         }
         for (String user : users) {
-            if (user.equals("root") || verified.equals(Optional.of(user))) {
+            if (user.equals("root") || verified.equals(Optional.of(user)) || Logins.isBreakGlass(login(seen), user)) {
                 continue;
             }
             Optional<String> problem;

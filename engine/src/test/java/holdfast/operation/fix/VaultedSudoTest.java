@@ -165,12 +165,11 @@ final class VaultedSudoTest {
         assertThat(receivers).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"ops", ""})
-    void onlyRunUserGetsPasswordInBreakGlassLogin(String self) throws IOException, InterruptedException {
+    @Test
+    void onlyRunUserGetsPasswordInBreakGlassLogin() throws IOException, InterruptedException {
         Logins logins = new Logins(sessions());
-        assertThat(logins.breakGlass(target(INLINE), "rescue", self, 0)).isPresent();
-        assertThat(logins.breakGlass(target(INLINE), "ops", self, 0)).isEmpty();
+        assertThat(logins.breakGlass(target(INLINE), "rescue", "ops", 0)).isPresent();
+        assertThat(logins.breakGlass(target(INLINE), "ops", "ops", 0)).isEmpty();
         assertThat(receivers).containsOnly("ops");
     }
 

@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
@@ -58,6 +59,7 @@ public final class SimulatedNode implements AutoCloseable {
     private final KeyPair hostKey;
     private final List<Fault> faults = new CopyOnWriteArrayList<>();
     private final List<Received> commands = new CopyOnWriteArrayList<>();
+    private final AtomicInteger logins = new AtomicInteger();
     private final List<Exchange> exchanges = new CopyOnWriteArrayList<>();
     private final Set<Process> running = ConcurrentHashMap.newKeySet();
     private final List<Channel> portHolders = new ArrayList<>();
@@ -187,7 +189,7 @@ public final class SimulatedNode implements AutoCloseable {
         return node;
     }
 
-    /** Injects the faults that occur before authentication. */
+    /** Injects the faults that occur before authentication, and counts logins. */
     private record PreAuthFaults(SimulatedNode node) implements SessionListener {
         @Override
         public void sessionCreated(Session session) {
@@ -212,6 +214,9 @@ public final class SimulatedNode implements AutoCloseable {
 
         @Override
         public void sessionEvent(Session session, Event event) {
+            if (event == Event.Authenticated) {
+                node.logins.incrementAndGet();
+            }
             if (event == Event.KeyEstablished && node.has(Fault.SlowLogin.class)) {
                 try {
                     TimeUnit.SECONDS.sleep(2);
@@ -280,6 +285,11 @@ public final class SimulatedNode implements AutoCloseable {
     /** Returns all received command lines, unmodified. */
     public List<String> commands() {
         return commands.stream().map(Received::line).toList();
+    }
+
+    /** Returns the number of successful logins. */
+    public int logins() {
+        return logins.get();
     }
 
     /** Returns all received command lines with their timestamps. */

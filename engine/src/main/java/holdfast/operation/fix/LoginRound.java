@@ -1,0 +1,40 @@
+package holdfast.operation.fix;
+
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Target;
+import holdfast.remote.session.RootSession;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** One new login per node, shared by the steps that directly follow it. Only one thread at a time uses a node. */
+final class LoginRound implements AutoCloseable {
+
+    private final Logins logins;
+    private final long until;
+    private final Map<Target, RootSession> opened = new ConcurrentHashMap<>();
+
+    /**
+     * Starts a round.
+     *
+     * @param until the retry deadline, as a {@link System#nanoTime} value
+     */
+    LoginRound(Logins logins, long until) {
+        this.logins = logins;
+        this.until = until;
+    }
+
+    /** Returns this round's session on the node. The first call logs in. */
+    RootSession on(Target node) throws NodeException, InterruptedException {
+        RootSession session = opened.get(node);
+        if (session == null) {
+            session = logins.open(node, until);
+            opened.put(node, session);
+        }
+        return session;
+    }
+
+    @Override
+    public void close() {
+        opened.values().forEach(RootSession::close);
+    }
+}
