@@ -137,6 +137,7 @@ sub guest_file {
     return slurp(at("/etc/pve/$at")) // fail("Configuration file '$at' does not exist\n");
 }
 
+route('GET', "$NODE/(qemu|lxc)/(\\d+)/firewall/aliases", needs('/vms/{2}', 'VM.Audit'), sub { [] });
 route('GET', "$NODE/(qemu|lxc)/(\\d+)/config", needs('/vms/{2}', 'VM.Audit'), sub {
     my (undef, undef, undef, @which) = @_;
     my $text = guest_file(@which);

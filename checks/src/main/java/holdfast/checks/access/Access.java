@@ -444,6 +444,18 @@ final class Access {
         return permissions.isAdministrator(subject);
     }
 
+    boolean hasWebauthn() {
+        return !files().webauthn().orElse(Map.of()).isEmpty();
+    }
+
+    /** The second factors; unknown if a user's only factor depends on a setting that could not be read. */
+    Reading<SecondFactors> factors() {
+        return files().factors()
+                .then(all -> all.users().values().stream().anyMatch(user -> user.active(true) && !user.active(false))
+                        ? files().webauthn().map(setting -> all)
+                        : Reading.known(all));
+    }
+
     /** Whether the policy lists the subject as an administrator, directly or through a group. */
     boolean isListed(Principal subject, Policy policy) {
         List<String> administrators = policy.access().administrators();

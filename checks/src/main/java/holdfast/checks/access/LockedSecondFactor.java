@@ -44,7 +44,7 @@ public final class LockedSecondFactor implements AccessCheck {
     }
 
     private static Verdict evaluate(Access access) {
-        return switch (access.files().factors()) {
+        return switch (access.factors()) {
             case Reading.Unknown<SecondFactors>(var why) ->
                 unknown("the two-factor lockout status could not be read: %s", why);
             case Reading.Known<SecondFactors>(var factors) -> evaluate(access, factors);
@@ -53,10 +53,22 @@ public final class LockedSecondFactor implements AccessCheck {
 
     private static Verdict evaluate(Access access, SecondFactors factors) {
         List<Violation> locked = new ArrayList<>();
+        boolean hasExhausted = false;
         for (User user : access.config().users().values()) {
             SecondFactors.OfUser own = factors.of(user.id());
             boolean all = own.lockedUntil() > access.now();
-            if (all || own.totpLocked()) {
+            if (own.isExhausted(access.hasWebauthn()) && user.isActive(access.now())) {
+                hasExhausted = true;
+                locked.add(violation(
+                        Fault.of("recovery-keys-used", user.id()),
+                        user.id(),
+                        line(
+                                user.line(),
+                                "user %s: all recovery keys are used, and no other factor works".formatted(user.id())),
+                        "remove the user's second factors: pveum user tfa delete " + PveumAdvice.quote(user.id()),
+                        "the password alone then logs in, so have %s add TOTP and Recovery Keys at once"
+                                .formatted(user.id())));
+            } else if (all || own.totpLocked()) {
                 locked.add(violation(
                         all
                                 ? Fault.of("tfa-locked", user.id()).with("until", own.lockedUntil())
@@ -80,7 +92,11 @@ public final class LockedSecondFactor implements AccessCheck {
         if (locked.isEmpty()) {
             return pass("no second factor is locked");
         }
-        return failFor("users locked out after a correct password and too many wrong TFA codes", locked)
+        return failFor(
+                        hasExhausted
+                                ? "users locked out of two-factor authentication"
+                                : "users locked out after a correct password and too many wrong TFA codes",
+                        locked)
                 .expected("no locked second factors");
     }
 }

@@ -58,7 +58,7 @@ public final class SecondFactor implements AccessCheck {
             return notConfigured("the policy does not require two-factor authentication")
                     .exempting("access.second_factor", List.of("nobody"));
         }
-        return switch (access.files().factors()) {
+        return switch (access.factors()) {
             case Reading.Unknown<SecondFactors>(var why) ->
                 unknown("the users' second factors could not be read: %s", why);
             case Reading.Known<SecondFactors>(var factors) -> evaluate(access, policy, factors);
@@ -72,6 +72,7 @@ public final class SecondFactor implements AccessCheck {
         List<String> openIdUsers = new ArrayList<>();
         List<String> lockedOut = new ArrayList<>();
         List<String> exempted = new ArrayList<>();
+        List<String> exhausted = new ArrayList<>();
         int secured = 0;
         for (User user : access.config().users().values()) {
             boolean administrator = access.isAdministrative(Principal.user(user.id()))
@@ -81,7 +82,7 @@ public final class SecondFactor implements AccessCheck {
                 continue;
             }
             if (policy.access().withoutSecondFactor().contains(user.id())) {
-                if (!factors.of(user.id()).active()) {
+                if (!factors.of(user.id()).active(access.hasWebauthn())) {
                     exempted.add(user.id());
                 }
                 continue;
@@ -93,8 +94,10 @@ public final class SecondFactor implements AccessCheck {
                 boolean enforced = realm.flatMap(Realm::requiredFactor).isPresent();
                 // Keys in the user's own record apply only in a realm that enforces TFA (pve-access-control,
                 // AccessControl.pm, add_old_keys_to_realm_tfa).
-                if (factors.of(user.id()).active() || (user.legacyKeys() && enforced)) {
+                if (factors.of(user.id()).active(access.hasWebauthn()) || (user.legacyKeys() && enforced)) {
                     secured++;
+                } else if (factors.of(user.id()).isExhausted(access.hasWebauthn())) {
+                    exhausted.add(user.id());
                 } else if (enforced) {
                     lockedOut.add(user.id());
                 } else if (isLoginKnown(access, user)) {
@@ -108,6 +111,9 @@ public final class SecondFactor implements AccessCheck {
                         ? ""
                         : "; %s no second factor and cannot log in, because the realm enforces TFA"
                                 .formatted(names(lockedOut) + Plural.of(lockedOut.size(), " has", " have")))
+                + (exhausted.isEmpty()
+                        ? ""
+                        : "; %s cannot log in: see access.locked-second-factor".formatted(names(exhausted)))
                 + (openIdUsers.isEmpty()
                         ? ""
                         : "; %s through OpenID, where the provider must enforce TFA"
@@ -145,6 +151,7 @@ public final class SecondFactor implements AccessCheck {
 
     private static Violation violationOf(Access access, User user, boolean administrator, SecondFactors factors) {
         boolean hasFactors = !factors.of(user.id()).factors().isEmpty();
+        boolean hasKey = factors.of(user.id()).has("webauthn");
         return violation(
                 Fault.of(hasFactors ? "tfa-unusable" : "tfa-missing", user.id()).with("administrator", administrator),
                 user.id(),
@@ -154,11 +161,14 @@ public final class SecondFactor implements AccessCheck {
                                 .formatted(
                                         user.id(),
                                         administrator ? " (administrator)" : "",
-                                        hasFactors
-                                                ? "all second factors are disabled or used up"
-                                                : "no second factor")),
-                "log in to the web interface as %s and add TOTP, then Recovery Keys, under Datacenter > Permissions > Two Factor"
-                        .formatted(user.id()),
+                                        hasKey
+                                                ? "only a WebAuthn key, and datacenter.cfg has no webauthn setting; "
+                                                        + Webauthn.WITHOUT_SETTING
+                                                : hasFactors ? "all second factors are disabled" : "no second factor")),
+                hasKey
+                        ? "restore the webauthn setting with which the key was registered: see access.webauthn"
+                        : "log in to the web interface as %s and add TOTP, then Recovery Keys, under Datacenter > Permissions > Two Factor"
+                                .formatted(user.id()),
                 user.id().equals(UserConfig.ROOT)
                         ? "if root@pam is reserved for emergencies, exempt it in the policy: access: { without_second_factor: [root@pam] }"
                         : "if the account is not used for logins%s, disable it: %s"

@@ -46,7 +46,7 @@ public final class SecondFactorRecovery implements AccessCheck {
     }
 
     private static Verdict evaluate(Access access, Policy policy) {
-        return switch (access.files().factors()) {
+        return switch (access.factors()) {
             case Reading.Unknown<SecondFactors>(var why) ->
                 unknown("the users' second factors could not be read: %s", why);
             case Reading.Known<SecondFactors>(var factors) -> evaluate(access, policy, factors);
@@ -59,7 +59,7 @@ public final class SecondFactorRecovery implements AccessCheck {
                 .filter(user -> access.isAdministrative(Principal.user(user.id())) && access.canLogIn(user))
                 .toList();
         List<User> secured = administrators.stream()
-                .filter(user -> factors.of(user.id()).active())
+                .filter(user -> factors.of(user.id()).active(access.hasWebauthn()))
                 .toList();
         if (secured.isEmpty()) {
             return nothingToExamine("no administrator has a second factor: see access.second-factor");
@@ -90,8 +90,10 @@ public final class SecondFactorRecovery implements AccessCheck {
                                                         factors.of(user.id()).recoveryKeysLeft(),
                                                         "recovery key",
                                                         "recovery keys"))),
-                        "log in to the web interface as %s, then add and print Recovery Keys under Datacenter > Permissions > Two Factor"
-                                .formatted(user.id()),
+                        "log in to the web interface as %s, %sthen add and print Recovery Keys under Datacenter > Permissions > Two Factor"
+                                .formatted(
+                                        user.id(),
+                                        factors.of(user.id()).has("recovery") ? "remove the old recovery keys, " : ""),
                         "or add a second administrator with two-factor authentication",
                         "if locked out, remove the second factors from a root shell on a node: pveum user tfa delete %s"
                                 .formatted(PveumAdvice.quote(user.id()))))

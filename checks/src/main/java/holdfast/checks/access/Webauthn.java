@@ -39,6 +39,10 @@ import java.util.stream.Collectors;
         })
 public final class Webauthn implements AccessCheck {
 
+    /** The behavior changed in proxmox-tfa 6.0.5. */
+    static final String WITHOUT_SETTING =
+            "without another factor, older versions accept the password alone, and newer ones refuse the login";
+
     @Override
     public Probe<Access.Facts> probe(Policy policy) {
         return Access.FILES_AND_CERTIFICATES;
@@ -67,8 +71,8 @@ public final class Webauthn implements AccessCheck {
             return users.isEmpty()
                     ? nothingToExamine("no user has a WebAuthn key, and datacenter.cfg has no webauthn setting")
                     : mismatch(
-                                    "datacenter.cfg has no webauthn setting, so the WebAuthn keys of %s cannot be used"
-                                            .formatted(names(users)),
+                                    "datacenter.cfg has no webauthn setting, so the WebAuthn keys of %s cannot be used; %s"
+                                            .formatted(names(users), WITHOUT_SETTING),
                                     "none",
                                     setting,
                                     List.of())

@@ -42,8 +42,16 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
      * @param mailer {@code present}, {@code stopped} or {@code missing}
      * @param stuck the number of messages that are older than an hour
      * @param complete false if the queue is too long to be read completely
+     * @param rejected the file, and possibly the line, that Proxmox VE's parser rejects
      */
-    record Facts(List<Entry> entries, List<Route> routes, String worker, String mailer, int stuck, boolean complete) {}
+    record Facts(
+            List<Entry> entries,
+            List<Route> routes,
+            String worker,
+            String mailer,
+            int stuck,
+            boolean complete,
+            Optional<String> rejected) {}
 
     /** A target or matcher, with its settings reduced to keywords. */
     record Entry(String name, String type, List<String> settings) {
@@ -92,9 +100,11 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
             Map.of(
                     "entries",
                     "\\S+ (matcher|sendmail|smtp|gotify|webhook|filter|group)"
-                            + "( (recipient|disable|invert-match|any|unevaluated|target=\\S+))*+",
+                            + "( (recipient|disable|invert-match|any|unevaluated|no-private|target=\\S+))*+",
                     "routes",
                     "(fencing|replication|vzdump)( \\S+)++",
+                    "rejected",
+                    "(priv/)?notifications[.]cfg(:\\d+)?",
                     "worker",
                     "active|inactive|failed|activating|deactivating",
                     "mailer",
@@ -118,7 +128,10 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                                                 : sections.required("worker").strip(),
                                         mailer,
                                         Integer.parseInt(queue.substring(0, queue.indexOf(' '))),
-                                        queue.endsWith(" complete")))));
+                                        queue.endsWith(" complete"),
+                                        sections.section("rejected")
+                                                .map(present -> sections.required("rejected")
+                                                        .strip())))));
     }
 
     private static Entry entry(String line) {
@@ -157,6 +170,17 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
     }
 
     private static Verdict delivery(Facts facts) {
+        if (facts.rejected().isPresent()) {
+            return fail(
+                            "Proxmox VE rejects /etc/pve/%s, so no target gets notifications",
+                            facts.rejected().get())
+                    .comparedOn("rejected-file")
+                    .expected("a configuration that Proxmox VE can parse")
+                    .actual("rejected")
+                    .advice(
+                            "show the reason: pvesh get /cluster/notifications/matchers",
+                            "correct the file: it allows no comment lines or keys of newer versions, and needs a blank line between sections");
+        }
         if (facts.mailer().isEmpty()) {
             return unknown("the state of the mail server could not be determined");
         }
@@ -287,6 +311,9 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
         Entry target = found.get();
         if (target.has("disable")) {
             return Optional.of("is disabled");
+        }
+        if (target.has("no-private")) {
+            return Optional.of("has no section in /etc/pve/priv/notifications.cfg");
         }
         if (target.type().matches("sendmail|smtp") && !target.has("recipient")) {
             return Optional.of("has no recipient with an email address");

@@ -117,8 +117,34 @@ sub apply_expressions {
     }
     return;
 }
-my @errors = configure();
-apply_expressions() if %expressions;
+my $private = needed("/etc/pve/priv/notifications.cfg");
+# Returns where Proxmox VE's own parser rejects the files. Its message can quote a secret, and is never printed.
+sub rejection {
+    my $public = needed("/etc/pve/notifications.cfg");
+    my ($module) = grep { -e } map { "$_/Proxmox/RS/Notify.pm" } "/usr/share/perl5", @INC;
+    return if !$module || "$public$private" eq "";
+    my ($text) = output(sub {
+        # Severities and schedules are parsed only when the matchers are loaded.
+        my $load = sub { my @files = @_; eval { require $module; Proxmox::RS::Notify->parse_config(@files)->get_matchers(); 1 } or return; return 1 };
+        $load->("", "") or return;
+        my $file = !$load->($public, "") ? "notifications.cfg" : !$load->($public, $private) ? "priv/notifications.cfg" : "";
+        syswrite STDOUT, "\nrejected=$file" . ($@ =~ /failed: line (\d+) - / ? ":$1" : "") . "\n";
+    });
+    my ($place) = $text =~ m{^rejected=((?:(?:priv/)?notifications[.]cfg(?::\d+)?)?)$}m
+        or give_up("Proxmox VE's notification parser could not be run: try pvesh get /cluster/notifications/matchers");
+    return $place;
+}
+# Returns the invalid lines, like configure.
+sub load {
+    if (my $rejected = rejection()) { section("rejected", $rejected); return }
+    my @invalid = configure();
+    apply_expressions() if %expressions;
+    for my $name (grep { $entry{$_}[0] =~ /^(?:smtp|gotify|webhook)$/ } keys %entry) {
+        push @{$entry{$name}}, "no-private" if $private !~ /^$entry{$name}[0]:[ \t]*\Q$name\E\s*$/m;
+    }
+    return @invalid;
+}
+my @errors = load();
 section("entries", join "", @errors, map { "$_ @{$entry{$_}}\n" } sort keys %entry);
 
 # A matcher without rules always matches, also if it is inverted.

@@ -20,6 +20,7 @@ final class SecondFactorRecoveryTest {
                         Severity.MEDIUM,
                         "the only administrator with a second factor has too few recovery keys left: alice@pve (2 recovery keys)")
                 .showing("user alice@pve: totp, recovery; 2 recovery keys left")
+                .advising("remove the old recovery keys, then add")
                 .advising("pveum user tfa delete 'alice@pve'");
         bench(
                         new SecondFactorRecovery(),

@@ -132,11 +132,45 @@ final class SecondFactorTest {
     }
 
     @Test
-    void disabledOrExhaustedFactorDoesNotCount() {
-        String off = "lock\talice@pve\t0\t0\nfactor\talice@pve\ttotp\t0\t0\t1\nfactor\talice@pve\trecovery\t1\t0\t0\n";
+    void disabledFactorDoesNotCount() {
+        String off = "lock\talice@pve\t0\t0\nfactor\talice@pve\ttotp\t0\t0\t1\n";
         bench(new SecondFactor(), alice(ADMINISTRATOR).factors(off).source())
                 .under("access: { without_second_factor: [root@pam] }")
                 .fails("alice@pve")
-                .showing("all second factors are disabled or used up");
+                .showing("all second factors are disabled");
+    }
+
+    @Test
+    void webauthnKeyNeedsItsSetting() {
+        String key = "factor\talice@pve\twebauthn\t1\t0\t1\n";
+        String policy = "access: { without_second_factor: [root@pam] }";
+        bench(new SecondFactor(), alice(ADMINISTRATOR).factors(key).source())
+                .under(policy)
+                .fails("alice@pve")
+                .showing("accept the password alone");
+        bench(
+                        new SecondFactor(),
+                        alice(ADMINISTRATOR)
+                                .factors(key)
+                                .webauthn("webauthn: rp=a,id=example.com")
+                                .source())
+                .under(policy)
+                .passes();
+        bench(
+                        new SecondFactor(),
+                        alice(ADMINISTRATOR).factors(key).unread("webauthn").source())
+                .under(policy)
+                .isUnknown("Input/output error");
+    }
+
+    @Test
+    void usedRecoveryKeysAreALockout() {
+        var source = alice(ADMINISTRATOR)
+                .factors("factor\talice@pve\trecovery\t1\t0\t0\n")
+                .source();
+        bench(new SecondFactor(), source)
+                .under("access: { without_second_factor: [root@pam] }")
+                .passes("alice@pve cannot log in");
+        bench(new LockedSecondFactor(), source).fails("alice@pve").advising("pveum user tfa delete 'alice@pve'");
     }
 }

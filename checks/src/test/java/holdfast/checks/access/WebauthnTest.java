@@ -40,7 +40,8 @@ final class WebauthnTest {
                                 .source())
                 .failsAs(
                         Severity.MEDIUM,
-                        "datacenter.cfg has no webauthn setting, so the WebAuthn keys of alice@pve cannot be used");
+                        "datacenter.cfg has no webauthn setting, so the WebAuthn keys of alice@pve cannot be used; "
+                                + Webauthn.WITHOUT_SETTING);
     }
 
     @ParameterizedTest

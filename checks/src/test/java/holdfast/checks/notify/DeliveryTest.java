@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class DeliveryTest {
 
     private static final String CONFIG = "/etc/pve/notifications.cfg";
+    private static final String PRIVATE = "/etc/pve/priv/notifications.cfg";
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -231,6 +232,7 @@ final class DeliveryTest {
     void backupJobWithLegacyMailBypassesTheMatchers() throws IOException {
         String job = "vzdump: nightly\n\tall 1\n";
         node.file(CONFIG, "gotify: phone\n\nmatcher: default-matcher\n\ttarget phone\n")
+                .file(PRIVATE, "gotify: phone\n\ttoken SECRET\n")
                 .file("/etc/pve/jobs.cfg", job + "\tnotification-mode legacy-sendmail\n");
         bench().fails("backup job nightly bypass the matchers, and the legacy mail has no recipient");
         node.file("/etc/pve/jobs.cfg", job).file("/etc/vzdump.conf", "mailto: SECRET@example.com\n");
@@ -256,6 +258,8 @@ final class DeliveryTest {
                 matcher: all
                 \ttarget chat
                 """);
+        bench().fails("chat has no section in");
+        node.file(PRIVATE, "webhook: chat\n\tsecret SECRET\n");
         bench().passes("errors are sent to chat");
         assertThat(Files.readString(root.resolve("out"))).doesNotContain("SECRET");
     }
@@ -289,5 +293,27 @@ final class DeliveryTest {
         bench().fails("pve-notify-worker.service is not running")
                 .showing("further fault")
                 .showing("has no recipient");
+    }
+
+    /** The stand-in has the messages of proxmox-notify. */
+    @Test
+    void fileThatProxmoxRejectsFails() throws IOException {
+        String module = "/usr/share/perl5/Proxmox/RS/Notify.pm";
+        node.file(module, """
+                package Proxmox::RS::Notify;
+                sub parse_config { die qq(parsing "SECRET" failed: line 1 - syntax error) if grep { /^#/ } @_; bless [$_[1]] }
+                sub get_matchers { die {message => "invalid severity SECRET"} if $_[0][0] =~ /critical/; [] }
+                1;
+                """);
+        matcher("match-severity error");
+        bench().passes();
+        node.file(PRIVATE, "# SECRET\n");
+        bench().fails("priv/notifications.cfg:1, so");
+        assertThat(Files.readString(root.resolve("out")) + Files.readString(root.resolve("err")))
+                .doesNotContain("SECRET");
+        matcher("match-severity error,critical");
+        bench().fails("rejects /etc/pve/notifications.cfg, so");
+        node.file(module, "die;");
+        bench().isUnknown("parser could not be run");
     }
 }

@@ -14,6 +14,8 @@ cis.password-age:
   - {then: fail, given: [{accounts: users, name: alice, password: set, password_max_days: 99999}]}
 
 cis.password-warning:
+  - {then: fail, given: [{setting: PASS_WARN_AGE, in: login.defs, value: 7}, {accounts: users, name: deploy, password: locked, login_shell: true, expired: false, password_days_left: 29}]}
+  - {then: pass, given: [{setting: PASS_WARN_AGE, in: login.defs, value: 7}, {accounts: users, name: deploy, password: locked, login_shell: true, expired: false, password_days_left: 30}]}
   - {then: pass, given: [{setting: PASS_WARN_AGE, in: login.defs, value: 7}, {accounts: users, name: alice, password: set, password_warn_days: 14}]}
   - {then: fail, given: [{setting: PASS_WARN_AGE, in: login.defs, value: 3}, {accounts: users, name: alice, password: set, password_warn_days: 7}]}
   - {then: fail, given: [{setting: PASS_WARN_AGE, in: login.defs, value: 7}, {accounts: users, name: alice, password: set, password_warn_days: 0}]}

@@ -18,6 +18,8 @@ import holdfast.operation.maintenance.Step;
 import java.io.PrintStream;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,6 +30,8 @@ import java.util.stream.Stream;
 
 /** Shows the plan and the result of maintenance. With JSON output, the text goes to standard error. */
 final class MaintainView {
+
+    private static final String ALREADY_ABORTED = "already aborted";
 
     private static final int PACKAGES_SHOWN = 6;
     private static final DateTimeFormatter TIME =
@@ -189,7 +193,7 @@ final class MaintainView {
                     step == Step.DONE
                             ? "done"
                             : step == Step.GATE
-                                    ? "not started"
+                                    ? (state.hasAbortedUpgrade(node) ? ALREADY_ABORTED : "not started")
                                     : (state.wasAborted() ? "abort at step " : "continue at step ") + step.label());
         }
         deadline();
@@ -200,7 +204,7 @@ final class MaintainView {
             out.println();
         }
         for (NodeOutcome outcome : outcomes) {
-            String status = MaintenanceRequest.label(outcome.status()).replace('-', ' ');
+            String status = label(outcome);
             heading(
                     outcome.node(),
                     outcome.failed()
@@ -209,7 +213,7 @@ final class MaintainView {
             packages("changed", outcome.packages());
             remarks(outcome.remarks());
             lines("reason", outcome.reasons());
-            outcome.stillSet().forEach(set -> line("still set", set));
+            outcome.stillSet().forEach(set -> lines("still set", set.lines().toList()));
         }
         if (!outcomes.isEmpty()) {
             out.println();
@@ -225,16 +229,23 @@ final class MaintainView {
         lines.forEach(out::println);
     }
 
+    private static String label(NodeOutcome outcome) {
+        return outcome.status() == NodeOutcome.Status.NOT_STARTED
+                        && outcome.step() == Step.GATE
+                        && !outcome.packages().isEmpty()
+                ? ALREADY_ABORTED
+                : MaintenanceRequest.label(outcome.status()).replace('-', ' ');
+    }
+
     static String totals(List<NodeOutcome> outcomes) {
-        Map<NodeOutcome.Status, Long> counts = outcomes.stream()
-                .collect(Collectors.groupingBy(NodeOutcome::status, TreeMap::new, Collectors.counting()));
+        Map<String, Long> counts = outcomes.stream()
+                .sorted(Comparator.comparing(NodeOutcome::status))
+                .collect(Collectors.groupingBy(MaintainView::label, LinkedHashMap::new, Collectors.counting()));
         return "%s: %s; %s"
                 .formatted(
                         Plural.count(outcomes.size(), "node"),
                         counts.entrySet().stream()
-                                .map(count -> count.getValue() + " "
-                                        + MaintenanceRequest.label(count.getKey())
-                                                .replace('-', ' '))
+                                .map(count -> count.getValue() + " " + count.getKey())
                                 .collect(Collectors.joining(", ")),
                         Plural.count(
                                 outcomes.stream()

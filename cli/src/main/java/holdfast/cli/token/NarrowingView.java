@@ -90,6 +90,7 @@ final class NarrowingView {
     void proposal(Token token, Narrowing narrowing, AccessImpact impact) {
         if (impact.isEmpty()) {
             heading("Nothing can be removed: these calls need or keep all of the token's privileges.");
+            administrator(narrowing);
             return;
         }
         heading("Proposal (nothing was changed)");
@@ -103,6 +104,7 @@ final class NarrowingView {
                         wrapped("  + ", "role %s: %s".formatted(name, String.join(", ", privileges))));
         narrowing.removed().forEach(grant -> print("  - " + grant.description()));
         narrowing.added().forEach(grant -> print("  + " + grant.description()));
+        administrator(narrowing);
         heading("For the access list, in place of the token's ACL entries"
                 + (token.separated() ? "" : " (also enable its privilege separation there)"));
         if (!narrowing.newRoles().isEmpty()) {
@@ -123,6 +125,16 @@ final class NarrowingView {
         }
         heading("To apply it, run on a member");
         narrowing.commands().forEach(command -> print("  " + Shell.visible(command)));
+    }
+
+    private void administrator(Narrowing narrowing) {
+        List<String> privileges = narrowing.administrative();
+        if (!privileges.isEmpty()) {
+            wrapped(
+                    "  ! ",
+                    "the token is still an administrator, because it keeps %s on /"
+                            .formatted(String.join(", ", privileges)));
+        }
     }
 
     private void heading(String text) {

@@ -174,6 +174,7 @@ final class TokenView {
                     "  ! ", "access.token-privilege-separation will fail: the token has all of its user's permissions");
         }
         created.verified().forEach(line -> lines.wrapped("  verified: ", AccessView.clean(line)));
+        created.warnings().forEach(line -> lines.wrapped("  ! ", AccessView.clean(line)));
         unreached.forEach((node, why) ->
                 lines.wrapped("  ! ", AccessView.clean("%s could not be reached: %s".formatted(node, why))));
     }

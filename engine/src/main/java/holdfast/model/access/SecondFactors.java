@@ -37,9 +37,21 @@ public record SecondFactors(Map<String, OfUser> users) {
             factors = List.copyOf(factors);
         }
 
-        /** Whether logins require a second factor. Recovery keys alone count too. */
-        public boolean active() {
-            return factors.stream().anyMatch(factor -> factor.enabled() && factor.left() > 0);
+        /**
+         * Whether a factor can be used. Recovery keys alone count too.
+         *
+         * @param hasWebauthn whether datacenter.cfg has the setting that WebAuthn keys need
+         */
+        public boolean active(boolean hasWebauthn) {
+            return factors.stream()
+                    .anyMatch(factor -> factor.enabled()
+                            && factor.left() > 0
+                            && (hasWebauthn || !factor.type().equals("webauthn")));
+        }
+
+        /** Whether only used recovery keys remain. Proxmox VE still prompts for one, so no login is possible. */
+        public boolean isExhausted(boolean hasWebauthn) {
+            return has("recovery") && !active(hasWebauthn);
         }
 
         public boolean has(String type) {

@@ -45,7 +45,8 @@ sub counted {
 }
 
 # The requests with which holdfast tests a token on the node itself (ApiCall.java). They are no use of the token.
-my $own_test = qr{ "GET /api2/json/(?:version HTTP/1\.1" |(?:cluster/status|nodes/[^/ ]+/(?:syslog|apt/update)) HTTP/1\.1" 403 )};
+my $granted = qr{(?:\S*/)?(?:status|firewall/aliases|(?:pools|storage)/[^/ ]+)//};
+my $own_test = qr{ "GET /api2/json/(?:(?:version|$granted) HTTP/1\.1" |(?:cluster/status|nodes/[^/ ]+/(?:syslog|apt/update)) HTTP/1\.1" 403 )};
 
 # Detects password logins outside a browser. A login line has no user name, so it is attributed to the next user from
 # that address. The web interface uses /api2/extjs; when idle, it renews its ticket through /api2/json and keeps polling

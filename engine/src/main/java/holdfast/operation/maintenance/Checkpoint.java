@@ -35,6 +35,8 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         ABORTED,
         /** Present on a node once its run has found that the cluster's lock is gone. Such a run can only be aborted. */
         LOCK_LOST,
+        /** On the run: one node of each cluster whose lock is known to remain, because its release failed. */
+        LOCK_LEFT,
         /** The member name, the cluster name, and the peers. */
         NODE,
         /** The restarts, shutdowns and package removals in the confirmed plan. */

@@ -25,6 +25,7 @@ public final class Maintenance {
     private final int forks;
     private final Map<String, NodeOutcome> outcomes = new ConcurrentHashMap<>();
     private final Map<Set<String>, ClusterLock> locks = new ConcurrentHashMap<>();
+    private final Set<String> locksLeft = ConcurrentHashMap.newKeySet();
     private volatile boolean paused;
 
     /** Receives the progress. Called from several threads. */
@@ -88,7 +89,21 @@ public final class Maintenance {
                 serving.getOrDefault(false, List.of()),
                 mayProceed);
         runLanes(1, serving.getOrDefault(true, List.of()), mayProceed);
+        recordLocksLeft();
         return state.nodes().stream().map(this::outcome).toList();
+    }
+
+    /** Keeps the run unfinished in the history while one of its locks remains. */
+    private void recordLocksLeft() {
+        if (!locksLeft.equals(state.locksLeft())) {
+            try {
+                journal.add(state.checkpoint(MaintenanceState.RUN)
+                        .with(Checkpoint.Key.LOCK_LEFT, locksLeft)
+                        .entry(pacing.now(), MaintenanceState.RUN));
+            } catch (JournalException e) {
+                listener.progress(state.nodes().getLast().name(), Step.DONE, e.why());
+            }
+        }
     }
 
     private boolean clusterServesQuorum(MaintainedNode node) {
@@ -253,11 +268,14 @@ public final class Maintenance {
         try {
             operations.unlock(lane.getLast());
         } catch (NodeException e) {
+            if (UnwritableException.caused(e)) {
+                locksLeft.add(lane.getLast().name());
+            }
             outcomes.put(
                     lane.getLast().name(),
                     outcome(lane.getLast())
                             .alsoSet(
-                                    "the maintenance lock, which could not be released (%s); to release it later, on this machine: holdfast maintain --abort %s"
+                                    "the maintenance lock, which could not be released\n%s\nto release it later, on this machine: holdfast maintain --abort %s"
                                             .formatted(e.why(), state.origin())));
         }
     }

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The progress of a maintenance. A resumed run has a journal of its own, which refers to the first run. */
@@ -179,6 +180,15 @@ public final class MaintenanceState {
 
     public boolean wasAborted() {
         return checkpoint(RUN).has(Checkpoint.Key.ABORTED);
+    }
+
+    /** Whether an abort has already ended this node's upgrade. */
+    public boolean hasAbortedUpgrade(MaintainedNode node) {
+        return step(node) == Step.GATE && checkpoint(node.name()).has(Checkpoint.Key.PACKAGES);
+    }
+
+    Set<String> locksLeft() {
+        return Set.copyOf(checkpoint(RUN).get(Checkpoint.Key.LOCK_LEFT));
     }
 
     /** Returns the state for a run that resumes or aborts this maintenance. */

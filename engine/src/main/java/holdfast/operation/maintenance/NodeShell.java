@@ -24,6 +24,9 @@ record NodeShell(ClusterReader clusters, String origin) {
     /** The exit status of a lock function if another run has the lock, or none has. */
     private static final int LOCKED = 3;
 
+    /** The exit status of {@code stop_if_unwritable}. */
+    private static final int UNWRITABLE = 74;
+
     private static final String SCRIPT = ScriptFile.beside(NodeShell.class, "maintain.sh");
 
     /** Returns the output of a command that must succeed. */
@@ -55,6 +58,14 @@ record NodeShell(ClusterReader clusters, String origin) {
     }
 
     static String output(String node, RootSession.ScriptResult result) throws NodeException {
+        if (result.exit() == UNWRITABLE) {
+            throw new NodeException(
+                    new UnwritableException(),
+                    Phase.PROBE,
+                    "on %s: %s",
+                    node,
+                    result.output().strip());
+        }
         if (!result.ok()) {
             List<String> lines =
                     result.output().lines().filter(line -> !line.isBlank()).toList();

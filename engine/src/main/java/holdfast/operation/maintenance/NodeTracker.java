@@ -181,6 +181,9 @@ final class NodeTracker {
                 try {
                     unmet = condition.unmet();
                 } catch (NodeException e) {
+                    if (UnwritableException.caused(e)) {
+                        throw new StopException(e.why());
+                    }
                     unmet = List.of(e.why());
                     pauses += e.phase() == Phase.AUTHENTICATE || e.phase() == Phase.BECOME ? PAUSES_AFTER_REFUSAL : 0;
                 }

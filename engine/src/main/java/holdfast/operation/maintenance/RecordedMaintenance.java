@@ -100,8 +100,8 @@ public final class RecordedMaintenance {
     /** The nodes that a resume still has to maintain, or an abort to restore. */
     public List<MaintainedNode> remaining() {
         return progress.nodes().stream()
-                .filter(node ->
-                        progress.wasAborted() ? progress.step(node).holdsNode() : progress.step(node) != Step.DONE)
+                .filter(node -> progress.locksLeft().contains(node.name())
+                        || (progress.wasAborted() ? progress.step(node).holdsNode() : progress.step(node) != Step.DONE))
                 .toList();
     }
 

@@ -15,6 +15,32 @@ directories() { (umask 077 && mkdir -p "$S") || exit 1; }
 
 mounted() { if [ -d /etc/pve ] && ! timeout 10 test -L /etc/pve/local; then die '/etc/pve is not available'; fi; }
 
+# Exits with 74 if /etc/pve has quorum and still cannot be written. After one failed write to its database, the cluster
+# file system refuses all writes until it is restarted, so waiting is useless.
+stop_if_unwritable() {
+    [ -d /etc/pve ] && sleep 2 || return 0
+    cause=$(timeout 10 touch "$LOCK.test" 2>&1) && { timeout 10 rm -f "$LOCK.test"; return 0; }
+    members=$(timeout 5 cat /etc/pve/.members 2>&1) || return 0
+    case $members in *'"quorate": 0'*) return 0 ;; esac
+    free=$(df -P -B 1000000 /var/lib/pve-cluster | awk 'NR == 2 { print $4 }')
+    case "$free $cause" in [01]' '* | *'Input/output error' | *'No space left on device') ;; *) return 0 ;; esac
+    echo "/etc/pve cannot be written, although the node has quorum: ${cause##*: }"
+    echo "the usual cause is a disk that is or was full; /var/lib/pve-cluster has $free MB free; see journalctl -u pve-cluster"
+    echo 'first free space on the node, for example with: apt-get clean'
+    if [ -e /run/watchdog-mux.active ] || [ -s /etc/pve/ha/resources.cfg ]; then
+        echo '/etc/pve then stays unwritable until its service restarts; HA is active, so the watchdog can reset the node and its guests, now or during that restart'
+    else
+        echo 'then, on the node: systemctl restart pve-cluster'
+    fi
+    exit 74
+}
+
+# write_failed MESSAGE
+write_failed() {
+    stop_if_unwritable
+    die "$1"
+}
+
 held() { [ -d "$LOCK" ] && [ "$(head -n 1 "$LOCK/holder")" = "$RUN" ]; }
 
 # Prints the time and the holder, and exits with 3, if another run has the lock.
@@ -33,9 +59,9 @@ lock() {
     mounted
     [ -d /etc/pve ] || directories
     if ! [ -d "$LOCK" ] && error=$(timeout 20 mkdir "$LOCK" 2>&1); then
-        true >"$LOCK/progress" && printf '%s\n%s\n' "$RUN" "$1" >"$LOCK/holder" || exit 1
+        { true >"$LOCK/progress" && printf '%s\n%s\n' "$RUN" "$1" >"$LOCK/holder"; } || write_failed 'the lock cannot be written'
     elif [ ! -d "$LOCK" ]; then
-        die "the lock cannot be created; does the node have quorum? $error"
+        write_failed "the lock cannot be created; does the node have quorum? $error"
     elif ! held; then
         lock_holder
         die 'another run has just released the lock'
@@ -49,7 +75,10 @@ lock_owned() {
 }
 
 # replace FILE TEXT: replaces a file in the lock directory atomically.
-replace() { printf '%s\n' "$2" >"$LOCK/$1.new" && timeout 20 mv "$LOCK/$1.new" "$LOCK/$1" || die 'the lock cannot be written; does the node have quorum?'; }
+replace() {
+    error=$({ printf '%s\n' "$2" >"$LOCK/$1.new" && timeout 20 mv "$LOCK/$1.new" "$LOCK/$1"; } 2>&1) ||
+        write_failed "the lock cannot be written; does the node have quorum? $error"
+}
 
 # lock_progress TEXT
 lock_progress() {
@@ -74,12 +103,12 @@ lock_transfer() {
 
 unlock() {
     mounted
-    if held; then timeout 20 rm -r "$LOCK"; fi
+    if held; then error=$(timeout 20 rm -r "$LOCK" 2>&1) || write_failed "$error"; fi
 }
 
 test_write() {
     mounted
-    timeout 20 touch "$LOCK/written" && timeout 20 rm "$LOCK/written"
+    error=$(timeout 20 touch "$LOCK/written" 2>&1 && timeout 20 rm "$LOCK/written" 2>&1) || write_failed "$error"
 }
 
 # Prints the node's active tasks as JSON, preceded by the run of a fix that holds the node's lock.
@@ -137,6 +166,38 @@ ha_failures() {
     printf '%s\n' "$log" | sed -n "s/^service '\([^']*\)' - migration failed.*/\1/p; s/^starting service \([^ ]*\) on node .* failed.*/\1/p"
 }
 
+# require_space [APT_OPTION...]: apt's figures are net, so each file system also needs a reserve of 200 MB. dpkg unpacks
+# a package beside its old files, and the cluster file system must still be able to write.
+require_space() {
+    figures=$(apt-get "$@" -o quiet=1 --print-uris --assume-no dist-upgrade 2>&1)
+    case $figures in *'After this operation, '*) ;; *) die "apt did not report the space that the upgrade needs: $figures" ;; esac
+    archives=/var/cache/apt/archives
+    eval "$(apt-config shell archives Dir::Cache::archives/d)"
+    [ -d "$archives" ] || archives=/var/cache
+    set -- "$archives" /usr /var/lib/dpkg
+    [ ! -d /var/lib/pve-cluster ] || set -- "$@" /var/lib/pve-cluster
+    disks=$(df -P -B 1000000 "$@" 2>&1) || die "the free space cannot be read: $disks"
+    printf '%s\n' "$figures" "$disks" | awk '
+        function mb(number, unit) { return number * 1000 ^ (index("BkMGT", substr(unit, 1, 1)) - 3) }
+        /^Need to get / { size[1] = mb($4, $5) }
+        /^After this operation, .* additional / { size[2] = mb($4, $5) }
+        table { need[$6] += size[++row]; free[$6] = $4 }
+        /^Filesystem / { table = 1 }
+        END {
+            for (disk in need) if (free[disk] < need[disk] + 200) {
+                printf "the upgrade needs %.0f MB on %s, including a reserve of 200 MB, but only %d MB are free\n", need[disk] + 200, disk, free[disk]
+                short = 1
+            }
+            exit short
+        }' || die 'free space on the node, for example with: apt-get clean'
+}
+
+# Succeeds, and prints the repair, if dpkg has left its journal behind. apt installs nothing in that state.
+dpkg_interrupted() {
+    set -- /var/lib/dpkg/updates/[0-9]*
+    [ -e "$1" ] && echo 'dpkg was interrupted; before you continue, run on the node: dpkg --configure -a'
+}
+
 # simulate [read-only]: Simulation.java describes the output.
 simulate() {
     if [ $# -gt 0 ]; then
@@ -150,10 +211,12 @@ simulate() {
         # A simulation ignores these locks, but its result is outdated when their holder ends.
         held=$(timeout 20 lslocks --noheadings --raw --output PATH,PID,COMMAND | awk '$1 ~ "^/var/(lib/dpkg|cache/apt/archives)/lock" { print $1 ". It is held by process " $2 " (" $3 ")"; exit }')
         [ -z "$held" ] || die "Could not get lock $held"
+        if dpkg_interrupted; then exit 1; fi
     fi
     # By default, an unreachable repository is only a warning.
     error=$(apt-get "$@" -qq -o APT::Update::Error-Mode=any update 2>&1) || die "apt-get update failed (see the check updates.possible): $error"
     plan=$(apt-get "$@" --simulate dist-upgrade 2>&1) || die "$plan"
+    if printf '%s\n' "$plan" | grep -qE '^(Inst|Conf) '; then require_space "$@"; fi
     printf '%s\n' "$plan"
     unfinished
     removed=$(printf '%s\n' "$plan" | awk '/^(Remv|Purg) / { print $2 }')
@@ -187,6 +250,7 @@ start() {
     directories
     if [ "$1" = upgrade ] && [ ! -s "$S/packages" ]; then packages >"$S/packages.new" && mv "$S/packages.new" "$S/packages" || exit 1; fi
     rm -f "$S/$1.status"
+    if [ -e "$S/$1.log" ]; then cat "$S/$1.log" >>"$S/$1.earlier.log" && rm "$S/$1.log"; fi
     printf 'export LC_ALL=C.UTF-8\n{ %s; } >>%s.log 2>&1 </dev/null\necho $? >%s.status\n' "$2" "$S/$1" "$S/$1" >"$S/$1.sh" || exit 1
     systemd-run --quiet --collect --unit="holdfast-job-$1" --description="holdfast: $1 for run $RUN" --property=KillMode=process /bin/sh "$S/$1.sh"
 }
@@ -198,8 +262,9 @@ result() {
         echo running
     else
         if [ -s "$S/$1.status" ]; then cat "$S/$1.status"; else printf 'lost\nthe job ended without a result, as after a reboot\n'; fi
-        tail -n 8 "$S/$1.log" | tr -d '\r' | cut -c 1-300
+        grep -av '^(Reading database' "$S/$1.log" | tail -n 8 | tr -d '\r' | cut -c 1-300
         printf 'the complete output is in %s on the node\n' "$S/$1.log"
+        if [ "$1" = upgrade ]; then dpkg_interrupted || true; fi
     fi
 }
 

@@ -4,12 +4,16 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.text.Shell;
+import holdfast.model.access.AccessFiles;
 import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
 import holdfast.model.proxmox.ApiEndpoint;
+import holdfast.model.proxmox.Guest;
 import holdfast.remote.node.Secret;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -56,6 +60,43 @@ public record ApiCall(String path, String description) {
                 .map(call -> new ApiCall(
                         call.path(),
                         "%s (the token lacks %s on %s)".formatted(call.path(), call.privilege(), call.at())));
+    }
+
+    /**
+     * Returns a read-only request that needs one of the token's privileges, and that the node does not forward. Its path
+     * ends in two slashes, which the API ignores and logs, so that it can be told from a client's use.
+     */
+    static Optional<ApiCall> granted(AccessFiles files, Principal token, String node) {
+        String local = "/nodes/" + node;
+        List<ProtectedEndpoint> calls = new ArrayList<>();
+        calls.add(new ProtectedEndpoint("/cluster/status", "Sys.Audit", "/"));
+        calls.add(new ProtectedEndpoint(local + "/status", "Sys.Audit", local));
+        for (Guest guest : files.guests().orElse(List.of())) {
+            calls.add(new ProtectedEndpoint(
+                    "%s/%s/%d/firewall/aliases".formatted(local, guest.type(), guest.id()),
+                    "VM.Audit",
+                    "/vms/" + guest.id()));
+        }
+        files.config().pools().keySet().stream()
+                .filter(pool -> !pool.contains("/"))
+                .forEach(pool -> calls.add(new ProtectedEndpoint("/pools/" + pool, "Pool.Audit", "/pool/" + pool)));
+        for (String storage : files.storages().orElse(new TreeSet<>())) {
+            for (String privilege : List.of("Datastore.Audit", "Datastore.AllocateSpace")) {
+                calls.add(new ProtectedEndpoint(local + "/storage/" + storage, privilege, "/storage/" + storage));
+            }
+        }
+        Permissions permissions = new Permissions(files.config());
+        return calls.stream()
+                .filter(call -> PATH.matcher(call.path() + "//").matches()
+                        && permissions.at(token, call.at()).has(call.privilege()))
+                .findFirst()
+                .map(call -> new ApiCall(
+                        call.path() + "//", "%s (needs %s on %s)".formatted(call.path(), call.privilege(), call.at())));
+    }
+
+    /** Whether a logged method and path are those of {@link #granted}. {@code log.pl} has the same pattern. */
+    static boolean isGrantedTest(String request) {
+        return request.matches("GET \\S*/(status|firewall/aliases|(pools|storage)/[^/ ]+)//");
     }
 
     /** Whether the text can be a token secret, which is a UUID. Nothing else may be put in a header. */

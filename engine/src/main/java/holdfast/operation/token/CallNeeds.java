@@ -37,10 +37,15 @@ public record CallNeeds(
     /**
      * Privileges to keep on and below a path.
      *
-     * @param anyOf alternatives, of which the first that the token has is kept; empty for all audit privileges
+     * @param anyOf alternatives, of which the first that the token has is kept; empty for all audit privileges. One
+     *     entry such as {@code VM.*} keeps all privileges of that kind
      */
     public record Limited(String path, List<String> anyOf) {
         Stream<String> among(Set<String> held) {
+            if (anyOf.size() == 1 && anyOf.getFirst().endsWith(".*")) {
+                return held.stream()
+                        .filter(one -> one.startsWith(anyOf.getFirst().replace("*", "")));
+            }
             return anyOf.isEmpty()
                     ? held.stream().filter(CallNeeds::isAudit)
                     : anyOf.stream().filter(held::contains).limit(1);
@@ -54,6 +59,13 @@ public record CallNeeds(
 
     /** Handlers check the storages, bridges and device mappings that a request body names. */
     private static final List<String> BODY_OBJECTS = List.of("/storage", "/sdn", "/mapping");
+
+    /** The calls that create, clone or configure a guest. Their handlers check only {@link #GUEST_PRIVILEGES}. */
+    private static final Pattern GUEST_SETUP =
+            Pattern.compile("(POST|PUT) /nodes/[^/]+/(qemu|lxc)(/[0-9]+/(clone|config))?/?");
+
+    private static final List<String> GUEST_PRIVILEGES =
+            List.of("VM.*", "Datastore.*", "SDN.*", "Pool.*", "Mapping.*", "Sys.*");
 
     /** Evaluates a line of {@code schema.pl}. */
     static CallNeeds of(JsonNode handler) {
@@ -108,6 +120,12 @@ public record CallNeeds(
                     .forEach(privilege -> needs.limit(
                             new Limited("/vms", List.of(privilege)),
                             "access to a volume depends on the privileges on its guest"));
+        }
+        if (GUEST_SETUP.matcher(needs.call).matches()) {
+            for (String path : needs.kept) {
+                GUEST_PRIVILEGES.forEach(kind -> needs.limited.add(new Limited(path, List.of(kind))));
+            }
+            needs.kept.clear();
         }
         HandlerChecks.of(needs.call).forEach(more -> needs.limit(more, "the handler checks more"));
         return needs;

@@ -27,10 +27,15 @@ public final class CallsMade implements Consumer<Activity> {
     public void accept(Activity call) {
         if (REJECTED.contains(call.status())) {
             rejected++;
-        } else if (!isTruncated()) {
+        } else if (!isTruncated() && !isOwnTest(call)) {
             counts.merge(call.what().replaceAll("/UPID:[^/]*", "/UPID"), 1L, Long::sum);
             days.add(LocalDate.ofInstant(call.at(), ZoneOffset.UTC));
         }
+    }
+
+    /** An activity has only one of the two slashes that end the test's path. */
+    private static boolean isOwnTest(Activity call) {
+        return Rotation.isNodeAddress(call.address(), Set.of()) && ApiCall.isGrantedTest(call.what() + "/");
     }
 
     /** How often each call passed the permission check. */

@@ -153,6 +153,15 @@ public final class Narrowing {
         return some.stream().filter(grant -> !others.contains(grant)).toList();
     }
 
+    /** The privileges on {@code /} with which the token would still be an administrator. */
+    public List<String> administrative() {
+        return new Permissions(after())
+                .at(subject, "/").privileges().entrySet().stream()
+                        .filter(held -> Privileges.areAdministrativeOnRoot(Set.of(held.getKey()), held.getValue()))
+                        .map(Map.Entry::getKey)
+                        .toList();
+    }
+
     /** The configuration with the proposal applied. */
     UserConfig after() {
         ConfigEdit edit = new ConfigEdit(before).token(subject, true, token.expires());

@@ -218,7 +218,7 @@ public final class Rotation {
     /** Whether this may be holdfast's own verification request. Its denied requests are not counted anyway. */
     public static boolean isVerification(TokenCalls.RequestSeries kind, Set<String> nodeAddresses) {
         return isNodeAddress(kind.address(), nodeAddresses)
-                && kind.request().endsWith("/json" + ApiCall.VERSION.path());
+                && (kind.request().endsWith("/json" + ApiCall.VERSION.path()) || ApiCall.isGrantedTest(kind.request()));
     }
 
     /** Whether the address belongs to a node. holdfast's own requests come from such addresses. */

@@ -17,6 +17,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.UndoScript;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,10 +42,12 @@ public final class TokenCreator {
      *
      * @param secret its secret, for the sink
      * @param verified one line for each verification
+     * @param warnings the failed tests that do not remove the token
      */
-    public record CreatedToken(Principal token, Secret secret, List<String> verified) {
+    public record CreatedToken(Principal token, Secret secret, List<String> verified, List<String> warnings) {
         public CreatedToken {
             verified = List.copyOf(verified);
+            warnings = List.copyOf(warnings);
         }
     }
 
@@ -138,10 +141,10 @@ public final class TokenCreator {
                 withdrawals.add(0, Pveum.withdraw(grant.path(), own, grant.role()));
                 runToEnd(state.executor(), grants.get(i));
             }
-            List<String> verified = verify(state, token, secret, request, port);
+            CreatedToken created = verify(state, token, secret, request, port);
             sink.deliver(token, secret);
             operator.finished(Entry.State.APPLIED, "created " + token.id());
-            return new CreatedToken(token, secret, verified);
+            return created;
         } catch (TokenException | NodeException e) {
             String why = e instanceof TokenException known ? known.why() : ((NodeException) e).why();
             throw rollBack(state.executor(), own, withdrawals, started, secret != null, why);
@@ -263,8 +266,8 @@ public final class TokenCreator {
         throw new TokenException(true, "pveum did not return the secret of %s".formatted(token.id()));
     }
 
-    /** Makes one request that must succeed and one that must be denied, on every reachable member. */
-    private List<String> verify(Writer state, Principal token, Secret secret, TokenRequest request, int port)
+    /** Makes one request that must succeed and one that must be denied, on every reachable member. Then tests a privilege. */
+    private CreatedToken verify(Writer state, Principal token, Secret secret, TokenRequest request, int port)
             throws TokenException, NodeException, InterruptedException {
         Member executor = state.executor();
         Source source = executor.session().read(AccessFiles.PROBE.commands().toList());
@@ -298,7 +301,26 @@ public final class TokenCreator {
             expect(executor, own, wrong, ApiCall.VERSION, port, 401);
             verified.add("status 401 with a wrong secret (the token is unrestricted, so a 403 could not be tested)");
         }
-        return verified;
+        List<String> warnings = new ArrayList<>();
+        ApiCall.granted(files, token, state.nodeName())
+                .ifPresent(call -> failure(executor, call.script(own, secret, port))
+                        .ifPresentOrElse(
+                                why -> warnings.add("the request for %s failed: %s; test the token with its client"
+                                        .formatted(call.description(), why)),
+                                () -> verified.add("status 200 for " + call.description())));
+        return new CreatedToken(token, secret, verified, warnings);
+    }
+
+    private static Optional<String> failure(Member member, String request) {
+        try {
+            Optional<ApiCall.Status> status = ApiCall.status(
+                    member.session().run(request, Duration.ofSeconds(20), 4096).output());
+            return status.isEmpty()
+                    ? Optional.of("no response")
+                    : status.filter(one -> one.code() != 200).map(one -> "status " + one);
+        } catch (NodeException e) {
+            return Optional.of(e.why());
+        }
     }
 
     /**

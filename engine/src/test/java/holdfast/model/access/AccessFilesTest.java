@@ -234,7 +234,7 @@ final class AccessFilesTest {
         assertThat(files.config().nativeNames()).containsExactly(java.util.Map.entry("\u00e5se@", "\u00c3\u00a5se@"));
         assertThat(files.factors()
                         .then(factors ->
-                                Reading.known(factors.of("j\u00e6rn@pve").active())))
+                                Reading.known(factors.of("j\u00e6rn@pve").active(true))))
                 .isEqualTo(Reading.known(true));
         assertThat(files.passwords()).isEqualTo(Reading.known(new java.util.TreeSet<>(List.of("j\u00e6rn@pve"))));
         assertThat(files.withoutLinuxAccount()).isEqualTo(Reading.known(new java.util.TreeSet<>(List.of("lee@pam"))));
@@ -615,6 +615,7 @@ final class AccessFilesTest {
                 LOG,
                 line("127.0.0.1", "a@pve!tested", "08:00:00", version)
                         + line("127.0.0.1", "a@pve!tested", "08:00:01", status).replace(" 200 ", " 403 ")
+                        + line("127.0.0.1", "a@pve!tested", "08:00:01", status + "//")
                         + line("127.0.0.1", "a@pve!local", "08:00:02", status)
                         + line("192.0.2.7", "a@pve!remote", "08:00:03", version));
         AccessLog log = known(AccessLog.parse(count("")));

@@ -37,6 +37,9 @@ class NodeFunctionsTest {
         program("systemctl", "case \" $* \" in *' %s '*) ;; *) exit 3 ;; esac".formatted(activeUnit));
         String script = ScriptFile.beside(NodeShell.class, "maintain.sh")
                 .replace("/etc/corosync", root.toString())
+                .replace("/etc/pve", root + "/pve")
+                .replace("/run/watchdog", root + "/watchdog")
+                .replace("/var/lib/", root + "/")
                 .replace("/sys/class/net", root.toString());
         Process shell = new ProcessBuilder("/bin/sh", "-c", "%s\nPATH=%s:$PATH\n%s".formatted(script, root, function))
                 .redirectErrorStream(true)
@@ -90,5 +93,52 @@ class NodeFunctionsTest {
 
         assertThat(call("backup_server_tasks", "proxmox-backup-proxy")).contains("failed: connection refused");
         assertThat(call("backup_server_tasks", "none")).isEqualTo("[]\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            100 MB        | 1.5 GB of additional disk space will be used | 1800
+            5000 kB/90 MB | 900 MB disk space will be freed              | 205
+            0 B/90 MB     | 0 B of additional disk space will be used    | 200
+            """)
+    void upgradeNeedsSpace(String download, String growth, int needed) throws IOException {
+        program(
+                "apt-get",
+                "echo 'Need to get %s of archives.'; echo 'After this operation, %s.'".formatted(download, growth));
+        program("df", "echo Filesystem x; for i in 1 2 3; do echo disk 1 1 $FREE 1 /; done");
+
+        assertThat(call("export FREE=%d; require_space".formatted(needed), "none"))
+                .isEmpty();
+        assertThat(call("export FREE=%d; require_space".formatted(needed - 1), "none"))
+                .contains("needs %d MB on /,".formatted(needed));
+    }
+
+    @Test
+    void restartIsAdvisedOnlyWithQuorumAndWithoutHa() throws IOException {
+        program("sleep", "true");
+        program("df", "echo; echo disk 1 1 500 1 /");
+        program("touch", "echo touch: Input/output error; exit 1");
+        Path members = Files.createDirectory(root.resolve("pve")).resolve(".members");
+        Files.writeString(members, "\"quorate\": 0");
+        assertThat(call("stop_if_unwritable", "none")).isEmpty();
+        Files.writeString(members, "\"quorate\": 1");
+        assertThat(call("stop_if_unwritable", "none"))
+                .containsSubsequence("free space", "systemctl restart pve-cluster");
+        Files.createDirectory(root.resolve("watchdog-mux.active"));
+        assertThat(call("stop_if_unwritable", "none"))
+                .contains("watchdog can reset")
+                .doesNotContain("systemctl");
+    }
+
+    @Test
+    void failedUpgradeShowsItsLastAttemptAndTheRepair() throws IOException {
+        program("systemd-run", "for last; do :; done; sh $last");
+        Files.createFile(Files.createDirectories(root.resolve("dpkg/updates")).resolve("0001"));
+
+        assertThat(call(
+                        "start upgrade 'echo first'; start upgrade 'echo second; echo \"(Reading database\"'; result upgrade",
+                        "list-units"))
+                .contains("second", "run on the node: dpkg --configure -a")
+                .doesNotContain("first", "Reading");
     }
 }

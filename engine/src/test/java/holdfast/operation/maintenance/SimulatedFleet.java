@@ -161,6 +161,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     boolean inPlace;
     boolean balancesLoad;
     boolean cephIsInactive;
+    boolean isDiskFull;
     boolean cephHasQuorum = true;
     boolean jobsHang;
     boolean prefersLastPeer;
@@ -381,6 +382,9 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
 
     /** Changes of the cluster's files need a member with quorum. */
     private void requireQuorum(MaintainedNode node) throws NodeException {
+        if (isDiskFull) {
+            throw new NodeException(new UnwritableException(), Phase.PROBE, "the disk is full");
+        }
         if (node.members().stream()
                 .map(nodes::get)
                 .noneMatch(member -> member.hasQuorum && !member.system.equals("off"))) {

@@ -79,4 +79,21 @@ class UpgraderTest extends SimulatedRuns {
         assertThat(statuses(resume(with(plain(), Checkpoint.Key.ALLOWED_REMOVALS, "chrony"), false)))
                 .containsOnly("DONE");
     }
+
+    @Test
+    void unwritableClusterFileSystemStopsAtOnceAndItsLockIsRemembered() throws InterruptedException {
+        fleet.nodes.get("a1").afterUpgrade = () -> fleet.isDiskFull = true;
+        NodeOutcome stopped = start(plain()).getFirst();
+        assertThat(stopped.reasons()).containsExactly("the disk is full");
+        assertThat(stopped.stillSet()).contains("the maintenance lock");
+
+        fleet.isDiskFull = false;
+        resume(plain(), true);
+        fleet.isDiskFull = true;
+        resume(plain(), true);
+        assertThat(MaintenanceState.replay(fleet.journal).locksLeft()).hasSize(1);
+        fleet.isDiskFull = false;
+        resume(plain(), true);
+        assertThat(MaintenanceState.replay(fleet.journal).locksLeft()).isEmpty();
+    }
 }

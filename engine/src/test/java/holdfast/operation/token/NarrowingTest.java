@@ -84,11 +84,11 @@ final class NarrowingTest {
                         "GET /nodes/pve1/tasks/UPID/status {} [] /nodes/pve1",
                         "GET /pools/web {/pool/web=[Pool.Audit]} []",
                         "GET /version {} []",
-                        "POST /nodes/pve1/qemu {} [/]",
-                        "POST /nodes/pve1/qemu/100/clone {} [/]",
+                        "POST /nodes/pve1/qemu {} [] /",
+                        "POST /nodes/pve1/qemu/100/clone {} [] /",
                         "POST /nodes/pve1/qemu/101/status/start {/vms/101=[VM.PowerMgmt]} []",
                         "PUT /access/acl {} [/]",
-                        "PUT /nodes/pve1/qemu/100/config {} [/mapping, /sdn, /storage, /vms/100] /vms");
+                        "PUT /nodes/pve1/qemu/100/config {} [] /vms /mapping /sdn /storage /vms/100");
     }
 
     @Test
@@ -216,5 +216,27 @@ final class NarrowingTest {
         assertThat(ApiSchema.parse("{\"call\":\"GET /a\"}\n", List.of("GET /a", "GET /b")))
                 .isInstanceOf(Reading.Unknown.class);
         assertThat(ApiSchema.parse("{\"call\":", List.of("GET /a"))).isInstanceOf(Reading.Unknown.class);
+    }
+
+    @Test
+    void creatingAGuestKeepsNoUserManagement() throws IOException {
+        Narrowing narrowing = narrow(ADMINISTRATOR, false, "POST /nodes/pve1/qemu", "POST /nodes/pve1/qemu/100/clone");
+        assertThat(new Permissions(narrowing.after())
+                        .at(TOKEN, "/vms/999")
+                        .privileges()
+                        .keySet())
+                .contains("VM.Allocate", "Datastore.AllocateSpace", "SDN.Use", "Pool.Allocate", "Mapping.Use")
+                .doesNotContain("Permissions.Modify", "User.Modify", "Realm.Allocate", "Group.Allocate");
+        assertThat(narrowing.administrative()).containsExactly("Sys.Modify");
+    }
+
+    @Test
+    void ownTestOfAPrivilegeIsNotCounted() {
+        CallsMade calls = new CallsMade();
+        for (String address : List.of("127.0.0.1", "192.0.2.1")) {
+            calls.accept(new Activity(
+                    Instant.EPOCH, "pve1", Activity.Kind.API, TOKEN.id(), address, "GET /cluster/status/", "200"));
+        }
+        assertThat(calls.counts().values()).containsExactly(1L);
     }
 }

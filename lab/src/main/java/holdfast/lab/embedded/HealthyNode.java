@@ -166,6 +166,7 @@ final class HealthyNode {
         node.file(
                 "/etc/pve/notifications.cfg",
                 "smtp: operators\n\tmailto ops@example.com\n\tserver mail.example.com\n\nmatcher: default-matcher\n\ttarget operators\n");
+        node.file("/etc/pve/priv/notifications.cfg", "smtp: operators\n");
         node.file("/run/pve-cluster.pid", "900\n").openFile(900, 5, "config.db-wal");
         if (size == 1) {
             node.file("/etc/pve/.members", "{\n\"nodename\": \"" + name + "\",\n\"version\": 0\n}\n");

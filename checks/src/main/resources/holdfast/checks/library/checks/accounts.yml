@@ -27,10 +27,11 @@
   problem: Users are warned less than a week before their password expires
   severity: low
   tags: [accounts]
-  why: A warning gives users time to choose a good password.
+  why: A warning gives users time to choose a good password. An account that logs in only with a key also stops working when its locked password expires, so it is reported 30 days before.
   require:
     - {setting: PASS_WARN_AGE, in: login.defs, at_least: 7}
     - {accounts: users, where: {password: set}, password_warn_days: {at_least: 7}, if_missing: pass}
+    - {accounts: users, where: {password: locked, login_shell: true, expired: false}, password_days_left: {at_least: 30}, if_missing: pass}
   warning: *conffiles
   fix: auto
 

@@ -87,6 +87,7 @@ public final class AccountTables {
                 case "password_changed_in_future" -> changed > today;
                 case "password_min_days" -> Math.max(0, min);
                 case "password_max_days" -> max < 0 ? ValueType.UNLIMITED : max;
+                case "password_days_left" -> max < 0 ? ValueType.UNLIMITED : Math.max(0, changed + max - today);
                 case "password_warn_days" -> Math.max(0, warn);
                 case "password_inactive_days" -> inactive < 0 ? ValueType.UNLIMITED : inactive;
                 case "expired" -> expires >= 0 && expires <= today;

@@ -64,6 +64,7 @@ public final class AccountsFact implements Fact<Reading<AccountTables>> {
             new Attribute("home_mode", MODE, "The mode of the home directory"),
             new Attribute("password_min_days", NUMBER, "The days between password changes"),
             new Attribute("password_max_days", NUMBER, "The days until the password expires"),
+            new Attribute("password_days_left", NUMBER, "The days from today until the password expires"),
             new Attribute("password_warn_days", NUMBER, "The days of warnings before the password expires"),
             new Attribute("password_inactive_days", NUMBER, "The days until an expired password locks the account"),
             new Attribute("password_age", DURATION, "The time since the last password change"),
@@ -162,6 +163,10 @@ public final class AccountsFact implements Fact<Reading<AccountTables>> {
 
     @Override
     public List<String> advice(Query query, List<Deviation> deviations) {
+        if (query.attributes().contains("password_days_left")) {
+            return List.of(
+                    "an expired password also blocks key logins; for an account that uses only keys, run: chage -M -1 USER");
+        }
         return List.of(
                 query.subject().equals(USERS)
                         ? "correct the user with usermod, passwd or chage; an expired password also blocks key logins"

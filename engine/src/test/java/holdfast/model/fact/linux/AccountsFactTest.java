@@ -95,4 +95,11 @@ final class AccountsFactTest {
         assertThat(FACT.problem(Query.of("root", "shell"))).isPresent();
         assertThat(FACT.problem(Query.of("users", "shell"))).isEmpty();
     }
+
+    @Test
+    void lockedPasswordExpiresToo() {
+        node.with("/etc/shadow", "root:!:1:0:365:7:::\n");
+        assertThat(observed("users", "password_days_left"))
+                .startsWith("user root = 0 (/etc/passwd:1)", "user toor = unlimited (/etc/passwd:2)");
+    }
 }
