@@ -68,6 +68,16 @@ final class HealthCheckTest extends OwnState {
     }
 
     @Test
+    void outdatedCertificateIsNamedAsTheCause() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            cluster.node(1).file("/state/proxy.errors", "Connecting to 192.0.2.12\nverify error:num=20\n");
+            assertThat(fix(cluster, "--checks", "sshd.password-authentication", "-l", "pve1")
+                            .err())
+                    .contains("/pve-ssl.pem");
+        }
+    }
+
+    @Test
     void certificateNotYetLoadedByOtherMembersIsNotRolledBack() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             String expiring = cluster.certificate("pve1", Duration.ofDays(2));

@@ -75,7 +75,8 @@ test_proxy() { # NAME ADDRESS:PORT NAME-BEHIND-IT
             -no_check_time -verify_return_error >"$pinned.response" 2>"$pinned.errors"
     [ $? != 124 ] || return 124
     if head -n 1 "$pinned.response" | grep -q '^HTTP/1.1 200'; then return 0; fi
-    cat "$pinned.response" "$pinned.errors" | grep -v '^depth=\|^verify return\|^Can.t use SSL' | head -n 1
+    if grep -q '^verify error' "$pinned.errors"; then echo "$1 does not serve the certificate in $certificate"; return 1; fi
+    cat "$pinned.response" "$pinned.errors" | grep -v '^depth=\|^verify return\|^Can.t use SSL\|^Connecting to ' | head -n 1
     return 1
 }
 
