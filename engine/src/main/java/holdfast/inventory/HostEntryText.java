@@ -24,6 +24,7 @@ public final class HostEntryText {
     }
 
     private static final String WORD = "([\\w-]+|'[\\w-]+'|\"[\\w-]+\")";
+    private static final String ADDRESS = WORD.replace("\\w", "\\w.:");
     private static final String END = "((?:\\s+#.*)?\\s*)";
     private static final Pattern FLOW = Pattern.compile("([^{]*\\{.*?)(\\s*}" + END + ")");
     private static final Pattern INI = Pattern.compile("(.*?)" + END);
@@ -154,11 +155,12 @@ public final class HostEntryText {
 
     /** Matches the name with its separators, then the value. */
     private Pattern assignment(String name) {
+        String value = name.matches("ansible_host|ring\\d_addr") ? ADDRESS : WORD;
         return Pattern.compile(
                 switch (layout) {
-                    case BLOCK -> "^( +" + name + ": +)" + WORD + "(?=" + END + "$)";
-                    case FLOW -> "((?:,|(?<=\\{))\\s*" + name + ": +)" + WORD + "(?=\\s*[,}])";
-                    case INI -> "(\\s" + name + "=)" + WORD + "(?=\\s|$)";
+                    case BLOCK -> "^( +" + name + ": +)" + value + "(?=" + END + "$)";
+                    case FLOW -> "((?:,|(?<=\\{))\\s*" + name + ": +)" + value + "(?=\\s*[,}])";
+                    case INI -> "(\\s" + name + "=)" + value + "(?=\\s|$)";
                 });
     }
 

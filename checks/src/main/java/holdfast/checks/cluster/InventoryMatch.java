@@ -55,7 +55,7 @@ public final class InventoryMatch implements Check.OfInventory<Membership> {
         }
         if (!gap.unreachable().isEmpty()) {
             return unknown(
-                    "no member has the name of %s, which did not respond; if it has left the cluster, remove it from the inventory",
+                    "no member has both the name and the address of %s, which did not respond; if it has moved or left, run: holdfast inventory sync",
                     Plural.list(gap.unreachable(), NAMES));
         }
         return missing.isEmpty()

@@ -250,7 +250,7 @@ final class ChangedHostKeys {
                 || (host.ringAddresses().isEmpty() && hasName(host, entry.name()));
     }
 
-    private static boolean hasName(Host host, String name) {
+    static boolean hasName(Host host, String name) {
         return host.name().replaceFirst("\\..*", "").equalsIgnoreCase(name);
     }
 }

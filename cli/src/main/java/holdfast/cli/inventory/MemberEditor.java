@@ -46,6 +46,20 @@ record MemberEditor(Supplier<Inventory> reload) {
         write(own, before, host.name(), Optional::isEmpty);
     }
 
+    void move(Host host, String address, Map<String, String> variables) throws EditException {
+        Inventory before = reload.get();
+        HostEntryFile own = HostEntryFile.of(current(before, host));
+        if (variables.keySet().stream().anyMatch(name -> own.entry().get(name).isEmpty())) {
+            throw HostEntryFile.unsupported(own.file(), host.name());
+        }
+        variables.forEach(own.entry()::set);
+        write(
+                own,
+                before,
+                host.name(),
+                edited -> edited.map(one -> one.target(Login.NONE).host()).equals(Optional.of(address)));
+    }
+
     /** A reinstalled node has neither the administrator accounts nor sudo until its first fix. */
     void logInAsRoot(Host host) throws EditException {
         Inventory before = reload.get();

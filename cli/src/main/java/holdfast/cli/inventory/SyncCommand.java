@@ -23,17 +23,22 @@ import holdfast.inventory.Inventory;
 import holdfast.inventory.discovery.Discovered;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Target;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.session.Sessions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -54,6 +59,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "It changes nothing on the nodes, and does not log in to a new member. A member is added only if its host key matches the cluster's record.",
+            "A member is followed to a new address if it presents its known host key there.",
             "The changed host key of a reinstalled node is replaced only after a prompt, even with --yes.",
             "",
             "Examples:",
@@ -223,6 +229,24 @@ final class SyncCommand implements Callable<Integer> {
         }
     }
 
+    private boolean move(MovedMembers.Move move, HostKeyFile keys, SyncView view) {
+        Discovered.Member member = move.member();
+        view.keys(member, keys.add(member.keyLines()), keys.output().file());
+        try {
+            new MemberEditor(inventory::load).move(move.host(), member.host(), move.variables());
+            view.line("the inventory now has %s at %s".formatted(move.host().name(), member.host()));
+            return true;
+        } catch (EditException e) {
+            view.line("%s was not changed: %s. Set ansible_host: %s and its ring addresses at %s"
+                    .formatted(
+                            move.host().name(),
+                            e.why(),
+                            member.host(),
+                            move.host().where()));
+            return false;
+        }
+    }
+
     private boolean remove(Host host, SyncView view) {
         try {
             new MemberEditor(inventory::load).remove(host);
@@ -252,22 +276,46 @@ final class SyncCommand implements Callable<Integer> {
             List<Scan.Seen> members = gap.hosts().stream()
                     .map(host -> Objects.requireNonNull(seen.get(host)))
                     .toList();
-            Optional<String> objection = SyncPlan.objection(
-                    gap,
-                    members.stream()
-                            .flatMap(member -> member.membership().stream())
-                            .toList(),
-                    gaps.unasked(cluster));
-            changed.compare(cluster, members, gap.missing(), objection, discovery(sessions));
-            if (gap.differs() && objection.isPresent()) {
-                plans.add(SyncPlan.refused(cluster.name(), "nothing is changed: " + objection.get()));
-                continue;
-            }
+            List<Membership> views = members.stream()
+                    .flatMap(member -> member.membership().stream())
+                    .toList();
+            Optional<String> unreliable = SyncPlan.objection(views, gaps.unasked(cluster));
+            Map<Scan.Seen, String> unread = unreadMembers(scan, loaded, views, name -> gaps.isInGroupOf(cluster, name));
+            MovedMembers moved = new MovedMembers(
+                    sessions.connector().scanner().orElseThrow(),
+                    keys,
+                    addresses.byNode().keySet());
             try {
                 List<Discovered.Member> found =
-                        gap.missing().isEmpty() ? List.of() : discover(sessions, members.getLast(), notices);
-                plans.add(SyncPlan.of(cluster.name(), gap, loaded, found, keys));
+                        unreliable.isPresent() || (gap.missing().isEmpty() && unread.isEmpty())
+                                ? List.of()
+                                : discover(sessions, members.getLast(), notices);
+                for (Map.Entry<Scan.Seen, String> node : unread.entrySet()) {
+                    Target old = node.getKey().assignment().target();
+                    for (Discovered.Member member : found) {
+                        if (member.name().equals(node.getValue())) {
+                            moved.compare(
+                                    loaded.host(old.name()).orElseThrow(),
+                                    old,
+                                    member,
+                                    discovery(sessions)
+                                            .target(member.entry(), old)
+                                            .orElse(old),
+                                    gap.unreachable().contains(old.name()));
+                        }
+                    }
+                }
+                InventoryGap rest = moved.rest(gap);
+                Optional<String> objection = unreliable.or(() -> SyncPlan.ambiguity(rest));
+                changed.compare(cluster, members, gap.missing(), objection, discovery(sessions));
+                plans.add(
+                        objection.isPresent()
+                                        && (rest.differs()
+                                                || !rest.unreachable().isEmpty())
+                                ? SyncPlan.refused(cluster.name(), "nothing is changed: " + objection.get())
+                                : SyncPlan.of(cluster.name(), rest, loaded, found, moved, keys));
             } catch (NodeException e) {
+                changed.compare(cluster, members, gap.missing(), Optional.of(e.why()), discovery(sessions));
                 isIncomplete = true;
                 plans.add(SyncPlan.refused(cluster.name(), "its host keys could not be read: " + e.why()));
             }
@@ -275,6 +323,24 @@ final class SyncCommand implements Callable<Integer> {
         changed.compareStandalone();
         reportUnread(scan, gaps, changed, withoutAccount, notices);
         return plans;
+    }
+
+    /** Returns the unread hosts that are named after a member that no other host stands for, with that member's name. */
+    private static Map<Scan.Seen, String> unreadMembers(
+            Scan.Result scan, Inventory loaded, List<Membership> views, Predicate<String> isInGroup) {
+        Set<String> names = new HashSet<>();
+        views.forEach(view -> names.addAll(view.memberNames()));
+        views.forEach(view -> names.remove(view.nodeName()));
+        Map<Scan.Seen, String> unread = new LinkedHashMap<>();
+        for (Scan.Seen node : scan.seen()) {
+            Host host = loaded.host(node.assignment().target().name()).orElseThrow();
+            if (!node.membership().isKnown() && !ChangedHostKeys.refusesLogin(node) && isInGroup.test(host.name())) {
+                names.stream()
+                        .filter(name -> ChangedHostKeys.hasName(host, name))
+                        .forEach(name -> unread.put(node, name));
+            }
+        }
+        return unread;
     }
 
     /** An unread host leaves the result open only if it may belong to a cluster that was not read at all. */
@@ -332,6 +398,9 @@ final class SyncCommand implements Callable<Integer> {
                     isComplete = false;
                     view.toAdd(member, variables, plan.siblings().getLast(), e.why());
                 }
+            }
+            for (MovedMembers.Move move : plan.moved()) {
+                isComplete &= move(move, keys, view);
             }
             for (InventoryGap.Former former : plan.removed()) {
                 isComplete &= remove(loaded.host(former.host()).orElseThrow(), view);

@@ -29,10 +29,11 @@ record SyncPlan(
         List<Host> siblings,
         List<Discovered.Member> added,
         List<InventoryGap.Former> removed,
+        List<MovedMembers.Move> moved,
         List<String> left) {
 
     /** Returns why the member list cannot be relied on, given the views of the members that were read. */
-    static Optional<String> objection(InventoryGap gap, List<Membership> views, List<String> unasked) {
+    static Optional<String> objection(List<Membership> views, List<String> unasked) {
         if (!unasked.isEmpty()) {
             return Optional.of(
                     "the member list of %s was not read; select all hosts of the cluster, and resolve the errors above"
@@ -49,6 +50,10 @@ record SyncPlan(
             return Optional.of(
                     "the members disagree about the member list; wait until the change is complete, then try again");
         }
+        return Optional.empty();
+    }
+
+    static Optional<String> ambiguity(InventoryGap gap) {
         return gap.isAmbiguous()
                 ? Optional.of(
                         "%s could be a member under another name, but was not read; include it or make it reachable, then try again"
@@ -60,7 +65,7 @@ record SyncPlan(
     }
 
     static SyncPlan refused(String cluster, String why) {
-        return new SyncPlan(cluster, List.of(), List.of(), List.of(), List.of(why));
+        return new SyncPlan(cluster, List.of(), List.of(), List.of(), List.of(), List.of(why));
     }
 
     /**
@@ -69,9 +74,14 @@ record SyncPlan(
      * @param members the members after their host keys were compared; needed only if some are missing
      */
     static SyncPlan of(
-            String cluster, InventoryGap gap, Inventory inventory, List<Discovered.Member> members, HostKeyFile keys) {
+            String cluster,
+            InventoryGap gap,
+            Inventory inventory,
+            List<Discovered.Member> members,
+            MovedMembers moved,
+            HostKeyFile keys) {
         List<Discovered.Member> added = new ArrayList<>();
-        List<String> left = new ArrayList<>();
+        List<String> left = new ArrayList<>(moved.left().values());
         for (String missing : gap.missing()) {
             Optional<Discovered.Member> found = members.stream()
                     .filter(member -> member.name().equals(missing))
@@ -87,8 +97,10 @@ record SyncPlan(
         gap.former().stream()
                 .filter(former -> !former.wasMember())
                 .forEach(former -> left.add(kept(inventory, former.host(), former.why())));
-        gap.unreachable()
-                .forEach(host -> left.add(kept(inventory, host, "it is unreachable, and no member has its name")));
+        gap.unreachable().stream()
+                .filter(host -> !moved.left().containsKey(host))
+                .forEach(host -> left.add(
+                        kept(inventory, host, "it is unreachable, and no member has both its name and its address")));
         return new SyncPlan(
                 cluster,
                 gap.hosts().stream()
@@ -96,6 +108,7 @@ record SyncPlan(
                         .toList(),
                 added,
                 gap.former().stream().filter(InventoryGap.Former::wasMember).toList(),
+                moved.moves(),
                 left);
     }
 
@@ -104,7 +117,7 @@ record SyncPlan(
                 .formatted(host, why, inventory.host(host).orElseThrow().where());
     }
 
-    private static List<String> problems(Discovered.Member member, HostKeyFile keys) {
+    static List<String> problems(Discovered.Member member, HostKeyFile keys) {
         String remarks = String.join("; ", member.check().remarks());
         return switch (member.check().state()) {
             case VERIFIED -> keys.conflicts(member.keyLines());
@@ -142,6 +155,6 @@ record SyncPlan(
     }
 
     boolean hasChanges() {
-        return !added.isEmpty() || !removed.isEmpty();
+        return !added.isEmpty() || !removed.isEmpty() || !moved.isEmpty();
     }
 }

@@ -35,6 +35,11 @@ record SyncView(Terminal terminal) {
                                                         .map(HostKey::toString)
                                                         .toList(),
                                                 3))));
+        plan.moved()
+                .forEach(move -> print(
+                        "  ~ ",
+                        "%s is now at %s; its host key matches the cluster's record"
+                                .formatted(move.host().name(), move.member().host())));
         plan.removed().forEach(former -> print("  - ", former.host() + ": " + former.why()));
         plan.left().forEach(why -> print("  ! ", why));
     }

@@ -262,6 +262,51 @@ final class SyncTest extends OwnState {
         }
     }
 
+    /** Gives pve3's entry an address at which it does not respond, and the known key of node {@code keyOf}. */
+    private String moved(SimulatedCluster cluster, String address, String ring, int keyOf) throws IOException {
+        Files.writeString(
+                cluster.sshConfig(),
+                "Host %s\n  HostName 127.0.0.1\n  Port 1\n  HostKeyAlias old\n".formatted(address)
+                        + Files.readString(cluster.sshConfig()));
+        Files.writeString(directory.resolve("keys"), "old ssh-ed25519 %s\n".formatted(key(cluster, keyOf)));
+        return Files.readString(Files.writeString(
+                inventory(),
+                hosts(", ring0_addr: 192.0.2.1N", 1, 2)
+                        + "    pve3: { ansible_host: %s, ring0_addr: %s }\n".formatted(address, ring)));
+    }
+
+    @Test
+    void movedMemberIsFollowedOnlyWithItsKnownKeyAndQuorum() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            String before = moved(cluster, "127.0.0.9", "127.0.0.9", 1);
+            run(cluster, 1, "inventory sync --yes");
+            assertThat(inventory()).hasContent(before);
+            moved(cluster, "127.0.0.9", "127.0.0.9", 3);
+            run(cluster, 1, "inventory sync", "no");
+            cluster.partition(cluster.node(1));
+            run(cluster, 1, "inventory sync --yes");
+            assertThat(inventory()).hasContent(before);
+            cluster.heal();
+
+            run(cluster, 0, "inventory sync", "yes");
+
+            assertThat(inventory()).hasContent(before.replace("127.0.0.9", "192.0.2.13"));
+        }
+    }
+
+    @Test
+    void movedMemberKeepsANameOrAChosenAddress() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            for (String address : List.of("pve3.example", "127.0.0.8")) {
+                String before = moved(cluster, address, "127.0.0.9", 3);
+                run(cluster, 1, "inventory sync --yes");
+                assertThat(inventory()).hasContent(before);
+            }
+            run(cluster, 0, "inventory sync --yes --address pve3=192.0.2.13");
+            assertThat(inventory()).content().doesNotContain("127.0.0.");
+        }
+    }
+
     @Test
     void oneSelectedMemberCannotChangeTheInventory() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {

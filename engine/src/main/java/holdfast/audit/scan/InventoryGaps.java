@@ -77,9 +77,11 @@ public final class InventoryGaps {
 
     /** Whether a host's most specific group has a member of a cluster that was read. */
     public boolean isInGroupOfCluster(String name) {
-        return clusters.stream()
-                .anyMatch(
-                        cluster -> groups(cluster).contains(host(name).groups().getLast()));
+        return clusters.stream().anyMatch(cluster -> isInGroupOf(cluster, name));
+    }
+
+    public boolean isInGroupOf(ClusterResult cluster, String name) {
+        return groups(cluster).contains(host(name).groups().getLast());
     }
 
     private Host host(String name) {
