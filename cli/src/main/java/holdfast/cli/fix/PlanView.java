@@ -323,7 +323,14 @@ public final class PlanView {
         endsOfChecks(targets, members);
         remains(targets).forEach(text -> line("remains", text));
         advice.forEach(one -> line(one.label(), one.text()));
-        names("skipped", refusals.stream().map(Refusal::check).distinct().toList());
+        names(
+                "skipped",
+                refusals.stream()
+                        .flatMap(refusal -> refusal.check().isEmpty()
+                                ? Stream.of(refusal.target())
+                                : Stream.of(refusal.check().split(",")))
+                        .distinct()
+                        .toList());
         names("not read", unreachable);
         if (!unknown.isEmpty()) {
             line("unknown", String.join("; ", unknown) + "; there may be further failures");

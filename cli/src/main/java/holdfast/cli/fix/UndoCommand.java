@@ -187,6 +187,7 @@ public final class UndoCommand implements Callable<Integer> {
         Set<String> selected = new LinkedHashSet<>(fleet.hostNames());
         InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load, ssh.personalUser());
         List<String> unread = new ArrayList<>();
+        Set<String> omitted = new LinkedHashSet<>();
         KeyRemovals removals = new KeyRemovals(
                 fleet.sessions(),
                 options.forks.changes(),
@@ -197,8 +198,8 @@ public final class UndoCommand implements Callable<Integer> {
                 selected.size(),
                 () -> removals.describe(
                         in.recorded().isEmpty()
-                                ? planFromNodes(fleet, in.nodes(), unread)
-                                : new Undoer(fleet.sessions(), editor)
+                                ? planFromNodes(fleet, in.nodes(), unread, omitted::add)
+                                : new Undoer(fleet.sessions(), editor, this::journals, omitted::add)
                                         .plan(
                                                 in.recorded().get(),
                                                 in.superseded(),
@@ -207,6 +208,7 @@ public final class UndoCommand implements Callable<Integer> {
                         in.nodes(),
                         // A node of the run that cannot be reached has its own refusal.
                         member -> true));
+        omitted.forEach(fleet.notices());
         // The journal has everything that an undo needs, so no check file is read.
         CheckRegistry registry = environment.builtInChecks().get();
         ChangeReport report = new ChangeReport(run, options, fixing, registry);
@@ -237,7 +239,7 @@ public final class UndoCommand implements Callable<Integer> {
     }
 
     /** Adds the nodes whose records could not be read to {@code unread}. */
-    private Plan planFromNodes(FleetContext fleet, List<Assignment> all, List<String> unread)
+    private Plan planFromNodes(FleetContext fleet, List<Assignment> all, List<String> unread, Consumer<String> omitted)
             throws InterruptedException {
         Set<String> selected = Set.copyOf(fleet.hosts().stream()
                 .filter(host -> !host.access().foreign())
@@ -256,7 +258,7 @@ public final class UndoCommand implements Callable<Integer> {
                     .formatted(wanted));
         }
         unread.addAll(found.unread().keySet());
-        return UndoFromNodes.plan(fleet.sessions(), wanted, nodes, found);
+        return UndoFromNodes.plan(fleet.sessions(), wanted, nodes, found, omitted);
     }
 
     /** Says which run is undone, and returns the targets that are left out. */
@@ -283,6 +285,20 @@ public final class UndoCommand implements Callable<Integer> {
                                 .map("; the current state comes from run %s, so undo that run instead"::formatted)
                                 .orElse(" by run " + how.undo()))));
         return undone.keySet();
+    }
+
+    private List<RecordedRun> journals() {
+        try {
+            List<RecordedRun> runs = new ArrayList<>();
+            for (RecordedRun.Summary run : environment.runs().all(damaged -> {})) {
+                if (!run.started().check()) {
+                    runs.add(environment.runs().read(run.id()));
+                }
+            }
+            return runs;
+        } catch (JournalException e) {
+            throw new UsageError(e.why());
+        }
     }
 
     private RecordedRun recorded() {

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -123,9 +124,9 @@ public record AccessHistory(List<Run> runs) {
                 .filter(run -> run.record().undoes().isEmpty() && undoOf(run).isEmpty());
     }
 
-    /** Returns the latest other run that changed a subject after this one. */
-    public Optional<Run> later(Run run, String subject) {
-        return inEffect(access -> access.subjects().contains(subject))
+    /** Returns the latest other run that changed a subject after this one, other than in the ignored keys. */
+    public Optional<Run> later(Run run, String subject, Set<String> ignoredKeys) {
+        return inEffect(access -> access.withoutKeys(ignoredKeys).subjects().contains(subject))
                 .filter(other -> runs.indexOf(other) < runs.indexOf(run)
                         && !other.record().run().equals(run.record().run()))
                 .findFirst();

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -166,6 +167,16 @@ public record AccessRecord(AccessState before, AccessState after, boolean isMeas
                 }
             });
         }
+    }
+
+    /** Returns the record as if these keys had never been authorized. */
+    public AccessRecord withoutKeys(Set<String> fingerprints) {
+        if (fingerprints.isEmpty()) {
+            return this;
+        }
+        AccessState from = before.withoutKeys(fingerprints);
+        AccessState to = after.withoutKeys(fingerprints);
+        return isMeasured ? between(from, to) : new AccessRecord(from, to, false);
     }
 
     public AccessRecord reversed() {

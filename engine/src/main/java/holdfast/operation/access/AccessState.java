@@ -115,6 +115,13 @@ public final class AccessState {
         return Clean.line(text.replace('\t', ' '), 2000).strip();
     }
 
+    AccessState withoutKeys(Set<String> fingerprints) {
+        AccessState rest = new AccessState();
+        subjects.forEach((subject, attributes) -> rest.subjects.put(subject, new TreeMap<>(attributes)));
+        rest.subjects.values().forEach(attributes -> fingerprints.forEach(key -> attributes.remove(KEY + key)));
+        return rest;
+    }
+
     Set<String> subjects() {
         return subjects.keySet();
     }

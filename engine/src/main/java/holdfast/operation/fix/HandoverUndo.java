@@ -32,6 +32,36 @@ final class HandoverUndo {
         }
     }
 
+    /** Refuses the return to root's login on the nodes where the change that reopens it was refused. */
+    static List<TargetPlan> withOpenRoot(
+            List<TargetPlan> targets, List<Entry.Planned> entries, List<Refusal> refusals) {
+        List<String> closed = entries.stream()
+                .filter(entry ->
+                        refusals.stream().anyMatch(refusal -> refusal.target().equals(entry.target())))
+                .filter(entry -> UndoGuard.closesRoot(entry, Entry.FileChange::after))
+                .map(Entry.Planned::node)
+                .toList();
+        List<TargetPlan> result = new ArrayList<>();
+        for (TargetPlan target : targets) {
+            String node = target.executor().target().name();
+            boolean needsRoot = target.stage() == Stage.INVENTORY
+                    ? !LoginSwitch.leavesRoot(target)
+                    : target.account().isPresent()
+                            && target.account()
+                                    .equals(target.executor().target().user());
+            if (needsRoot && closed.contains(node)) {
+                refusals.add(new Refusal(
+                        target.target(),
+                        AdminHandover.CHECK,
+                        "this undo does not reopen root's login, so your account is still needed",
+                        List.of("resolve the node's refusal, or follow the guide 'Remove holdfast'")));
+            } else {
+                result.add(target);
+            }
+        }
+        return result;
+    }
+
     /**
      * Returns the targets with the logins that apply when their turn comes.
      *

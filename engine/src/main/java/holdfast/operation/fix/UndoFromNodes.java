@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,11 +49,12 @@ public final class UndoFromNodes {
     }
 
     /** Returns the plan. Changes nothing. */
-    public static Plan plan(Sessions sessions, String run, List<Assignment> nodes, RecordsPoll found) {
-        return new UndoFromNodes(sessions, run, nodes).plan(found);
+    public static Plan plan(
+            Sessions sessions, String run, List<Assignment> nodes, RecordsPoll found, Consumer<String> omitted) {
+        return new UndoFromNodes(sessions, run, nodes).plan(found, omitted);
     }
 
-    private Plan plan(RecordsPoll found) {
+    private Plan plan(RecordsPoll found, Consumer<String> omitted) {
         found.unread()
                 .forEach((node, why) -> refuse(
                         node,
@@ -97,7 +99,8 @@ public final class UndoFromNodes {
                         .<Entry>flatMap(Collection::stream)
                         .toList(),
                 false);
-        Plan plan = new Undoer(sessions, InventoryLogins.READ_ONLY).plan(recorded, Set.of(), nodes, Optional.empty());
+        Plan plan = new Undoer(sessions, InventoryLogins.READ_ONLY, List::of, omitted)
+                .plan(recorded, Set.of(), nodes, Optional.empty());
         refusals.addAll(plan.refusals());
         return new Plan(
                 plan.targets().stream()

@@ -16,6 +16,7 @@ import holdfast.remote.session.RootSession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -59,20 +60,21 @@ final class UndoGuard {
         }
     }
 
-    /** Returns how the undo changes access, or refuses it. */
-    AccessSummary access() throws PlanException {
+    /** Returns how the undo changes access, or refuses it. The {@code withheld} keys are not restored, and do not count. */
+    AccessSummary access(Set<String> withheld) throws PlanException {
         AccessRecord change = own.flatMap(AccessHistory.Run::access)
                 .filter(AccessRecord::isMeasured)
-                .orElseGet(() -> PlannedAccess.of(entry));
-        boolean wasClosed = closesRoot(Entry.FileChange::before);
-        boolean isClosed = closesRoot(Entry.FileChange::after);
+                .orElseGet(() -> PlannedAccess.of(entry))
+                .withoutKeys(withheld);
+        boolean wasClosed = closesRoot(entry, Entry.FileChange::before);
+        boolean isClosed = closesRoot(entry, Entry.FileChange::after);
         if (change.subjects().isEmpty() && wasClosed == isClosed) {
             return AccessSummary.NONE;
         }
         Reading<AccessState> now =
                 AccessState.read(session, node.policy(), AccessRecord.changesUsers(entry.commands()));
         for (String subject : change.subjects()) {
-            requireUnchanged(subject, change, now);
+            requireUnchanged(subject, change, now, withheld);
         }
         requireLogin(change);
         now.ifKnown(change::complete);
@@ -95,18 +97,26 @@ final class UndoGuard {
                         .map(state -> new Reversal(change, state)));
     }
 
-    private boolean closesRoot(Function<Entry.FileChange, Optional<String>> version) {
+    static boolean closesRoot(String text) {
+        return NO_ROOT_LOGIN.matcher(text).find();
+    }
+
+    static boolean closesRoot(Entry.Planned entry, Function<Entry.FileChange, Optional<String>> version) {
         return entry.files().stream()
                 .flatMap(file -> version.apply(file).stream())
                 .map(Undoer::text)
-                .anyMatch(NO_ROOT_LOGIN.asPredicate());
+                .anyMatch(UndoGuard::closesRoot);
     }
 
-    private void requireUnchanged(String subject, AccessRecord change, Reading<AccessState> now) throws PlanException {
-        Optional<AccessHistory.Run> later = own.flatMap(one -> history.later(one, subject));
+    private void requireUnchanged(String subject, AccessRecord change, Reading<AccessState> now, Set<String> withheld)
+            throws PlanException {
+        Optional<AccessHistory.Run> later = own.flatMap(one -> history.later(one, subject, withheld));
         List<String> differences = !change.isMeasured()
                 ? List.of()
-                : history.left(run, subject).orElse(change).differences(subject, change, known(now, "the " + subject));
+                : history.left(run, subject)
+                        .orElse(change)
+                        .withoutKeys(withheld)
+                        .differences(subject, change, known(now, "the " + subject));
         if (later.isPresent() || !differences.isEmpty()) {
             throw new PlanException(
                     "the %s has changed since run %s, %s"

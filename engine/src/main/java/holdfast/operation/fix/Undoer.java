@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.Membership;
@@ -22,11 +23,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,7 +49,22 @@ public final class Undoer {
 
     private final InventoryLogins inventory;
 
-    public Undoer(Sessions sessions, InventoryLogins inventory) {
+    private final Supplier<List<RecordedRun>> journals;
+    private final Consumer<String> omitted;
+
+    /**
+     * Creates a planner.
+     *
+     * @param journals all recorded runs, which show who was a member; read only if needed
+     * @param omitted receives what the undo leaves as it is because a member has left
+     */
+    public Undoer(
+            Sessions sessions,
+            InventoryLogins inventory,
+            Supplier<List<RecordedRun>> journals,
+            Consumer<String> omitted) {
+        this.journals = journals;
+        this.omitted = omitted;
         this.inventory = inventory;
         this.sessions = sessions;
     }
@@ -63,6 +82,7 @@ public final class Undoer {
         List<TargetPlan> targets = new ArrayList<>();
         List<Refusal> refusals = new ArrayList<>();
         List<Entry.Planned> planned = new ArrayList<>(run.planned().values());
+        UndoMembers members = new UndoMembers(sessions, run, nodes, journals);
         // Undo in reverse order: a cluster's change before those of its nodes.
         for (Entry.Planned entry : planned.reversed()) {
             if (superseded.contains(entry.target())) {
@@ -73,17 +93,26 @@ public final class Undoer {
                 if (concerned.stream().noneMatch(selected.get()::contains)) {
                     continue;
                 }
-                if (!selected.get().containsAll(concerned)) {
+                List<String> present = members.concerned(entry);
+                if (!selected.get().containsAll(present)) {
                     refusals.add(refused(
                             entry,
                             "the change is cluster-wide, but not all members are selected",
-                            "omit --limit, or select %s".formatted(String.join(",", entry.members()))));
+                            "omit --limit, or select %s".formatted(String.join(",", present))));
                     continue;
                 }
             }
             Optional<Entry.State> state = run.stateOf(entry.target());
             boolean incomplete = state.isEmpty() || state.get() == Entry.State.UNCONFIRMED;
             if (!incomplete && state.get() != Entry.State.APPLIED) {
+                continue;
+            }
+            Stream.concat(Stream.of(entry.node()), entry.members().stream())
+                    .filter(members::hasLeft)
+                    .forEach(host -> omitted.accept(
+                            "%s has left its cluster and the inventory, so it is skipped and stays hardened"
+                                    .formatted(host)));
+            if (members.concerned(entry).isEmpty()) {
                 continue;
             }
             // The rollback of an interrupted reload can still be completed.
@@ -102,7 +131,8 @@ public final class Undoer {
             // Runs that create or revoke tokens leave no state on the node.
             incomplete &= !run.started().command().startsWith("token ");
             try {
-                target(run, entry, nodes, incomplete).ifPresent(targets::add);
+                target(run, onPresentMembers(run, entry, members, incomplete), nodes, members, incomplete)
+                        .ifPresent(targets::add);
             } catch (NodeException e) {
                 refusals.add(refused(
                         entry,
@@ -115,7 +145,41 @@ public final class Undoer {
                 refusals.add(refused(entry, "internal error in holdfast: " + e, "please report this bug"));
             }
         }
-        return new Plan(HandoverUndo.withLogins(targets, refusals), refusals, List.of());
+        return new Plan(
+                HandoverUndo.withLogins(HandoverUndo.withOpenRoot(targets, planned, refusals), refusals),
+                refusals,
+                List.of());
+    }
+
+    /** Any member can undo a confirmed cluster-wide fix whose journal has everything. */
+    private static Entry.Planned onPresentMembers(
+            RecordedRun run, Entry.Planned entry, UndoMembers members, boolean incomplete) throws PlanException {
+        if (entry.members().isEmpty()) {
+            return entry;
+        }
+        List<String> present = members.concerned(entry);
+        boolean isOrphaned = members.hasLeft(entry.node());
+        if (isOrphaned
+                && (incomplete
+                        || !run.started().command().equals("fix")
+                        || entry.files().stream().anyMatch(Entry.FileChange::keptOnNode))) {
+            throw new PlanException(
+                    "the undo needs the records on %s, which has left the cluster".formatted(entry.node()),
+                    "if necessary, revert it manually; to see what was done: holdfast history " + run.id());
+        }
+        return new Entry.Planned(
+                entry.at(),
+                entry.target(),
+                isOrphaned ? present.getFirst() : entry.node(),
+                present,
+                entry.checks(),
+                entry.guarded(),
+                entry.files(),
+                members.commands(entry),
+                entry.validations(),
+                entry.reloads(),
+                entry.stage(),
+                entry.account());
     }
 
     /** Whether the change consists only of reloads, and of commands that cannot be undone. */
@@ -130,7 +194,11 @@ public final class Undoer {
     }
 
     private Optional<TargetPlan> target(
-            RecordedRun run, Entry.Planned entry, Map<String, Assignment> nodes, boolean incomplete)
+            RecordedRun run,
+            Entry.Planned entry,
+            Map<String, Assignment> nodes,
+            UndoMembers members,
+            boolean incomplete)
             throws NodeException, PlanException {
         Assignment executor = named(nodes, entry.node());
         if (Stage.of(entry) == Stage.INVENTORY) {
@@ -165,23 +233,29 @@ public final class Undoer {
             if (guard.isPresent()) {
                 guard.get().requireInEffect();
             }
-            List<PlannedFile> files = left ? List.of() : files(run, entry, session);
+            Set<String> withheld = new HashSet<>();
+            List<PlannedFile> files = left ? List.of() : files(run, entry, session, members, withheld);
             List<String> notes = entry.files().stream()
                     .flatMap(file -> withdrawn(file.before()).map(old -> notRestored(file, old)).stream())
                     .toList();
             if (!left && !notes.isEmpty() && notes.size() == entry.files().size()) {
                 throw new PlanException(notes.getFirst(), "to undo an earlier run, specify its ID: holdfast undo RUN");
             }
-            if (!left && isRestored(entry, files)) {
+            if (!left
+                    && isRestored(entry, files)
+                    && (withheld.isEmpty() || entry.commands().isEmpty())) {
                 return Optional.empty();
             }
-            AccessSummary access = guard.isPresent() ? guard.get().access() : AccessSummary.NONE;
+            AccessSummary access = guard.isPresent() ? guard.get().access(withheld) : AccessSummary.NONE;
             List<PlannedCommand> commands = new ArrayList<>();
             if (!left) {
                 commands.addAll(commands(run, entry));
                 commands.addAll(LegacyFail2ban.commands(entry, kept, session));
             }
             Reading<Membership> membership = membership(session);
+            if (membership instanceof Reading.Known<Membership>(var present)) {
+                UndoMembers.requireRootLogins(present, files);
+            }
             Optional<String> cluster = membership instanceof Reading.Known<Membership>(var known) && known.clustered()
                     ? Optional.of(known.clusterName().orElse("without a name"))
                     : Optional.empty();
@@ -294,7 +368,7 @@ public final class Undoer {
                 && files.stream().noneMatch(PlannedFile::changes);
     }
 
-    private static Reading<Membership> membership(RootSession session) throws NodeException {
+    static Reading<Membership> membership(RootSession session) throws NodeException {
         Source source = session.read(Membership.PROBE.commands().distinct().toList());
         return Membership.PROBE.read(source);
     }
@@ -303,13 +377,17 @@ public final class Undoer {
         Assignment found = nodes.get(name);
         if (found == null) {
             throw new PlanException(
-                    "%s is no longer in the inventory".formatted(name),
-                    "specify the inventory that the run used: -i FILE");
+                    "%s is no longer in the inventory, and no cluster with quorum shows that it has left"
+                            .formatted(name),
+                    "if it has left, restore quorum, or select the other hosts with --limit",
+                    "otherwise specify the inventory that the run used: -i FILE");
         }
         return found;
     }
 
-    private static List<PlannedFile> files(RecordedRun run, Entry.Planned entry, RootSession session)
+    /** Adds the fingerprints of the keys that are not restored to {@code withheld}. */
+    private List<PlannedFile> files(
+            RecordedRun run, Entry.Planned entry, RootSession session, UndoMembers members, Set<String> withheld)
             throws NodeException, PlanException {
         Set<String> shown = new LinkedHashSet<>();
         Set<String> kept = new LinkedHashSet<>();
@@ -361,12 +439,31 @@ public final class Undoer {
                 // The replacement of withdrawn content is an expected change.
                 expected = look.digest();
             }
+            List<String> keys = new ArrayList<>();
+            for (PublicKeyLine key :
+                    members.formerKeys(entry.node(), look.text().orElse(""), before.orElse(""))) {
+                keys.add(key.fingerprint());
+                omitted.accept(
+                        "the key %s is not restored, because its node has left the cluster".formatted(key.describe()));
+            }
+            if (!keys.isEmpty()) {
+                withheld.addAll(keys);
+                before = before.map(text -> PublicKeyLine.without(text, keys));
+                Optional<String> written = file.after().map(after -> PublicKeyLine.without(text(after), keys));
+                if (look.text().equals(before) || look.text().equals(written)) {
+                    expected = look.digest();
+                }
+            }
             String former = file.beforeDigest().orElse(PlannedFile.ABSENT);
             if (!look.digest().equals(expected) && !look.digest().equals(former)) {
                 List<String> steps = new ArrayList<>(
                         PlannedFile.diff(file.path(), file.after().map(Undoer::text), look.text()));
-                steps.add("resolve the conflict manually, or restore the file to the content that run %s wrote"
-                        .formatted(run.id()));
+                // An older list of root's sources may omit a present member.
+                steps.add(
+                        look.text().filter(UndoGuard::closesRoot).isPresent()
+                                ? "undo the later change first, or, " + UndoMembers.LEAVE
+                                : "resolve the conflict manually, or restore the file to the content that run %s wrote"
+                                        .formatted(run.id()));
                 throw new PlanException(
                         "%s has been modified since run %s and will not be overwritten"
                                 .formatted(file.path(), run.id()),
