@@ -30,7 +30,7 @@
     <diffutils.version>4.18</diffutils.version>
     <errorprone.version>2.50.0</errorprone.version>
     <freemarker.version>2.3.35</freemarker.version>
-    <jackson.version>3.0.3</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <json-schema-validator.version>3.0.0</json-schema-validator.version>
     <kubernetes.version>24.0.0</kubernetes.version>
     <liboscal.version>3.0.3</liboscal.version>
@@ -41,7 +41,7 @@
     <java-sarif.version>2.0</java-sarif.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <sqlite.version>3.53.4.0</sqlite.version>
@@ -107,9 +107,11 @@
         <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
-        <groupId>tools.jackson.core</groupId>
-        <artifactId>jackson-databind</artifactId>
+        <groupId>tools.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
