@@ -1,5 +1,10 @@
 package holdfast.cli.history;
 
+import java.util.Collections;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.regex.MatchResult;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,77 +25,51 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Every version must read what the first release stored for a three-node cluster: a history with an approved run, and
- * the journals of a fix, its undo and two token changes.
- */
+/** Every version must read the history and the journals that each release stored for a three-node cluster. */
 final class StoredRunsTest {
-
-    private static final String FIX = "20261217T201109Z-cb97b9";
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
     private Path directory;
 
-    @BeforeEach
-    void unpack() throws IOException {
-        StoredState.unpack("first-format.zip", directory);
-    }
-
     private String out(String... words) {
         Invocation run = Program.in(directory).run(words);
-        assertThat(run.code()).as("%s: %s", List.of(words), run.err()).isZero();
+        assertThat(run.code()).as("%s:%n%s", List.of(words), run.out() + run.err()).isZero();
         return run.out();
     }
 
-    @Test
-    void historyIsIntactAndListsEveryRun() {
+    @ParameterizedTest
+    @CsvSource({"0.1.309, 4", "0.1.636, 4", "0.1.1058, 5", "0.1.1218, 5", "0.1.1449, 4"})
+    void everyRunIsIntactAndCanBeShown(String release, int journals) throws IOException {
+        StoredState.unpack(release + ".zip", directory);
         assertThat(out("history", "verify")).contains("intact");
-        assertThat(out("history"))
-                .contains(
-                        "20261217T201058Z-1612aa",
-                        FIX,
-                        "20261217T201215Z-c03572",
-                        "20261217T201233Z-51cfe8",
-                        "20261217T201256Z-962b5b",
-                        "20261217T201326Z-0ce1d5",
-                        "20261217T201432Z-119948");
+        List<String> runs = Pattern.compile("\\d{8}T\\d{6}Z-\\w{6}").matcher(out("history")).results().map(MatchResult::group).distinct().toList();
+        String[] changes = Objects.requireNonNull(directory.resolve("runs").toFile().list());
+        assertThat(changes).hasSize(journals);
+        assertThat(runs).contains(changes).hasSizeGreaterThan(journals);
+        for (String run : runs) {
+            assertThat(out("history", run)).contains(run);
+            assertThat(List.of(changes).contains(run) ? out("history", run) : out("report", "show", run, "--format", "json")).containsPattern("[a-z]+[123]\\b");
+        }
+        assertThat(out("report", "show", Collections.min(runs), "--since", "approved")).contains("approved");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIX, "20261217T201233Z-51cfe8", "20261217T201256Z-962b5b", "20261217T201326Z-0ce1d5"})
-    void changesOfRunAreShown(String id) {
-        assertThat(out("history", id)).contains(id, "cnode1");
-    }
-
-    @Test
-    void runIsComparedWithApprovedRun() {
-        Invocation shown = Program.in(directory).run("report", "show", "last", "--since", "approved");
-        assertThat(shown.code()).as(shown.err()).isZero();
-        assertThat(shown.out()).contains("cnode1", "cnode3");
-    }
-
-    @Test
-    void undoOfFixCanBePlanned() throws IOException, JournalException {
+    @CsvSource({"0.1.309, 20261217T201109Z-cb97b9", "0.1.636, 20261225T232201Z-e3de79", "0.1.1058, 20261229T053157Z-ac58a1", "0.1.1218, 20261230T124332Z-ed2cc3", "0.1.1449, 20270101T000741Z-8911c1"})
+    void undoOrRedoCanBePlanned(String release, String fix) throws IOException, JournalException {
+        StoredState.unpack(release + ".zip", directory);
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
-            Path inventory = Files.writeString(
-                    directory.resolve("fleet"),
-                    "cnode1 ansible_host=pve1\ncnode2 ansible_host=pve2\ncnode3 ansible_host=pve3\n");
-            RecordedRun run = Program.in(directory).runs().read(FIX);
+            RecordedRun run = Program.in(directory).runs().read(fix);
+            List<String> nodes = run.planned().values().stream().map(Entry.Planned::node).distinct().sorted().toList();
+            Path inventory = Files.write(directory.resolve("fleet"), nodes.stream().map(node -> "%s ansible_host=pve%d".formatted(node, nodes.indexOf(node) + 1)).toList());
             for (Entry.Planned planned : run.planned().values()) {
                 for (Entry.FileChange file : planned.files()) {
-                    cluster.node(Integer.parseInt(planned.node().substring("cnode".length())))
-                            .file(
-                                    file.path(),
-                                    new String(
-                                            Base64.getDecoder()
-                                                    .decode(file.after().orElseThrow()),
-                                            UTF_8));
+                    file.after().ifPresent(content -> cluster.node(nodes.indexOf(planned.node()) + 1).file(file.path(), new String(Base64.getDecoder().decode(content), UTF_8)));
                 }
             }
             assertThat(out(
                             "undo",
-                            FIX,
+                            fix,
                             "--check",
                             "--diff",
                             "-i",
@@ -103,11 +82,7 @@ final class StoredRunsTest {
                             "--policy",
                             Files.writeString(directory.resolve("policy.yml"), "profile: enhanced\n")
                                     .toString()))
-                    .contains(
-                            "cnode1",
-                            "cnode2",
-                            "cnode3",
-                            "remove   /etc/ssh/sshd_config.d/00-holdfast-root-login.conf");
+                    .contains(run.planned().values().stream().flatMap(planned -> planned.files().stream()).map(file -> file.path()).toList());
         }
     }
 }

@@ -54,7 +54,9 @@ final class MutationTest {
     /** The declarations describe genuine output, so a recording of the lab's stand-ins skips the test. */
     private static Recording genuine(String name) {
         Recording recording = Recording.named(name);
-        assumeFalse(recording.origin().startsWith("container lab"), "needs a recording of Proxmox VE");
+        boolean isStandIn = recording.origin().startsWith("container lab");
+        assumeFalse(isStandIn && !"true".equals(System.getenv("CI")), "needs a recording of Proxmox VE");
+        assertThat(isStandIn).as("with CI=true, %s must be a recording of Proxmox VE", name).isFalse();
         return recording;
     }
 
