@@ -56,6 +56,7 @@ nav:
       - reference/check-files.md
       - reference/facts.md
       - reference/tested.md
+      - reference/changes.md
   - Internals:
       - internals/architecture.md
       - internals/fixes.md
