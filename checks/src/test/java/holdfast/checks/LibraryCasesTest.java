@@ -62,6 +62,15 @@ final class LibraryCasesTest {
         return text.toString();
     }
 
+    /** A cluster of two nodes refuses a step without it, and a user cannot add it to a built-in check. */
+    @Test
+    void everyCommandStepDeclaresThatItKeepsTheVote() throws IOException {
+        assertThat(text(CHECKS).split("\n *- ", -1))
+                .filteredOn(Pattern.compile("(?m)(^ *|\\{)(run|reload): ").asPredicate())
+                .isNotEmpty()
+                .allMatch(step -> step.contains("keeps_vote: true"));
+    }
+
     @Test
     void everyCaseHasItsExpectedResult() {
         List<String> wrong = new ArrayList<>();

@@ -26,13 +26,13 @@ record AdvisedRemedy(Remedy remedy, List<String> commands) {
     }
 
     /** Adds sentences that name who loses which access, for the plan and its summary. */
-    AdvisedRemedy ending(List<String> losses) {
+    AdvisedRemedy ending(List<Change.Precondition> losses) {
         if (!(remedy instanceof Remedy.Steps steps)) {
             return this;
         }
         Remedy.Steps named = steps;
-        for (String loss : losses) {
-            named = named.given(Change.Precondition.ends(loss, /* listUsers= */ ""));
+        for (Change.Precondition loss : losses) {
+            named = named.given(loss);
         }
         return new AdvisedRemedy(named, commands);
     }

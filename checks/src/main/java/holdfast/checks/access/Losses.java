@@ -3,11 +3,13 @@ package holdfast.checks.access;
 import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.names;
 
+import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Grant;
-import java.util.ArrayList;
+import holdfast.remote.remedy.Change.Precondition;
+import holdfast.remote.remedy.Change.Precondition.Identity;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,48 +30,60 @@ final class Losses {
     private Losses() {}
 
     /** Returns one sentence per loss. Accounts that lose the same privileges share a sentence. */
-    static List<String> of(Access before, Access after) {
+    static List<Precondition> of(Access before, Access after) {
         SortedSet<Principal> affected = affected(before, after.config());
         if (before.exceedsLookupLimit(affected.size())) {
-            return List.of("%s may lose permissions: %s"
-                    .formatted(
-                            count(affected.size(), "user or token", "users and tokens"),
-                            names(affected.stream().map(Principal::toString).toList())));
+            List<String> all = affected.stream().map(Principal::toString).toList();
+            String text = "%s may lose permissions: %s"
+                    .formatted(count(all.size(), "user or token", "users and tokens"), names(all));
+            return List.of(Precondition.ends(text, "").identifiedBy(Identity.of("permissions", all)));
         }
-        Map<String, List<String>> byLoss = new LinkedHashMap<>();
+        Map<String, Map<String, String>> byLoss = new LinkedHashMap<>();
         for (Principal subject : affected) {
-            List<String> lost = lost(before, after, subject);
+            Map<String, SortedSet<String>> lost = lost(before, after, subject);
             if (!lost.isEmpty()) {
-                byLoss.computeIfAbsent(summary(lost), summary -> new ArrayList<>())
-                        .add(subject.toString());
+                // For a saved plan, the digest stands for what the summary omits.
+                byLoss.computeIfAbsent(summary(lost), summary -> new LinkedHashMap<>())
+                        .put(
+                                subject.toString(),
+                                "%s loses %s #%.16s"
+                                        .formatted(subject, summary(lost), Digests.sha256(lost.toString())));
             }
         }
         return byLoss.entrySet().stream()
-                .map(entry -> "%s %s %s"
-                        .formatted(
-                                String.join(", ", entry.getValue()),
-                                Plural.of(entry.getValue().size(), "loses", "lose"),
-                                entry.getKey()))
+                .map(entry -> sentence(entry.getKey(), entry.getValue()))
                 .toList();
     }
 
-    private static String summary(List<String> lost) {
-        return lost.stream().limit(MAX_NAMES).collect(Collectors.joining("; "))
+    private static Precondition sentence(String summary, Map<String, String> keyBySubject) {
+        String text = "%s %s %s"
+                .formatted(
+                        String.join(", ", keyBySubject.keySet()),
+                        Plural.of(keyBySubject.size(), "loses", "lose"),
+                        summary);
+        return Precondition.ends(text, "").identifiedBy(Identity.of(List.copyOf(keyBySubject.values())));
+    }
+
+    private static String summary(Map<String, SortedSet<String>> lost) {
+        return lost.entrySet().stream()
+                        .limit(MAX_NAMES)
+                        .map(path -> "%s on %s".formatted(Plural.list(path.getValue(), MAX_NAMES), path.getKey()))
+                        .collect(Collectors.joining("; "))
                 + (lost.size() > MAX_NAMES
                         ? "; and privileges on %s".formatted(Plural.count(lost.size() - MAX_NAMES, "more path"))
                         : "");
     }
 
-    /** The subject's lost privileges, such as {@code VM.Audit, VM.Console and 7 more on /vms/100}. */
-    private static List<String> lost(Access before, Access after, Principal subject) {
-        List<String> lost = new ArrayList<>();
+    /** The subject's lost privileges by path. */
+    private static Map<String, SortedSet<String>> lost(Access before, Access after, Principal subject) {
+        Map<String, SortedSet<String>> lost = new LinkedHashMap<>();
         for (String place : before.paths()) {
             SortedSet<String> privileges = new TreeSet<>(
                     before.permissions().at(subject, place).privileges().keySet());
             privileges.removeAll(
                     after.permissions().at(subject, place).privileges().keySet());
             if (!privileges.isEmpty()) {
-                lost.add("%s on %s".formatted(Plural.list(privileges, MAX_NAMES), place));
+                lost.put(place, privileges);
             }
         }
         return lost;

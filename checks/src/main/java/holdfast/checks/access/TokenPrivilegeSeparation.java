@@ -23,6 +23,7 @@ import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Change;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -117,7 +118,11 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                             () -> notes.add("%s keeps all of its permissions through its own ACL entries"
                                     .formatted(token.id())));
         }
-        return simulation.toRemedy(access, notes).ending(losses);
+        return simulation
+                .toRemedy(access, notes)
+                .ending(losses.stream()
+                        .map(loss -> Change.Precondition.ends(loss, ""))
+                        .toList());
     }
 
     /**

@@ -4,6 +4,7 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Loss;
+import holdfast.remote.remedy.Change.Precondition.Identity;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,7 +24,11 @@ final class LossText {
      *
      * @param where the node's addresses, if the result differs between them
      */
-    private record Line(String where, String who) {}
+    private record Line(String where, String who) {
+        String about(Set<String> names, String place) {
+            return "%s%s%s: %s".formatted(Plural.list(names, 100), place, where, who);
+        }
+    }
 
     private final Map<Line, Set<String>> services = new LinkedHashMap<>();
 
@@ -132,23 +137,31 @@ final class LossText {
                         hasAll && AddressSet.of(network).minus(cluster).isEmpty() ? "the members" : network.shortest());
     }
 
-    List<String> lines(String node) {
-        return clauses(" on " + node);
-    }
+    /** A line of the plan. A saved plan compares each of its services, even those that the text omits. */
+    record Sentence(String text, Identity identity) {}
 
-    String inOneLine(String node) {
-        return "standard services on %s: %s"
-                .formatted(node, services.isEmpty() ? "unchanged" : String.join("; ", clauses("")));
-    }
-
-    private List<String> clauses(String place) {
+    List<Sentence> lines(String node) {
         return services.entrySet().stream()
-                .map(entry -> "%s%s%s: %s"
-                        .formatted(
-                                Plural.list(entry.getValue(), 100),
-                                place,
-                                entry.getKey().where(),
-                                entry.getKey().who()))
+                .map(entry -> new Sentence(
+                        entry.getKey().about(entry.getValue(), " on " + node),
+                        Identity.of(keys(entry, node).toList())))
                 .toList();
+    }
+
+    Sentence inOneLine(String node, String ending) {
+        String start = "standard services on " + node;
+        String clauses = services.entrySet().stream()
+                .map(entry -> entry.getKey().about(entry.getValue(), ""))
+                .collect(Collectors.joining("; "));
+        return new Sentence(
+                start + ": " + (services.isEmpty() ? "unchanged" : clauses) + ending,
+                Identity.of(Stream.concat(
+                                Stream.of(start + ending),
+                                services.entrySet().stream().flatMap(entry -> keys(entry, node)))
+                        .toList()));
+    }
+
+    private static Stream<String> keys(Map.Entry<Line, Set<String>> entry, String node) {
+        return entry.getValue().stream().map(service -> entry.getKey().about(Set.of(service), " on " + node));
     }
 }

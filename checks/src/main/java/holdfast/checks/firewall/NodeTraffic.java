@@ -46,7 +46,7 @@ record NodeTraffic(
      *
      * @param sections the output of {@code paths.pl}
      */
-    String compare(Sections sections, Tunnels tunnels) throws Refusal {
+    LossText.Sentence compare(Sections sections, Tunnels tunnels) throws Refusal {
         List<Cidr> members = access.memberList();
         LossText text = new LossText(members);
         LossText standard = new LossText(members);
@@ -89,7 +89,7 @@ record NodeTraffic(
                                 new Connection(Cidr.address("ff02::1").orElseThrow(), 0, link),
                                 filter.behind(link, true)))
                         .toList());
-        text.lines(access.node()).forEach(findings::ends);
+        text.lines(access.node()).forEach(line -> findings.ends(line.text(), line.identity()));
         reach.blocking("out")
                 .forEach(rule ->
                         findings.ends("outgoing traffic of %s that %s blocks".formatted(access.node(), rule.where())));
@@ -97,8 +97,9 @@ record NodeTraffic(
                 .forEach(ipv6 -> paths.untrackedReplies(ipv6).keySet().forEach(this::refuseUntracked));
         new WebAccess(access, filter, findings).verify(tcp);
         tunnels.verify(sections, this::sources);
-        return standard.inOneLine(access.node())
-                + (reach.policy() == InputPolicy.ACCEPT ? "" : "; every other port without a rule closes too");
+        return standard.inOneLine(
+                access.node(),
+                reach.policy() == InputPolicy.ACCEPT ? "" : "; every other port without a rule closes too");
     }
 
     private List<Tunnels.Sources> sources(Listener socket) {

@@ -91,7 +91,7 @@ record TrafficComparison(
             }
         }
         NodeTraffic node = new NodeTraffic(access, reach, preview.filter(), paths, findings);
-        String standard = node.compare(
+        LossText.Sentence standard = node.compare(
                 sections, new Tunnels(access, reach, Tunnels.Routes.of(preview.filter()), findings.obstacles()));
         node.otherNetworks(members);
         for (RequiredPath path : RequiredPath.all(preview.filter())) {
@@ -103,7 +103,7 @@ record TrafficComparison(
         }
         // After the test above, because observed traffic must not refuse the fix.
         node.observed(new ObservedTraffic(access, sections, findings));
-        findings.ends(standard);
+        findings.ends(standard.text(), standard.identity());
         return findings.addTo(steps);
     }
 

@@ -100,9 +100,12 @@ public final class Fail2ban {
                     "a fail2ban jail name contains unsupported characters",
                     "use only letters, digits, '.', '_' and '-' in jail names");
         }
+        // The file is the same for every controller in the admin networks.
+        Stream<Cidr> client =
+                state.client().stream().filter(own -> required.stream().noneMatch(network -> network.covers(own)));
         Jail jail = new Jail(
                 apiPort,
-                Stream.of(required.stream(), state.client().stream(), state.outdatedExempt().stream())
+                Stream.of(required.stream(), client, state.outdatedExempt().stream())
                         .flatMap(networks -> networks)
                         .filter(network -> !network.isLoopback())
                         .distinct()

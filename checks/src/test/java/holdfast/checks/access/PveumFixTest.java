@@ -9,6 +9,7 @@ import holdfast.checks.Queries;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.CheckBench;
 import java.io.IOException;
 import java.io.InputStream;
@@ -291,6 +292,28 @@ final class PveumFixTest {
                 { path: /vms, subject: mallory@pve, role: PVEVMAdmin },
                 { path: /pool/prod, subject: 'ci@pve!run', role: PVEVMUser } ] } ] }
             """;
+
+    @Test
+    void savedPlanComparesLossesThatTheSentenceOmits() {
+        Change.Precondition saved = lossWithGuest(901);
+        Change.Precondition later = lossWithGuest(902);
+
+        assertThat(later.why()).isEqualTo(saved.why());
+        assertThat(later.identity())
+                .isNotEqualTo(saved.identity())
+                .isEqualTo(lossWithGuest(902).identity());
+    }
+
+    private static Change.Precondition lossWithGuest(int id) {
+        String entry = "acl:1:/vms/100:ci@pve:PVEAuditor:\nacl:1:/vms/%d:ci@pve:PVEAuditor:\n".formatted(id);
+        return Queries.query(
+                (Remedy.Steps) bench(
+                                new Administrators(),
+                                with(WITH_ADMINISTRATORS + entry).source())
+                        .under(NARROW)
+                        .remedy(),
+                "mallory@pve lose");
+    }
 
     @Test
     void listedGrantsAreAddedBeforeAdministratorRoleIsRemoved() {

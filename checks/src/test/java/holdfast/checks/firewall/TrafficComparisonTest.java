@@ -54,6 +54,17 @@ final class TrafficComparisonTest {
     }
 
     @Test
+    void savedPlanComparesEachServiceOfALine() {
+        node.sockets = listening("tcp", "0.0.0.0:9100", "one")
+                + listening("tcp", "0.0.0.0:9200", "two")
+                + listening("tcp", "0.0.0.0:111", "rpcbind");
+        assertThat(Queries.query(node.steps(), "tcp 9100").identity().keys())
+                .containsExactly("tcp 9100 (one) on pve1: closed", "tcp 9200 (two) on pve1: closed");
+        assertThat(Queries.query(node.steps(), "standard services").identity().keys())
+                .contains("tcp 111 (rpcbind) on pve1: closed");
+    }
+
+    @Test
     void cephIsNamedOnlyForHostsOutsideItsNetwork() {
         node.storage = "10.30.0.0/24";
         node.sockets = listening("tcp", "0.0.0.0:3300", "ceph-mon") + listening("tcp", "0.0.0.0:6801", "ceph-osd");

@@ -111,6 +111,15 @@ final class BruteForceTest {
     }
 
     @Test
+    void jailIsTheSameForEachControllerInTheAdminNetworks() {
+        node(ATTACK, with(STOPPED, Map.of("client", "198.51.100.7")))
+                .fixedBy(steps -> assertThat(steps.written())
+                        .extracting(Change.WriteFile::model)
+                        .contains(new Fail2ban.Jail(
+                                8006, Cidr.parse(ADMINS).stream().toList(), List.of(22, 2222), List.of())));
+    }
+
+    @Test
     void ignoreipInJailConfIsNotOverridden() {
         node(ATTACK, with(STOPPED, Map.of("default-ignoreip", "yes")))
                 .fixedBy(steps -> assertThat(steps.written())

@@ -237,9 +237,11 @@ public final class FixCommand implements Callable<Integer> {
                 options.forks.changes(),
                 Operator.name(),
                 in.quorumOverrides(),
-                // A run has nothing to resume if --limit left out the member that is down.
+                // Nothing can be resumed if --limit left out the member that is down, or if a saved plan lacks it.
                 RunOptions.program()
-                        + (unreachable.isEmpty() ? " fix" : " fix --resume " + (isDryRun ? "RUN" : run.id())));
+                        + (unreachable.isEmpty() || review.involvesFile()
+                                ? " fix"
+                                : " fix --resume " + (isDryRun ? "RUN" : run.id())));
         Plan plan = fleet.withProgress(
                 size,
                 () -> removals.describe(
@@ -253,8 +255,12 @@ public final class FixCommand implements Callable<Integer> {
                         new AnsibleAdvice(plan.changing(), before, shared, ansible).summary().stream())
                 .toList();
         PlanDocument document = PlanDocuments.of(
-                run.id(), plan, before, fixing.timer(fleet.sessions().factor()));
-        boolean differs = review.differs(document, before, report.planView());
+                run.id(),
+                plan,
+                before,
+                in.registry(),
+                fixing.timer(fleet.sessions().factor()));
+        boolean differs = review.differs(document, before, in.registry(), report.planView());
         // Recorded as a dry run, so that --resume cannot apply what was not reviewed.
         Confirmation confirmation = differs ? new Confirmation(true, false) : fixing.confirmation();
         Optional<String> saved = review.save(document);
@@ -364,8 +370,13 @@ public final class FixCommand implements Callable<Integer> {
     }
 
     private static Optional<PlanLine> securityKey(Scan.Result scan) {
-        return scan.seen().stream().filter(seen -> seen.source().matches(source -> source.login().usesSecurityKey())).findAny()
-                .map(seen -> new PlanLine("note", "you log in with a security key: each of the many logins to each node needs a touch, and a missed one rolls that node's change back"));
+        return scan.seen().stream()
+                .filter(seen -> seen.source().matches(source -> source.login().usesSecurityKey()))
+                .findAny()
+                .map(
+                        seen -> new PlanLine(
+                                "note",
+                                "you log in with a security key: each of the many logins to each node needs a touch, and a missed one rolls that node's change back"));
     }
 
     /** Returns the nodes with the logins that the applied changes have given them. */

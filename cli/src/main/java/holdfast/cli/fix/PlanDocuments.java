@@ -1,5 +1,6 @@
 package holdfast.cli.fix;
 
+import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.PlanDocument.Kind;
@@ -41,7 +42,7 @@ final class PlanDocuments {
      *
      * @param timer how long a node waits for confirmation
      */
-    static PlanDocument of(String run, Plan plan, Scan.Result scan, Duration timer) {
+    static PlanDocument of(String run, Plan plan, Scan.Result scan, CheckRegistry registry, Duration timer) {
         Map<String, Scan.Seen> seen = scan.seen().stream()
                 .collect(Collectors.toMap(one -> one.assignment().target().name(), one -> one));
         return new PlanDocument(
@@ -53,14 +54,15 @@ final class PlanDocuments {
                         .map(NodeResult::name)
                         .toList(),
                 plan.changing().stream()
-                        .map(target -> target(target, seen, timer))
+                        .map(target -> target(target, seen, registry, timer))
                         .toList(),
                 PlanView.refusalsOf(plan).stream()
                         .map(one -> new PlanDocument.Refusal(one.target(), one.check(), one.why()))
                         .toList());
     }
 
-    private static PlanDocument.Target target(TargetPlan target, Map<String, Scan.Seen> seen, Duration timer) {
+    private static PlanDocument.Target target(
+            TargetPlan target, Map<String, Scan.Seen> seen, CheckRegistry registry, Duration timer) {
         Map<String, Policy> policies = new TreeMap<>();
         List<Line> lines = new ArrayList<>();
         for (Assignment node : target.cluster().isPresent() ? target.verifiedOn() : List.of(target.executor())) {
@@ -93,7 +95,7 @@ final class PlanDocuments {
                         : target.executor().target().name() + PlanView.part(target),
                 target.stage().label(),
                 List.copyOf(policies.keySet()),
-                Policies.digest(policies),
+                registry.policyDigest(Policies.digest(policies)),
                 PlanSteps.risk(List.of(target), timer),
                 PlanSteps.checks(target),
                 lines);
@@ -132,20 +134,30 @@ final class PlanDocuments {
                 .filter(Change.Lifetime.class::isInstance)
                 .map(Change.Lifetime.class::cast)
                 .toList();
-        target.validations()
-                .forEach(one -> lines.add(step(Kind.RUN, "validate " + one.purpose(), one.command(), one.command())));
-        target.commands()
-                .forEach(one -> lines.add(step(
-                        Kind.RUN,
-                        one.purpose(),
-                        one.command(),
-                        undated(one.command(), lifetimes),
-                        undated(one.undo(), lifetimes),
-                        String.valueOf(one.keepsVote()))));
-        target.reloads()
-                .forEach(one -> lines.add(
-                        step(Kind.RUN, one.purpose(), one.command(), one.command(), String.valueOf(one.keepsVote()))));
+        for (Change.Validate one : target.validations()) {
+            Line line = step(Kind.RUN, "validate " + one.purpose(), one.command(), one.command());
+            lines.add(unquoted(line, one.purpose(), one.command()));
+        }
+        for (PlannedCommand one : target.commands()) {
+            Line line = step(
+                    Kind.RUN,
+                    one.purpose(),
+                    one.command(),
+                    undated(one.command(), lifetimes),
+                    undated(one.undo(), lifetimes),
+                    String.valueOf(one.keepsVote()));
+            lines.add(unquoted(line, one.purpose(), one.command()));
+        }
+        for (Change.Reload one : target.reloads()) {
+            Line line = step(Kind.RUN, one.purpose(), one.command(), one.command(), String.valueOf(one.keepsVote()));
+            lines.add(unquoted(line, one.purpose(), one.manual()));
+        }
         return lines;
+    }
+
+    /** An unnamed step of a check file is described by its command, which has the values of its variables. */
+    private static Line unquoted(Line line, String purpose, String command) {
+        return purpose.equals(Change.brief(command)) ? line.savedAs("a command without a name") : line;
     }
 
     private static String undated(String command, List<Change.Lifetime> lifetimes) {

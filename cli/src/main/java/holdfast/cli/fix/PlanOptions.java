@@ -1,5 +1,6 @@
 package holdfast.cli.fix;
 
+import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
@@ -106,6 +107,10 @@ final class PlanOptions {
         return plan != null;
     }
 
+    boolean involvesFile() {
+        return plan != null || out != null;
+    }
+
     /** Writes the plan, and returns a note on it. */
     Optional<String> save(PlanDocument document) {
         if (out == null) {
@@ -121,14 +126,15 @@ final class PlanOptions {
     }
 
     /** Compares a plan with the saved one, and prints any difference. */
-    boolean differs(PlanDocument now, Scan.Result scan, PlanView view) {
+    boolean differs(PlanDocument now, Scan.Result scan, CheckRegistry registry, PlanView view) {
         Map<String, List<PlanLine>> differences = saved.map(before -> new PlanComparison(
                                 before,
                                 now,
                                 (hosts, check) -> findings(scan, hosts::contains, check)
                                         .map(Finding::status)
                                         .toList(),
-                                target -> hostsOf(target, scan))
+                                target -> hostsOf(target, scan),
+                                check -> !registry.isBuiltIn(check))
                         .differences())
                 .orElse(Map.of());
         if (!differences.isEmpty()) {

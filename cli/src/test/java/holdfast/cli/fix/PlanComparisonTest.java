@@ -1,12 +1,13 @@
 package holdfast.cli.fix;
 
-import holdfast.audit.result.Finding;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.audit.result.Finding;
 import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.PlanDocument.Kind;
 import holdfast.audit.result.PlanDocument.Line;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 final class PlanComparisonTest {
 
@@ -20,22 +21,63 @@ final class PlanComparisonTest {
     }
 
     private static PlanDocument plan(String policy, Line... lines) {
-        return document(List.of(), List.of(new PlanDocument.Target("pve1", "node", List.of("pve1"), policy, "", List.of("a.b"), List.of(lines))), List.of());
+        return document(
+                List.of(),
+                List.of(new PlanDocument.Target(
+                        "pve1", "node", List.of("pve1"), policy, "", List.of("a.b"), List.of(lines))),
+                List.of());
     }
 
-    private static PlanDocument document(List<String> unread, List<PlanDocument.Target> targets, List<PlanDocument.Refusal> refusals) {
+    private static PlanDocument document(
+            List<String> unread, List<PlanDocument.Target> targets, List<PlanDocument.Refusal> refusals) {
         return new PlanDocument("run", "1", List.of("pve1"), unread, targets, refusals);
     }
 
     private static List<String> differences(PlanDocument now, Finding.Status... results) {
-        return new PlanComparison(SAVED, now, (hosts, check) -> List.of(results), List::of).differences().values().stream()
-                .flatMap(List::stream).map(line -> line.label() + " " + line.text()).toList();
+        return new PlanComparison(SAVED, now, (hosts, check) -> List.of(results), List::of, check -> false)
+                .differences().values().stream()
+                        .flatMap(List::stream)
+                        .map(line -> line.label() + " " + line.text())
+                        .toList();
     }
 
     @Test
     void onlyTheAddedUserIsADifference() {
-        assertThat(differences(plan("policy", FIRST, SECOND, line(Kind.ENDS, "anna", "backup")))).containsExactly("new ends backup");
-        assertThat(differences(plan("policy", FIRST, SECOND, new Line(Kind.ENDS, "anna, today", List.of("anna"), false, ""), new Line(Kind.ENDS, "ci", List.of("ci"), true, "")))).isEmpty();
+        assertThat(differences(plan("policy", FIRST, SECOND, line(Kind.ENDS, "anna", "backup"))))
+                .containsExactly("new ends backup");
+        assertThat(differences(plan(
+                        "policy",
+                        FIRST,
+                        SECOND,
+                        new Line(Kind.ENDS, "anna, today", List.of("anna"), false, ""),
+                        new Line(Kind.ENDS, "ci", List.of("ci"), true, ""))))
+                .isEmpty();
+    }
+
+    @Test
+    void clusterHasATargetForEachMemberThatRunsCommands() {
+        PlanDocument both = document(List.of(), List.of(onMember("pve1", FIRST), onMember("pve2", SECOND)), List.of());
+        PlanDocument moved = document(List.of(), List.of(onMember("pve2", FIRST)), List.of());
+
+        assertThat(differing(both, both)).isEmpty();
+        assertThat(differing(both, moved)).containsExactly("cluster lab on pve2");
+    }
+
+    private static PlanDocument.Target onMember(String member, Line line) {
+        return new PlanDocument.Target(
+                "cluster lab on " + member,
+                "cluster",
+                List.of("pve1", "pve2"),
+                "policy",
+                "",
+                List.of("a.b"),
+                List.of(line));
+    }
+
+    private static Iterable<String> differing(PlanDocument saved, PlanDocument now) {
+        return new PlanComparison(saved, now, (hosts, check) -> List.of(Finding.Status.PASS), List::of, check -> false)
+                .differences()
+                .keySet();
     }
 
     @Test
@@ -55,7 +97,11 @@ final class PlanComparisonTest {
         assertThat(differences(empty, Finding.Status.PASS)).isEmpty();
         assertThat(differences(empty, Finding.Status.UNKNOWN)).containsExactly("missing a.b is now unknown");
         assertThat(differences(empty)).containsExactly("missing a.b is now not selected");
-        assertThat(differences(document(List.of("pve1"), List.of(), List.of()))).containsExactly("missing pve1 could not be read");
-        assertThat(differences(document(List.of(), List.of(), List.of(new PlanDocument.Refusal("pve1", "a.b", "in use"))), Finding.Status.FAIL)).containsExactly("missing a.b is now refused: in use");
+        assertThat(differences(document(List.of("pve1"), List.of(), List.of())))
+                .containsExactly("missing pve1 could not be read");
+        assertThat(differences(
+                        document(List.of(), List.of(), List.of(new PlanDocument.Refusal("pve1", "a.b", "in use"))),
+                        Finding.Status.FAIL))
+                .containsExactly("missing a.b is now refused: in use");
     }
 }

@@ -7,6 +7,7 @@ import holdfast.audit.result.PlanDocument;
 import holdfast.cli.Invocation;
 import holdfast.cli.JsonSchemas;
 import holdfast.cli.Program;
+import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.output.report.json.PlanJson;
 import java.io.IOException;
@@ -102,6 +103,72 @@ final class SavedPlanTest {
                     .contains("repeat its command", "--plan " + plan);
             assertThat(fix(program, cluster, check, "--plan", plan, "--yes").code())
                     .isZero();
+        }
+    }
+
+    private static final String CHECK = """
+            id: site.notice
+            title: The notice exists
+            severity: low
+            vars: {password: hunter2}
+            require:
+              - {file: /etc/notice, contains: Authorized}
+            """;
+
+    private static final String VALIDATE = "  - validate: test -n \"${password}\"\n";
+
+    private static final String FIX = "fix:\n  - {line: Authorized, in: /etc/notice}\n" + VALIDATE + """
+              - {run: 'test -n "${password}"', undo: 'true', keeps_vote: false}
+              - {reload: 'test -n "${password}"', keeps_vote: false}
+            """;
+
+    private static Invocation custom(SimulatedCluster cluster, Path directory, String steps, String... more)
+            throws IOException {
+        Path checks = Files.createDirectories(directory.resolve("checks"));
+        Files.writeString(checks.resolve("notice.yml"), CHECK + steps);
+        return fix(
+                Program.in(directory.resolve("state")),
+                cluster,
+                "site.notice",
+                Stream.concat(Stream.of("--checks-dir", checks.toString()), Stream.of(more))
+                        .toArray(String[]::new));
+    }
+
+    @Test
+    void customStepsAreNotQuotedAndCannotBeDropped(@TempDir Path directory) throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            String plan = directory.resolve("plan.json").toString();
+            Invocation saved = custom(cluster, directory, FIX, "--check", "--out", plan);
+            assertThat(saved.code()).as(saved.out() + saved.err()).isEqualTo(6);
+            assertThat(Path.of(plan)).content().doesNotContain("hunter2");
+
+            for (String steps : List.of(FIX.replace(VALIDATE, ""), "")) {
+                Invocation run = custom(cluster, directory, steps, "--plan", plan, "--yes");
+                assertThat(run.code()).as(run.out() + run.err()).isEqualTo(1);
+                assertThat(run.out()).contains("missing", "The plan differs");
+            }
+        }
+    }
+
+    @Test
+    void adviceAfterARefusalAndAPartialRunCanBeFollowed(@TempDir Path directory) throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
+            assertThat(custom(cluster, directory, FIX, "--yes").out())
+                    .containsIgnoringWhitespaces("site.notice: if the", "keeps_vote: true");
+
+            String plan = directory.resolve("plan.json").toString();
+            String declared = FIX.replace("false", "true");
+            cluster.node(2).fault(new Fault.HangUp());
+            custom(cluster, directory, declared, "--check", "--out", plan);
+            Invocation run = custom(cluster, directory, declared, "--plan", plan, "--yes");
+
+            assertThat(run.code()).isEqualTo(3);
+            assertThat(run.err()).as(run.out()).contains("pve1: changed");
+            assertThat(Program.in(directory.resolve("state"))
+                            .run("status", "-i", cluster.inventory().toString())
+                            .out())
+                    .contains("--plan")
+                    .doesNotContain("--resume");
         }
     }
 

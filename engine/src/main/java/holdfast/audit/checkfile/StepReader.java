@@ -121,7 +121,8 @@ final class StepReader {
             }
             case LINE -> line(map, value);
             case VALIDATE ->
-                fields.shell(value, "validate").map(command -> List.of(new Change.Validate(command, brief(command))));
+                fields.shell(value, "validate")
+                        .map(command -> List.of(new Change.Validate(command, Change.brief(command))));
             case RUN -> run(map, value);
             case RELOAD ->
                 // The reloads share one script, which an exit or a comment in a command must not affect.
@@ -131,7 +132,7 @@ final class StepReader {
                                                         && !command.matches("ex(it|ec)\\b.*")
                                                 ? command
                                                 : "sh -c " + Shell.quote(command),
-                                        brief(command))
+                                        Change.brief(command))
                                 .manual(command)));
         };
         boolean keepsVote = map.get("keeps_vote")
@@ -200,9 +201,9 @@ final class StepReader {
         return fields.shell(value, "run")
                 .flatMap(command -> undo.map(reverse -> List.of(new Change.Run(
                         command,
-                        brief(name.orElse(command)),
+                        Change.brief(name.orElse(command)),
                         new UndoScript(
-                                        brief(name.map("undo: "::concat).orElse(reverse)),
+                                        Change.brief(name.map("undo: "::concat).orElse(reverse)),
                                         reverse + Change.Run.UNLESS_FAILED)
                                 .text(),
                         List.of(),
@@ -224,9 +225,5 @@ final class StepReader {
 
     private static boolean hasMode(Mapping step) {
         return step.get("mode").isPresent();
-    }
-
-    private static String brief(String command) {
-        return Clean.line(command.replace('\n', ' '), 200);
     }
 }

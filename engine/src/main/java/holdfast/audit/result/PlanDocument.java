@@ -1,8 +1,8 @@
 package holdfast.audit.result;
 
-import java.util.Locale;
-import holdfast.base.text.Labelled;
 import java.util.List;
+import java.util.Locale;
+
 /**
  * The plan of a fix, as reports show it and as {@code fix --out} saves it. It cannot be executed.
  *
@@ -11,24 +11,44 @@ import java.util.List;
  * @param hosts the selected hosts
  * @param unread those that could not be read
  */
-public record PlanDocument(String run, String version, List<String> hosts, List<String> unread, List<Target> targets, List<Refusal> refusals) {
+public record PlanDocument(
+        String run,
+        String version,
+        List<String> hosts,
+        List<String> unread,
+        List<Target> targets,
+        List<Refusal> refusals) {
 
     /** Whether this plan also refuses that check on that target. */
     public boolean refuses(Refusal other) {
-        return refusals.stream().anyMatch(one -> one.target().equals(other.target()) && one.check().equals(other.check()));
+        return refusals.stream()
+                .anyMatch(one ->
+                        one.target().equals(other.target()) && one.check().equals(other.check()));
     }
 
     /**
      * The changes of one stage to a node or a cluster.
      *
      * @param hosts the node, or all members
-     * @param policy the digest of their policies
+     * @param policy the digest of their policies and the custom checks
      */
-    public record Target(String name, String stage, List<String> hosts, String policy, String risk, List<String> checks, List<Line> lines) {}
+    public record Target(
+            String name,
+            String stage,
+            List<String> hosts,
+            String policy,
+            String risk,
+            List<String> checks,
+            List<Line> lines) {}
 
     /** The kinds of line. */
     public enum Kind {
-        MACHINE, GRANTS, ENDS, FILE, RUN, NOTE;
+        MACHINE,
+        GRANTS,
+        ENDS,
+        FILE,
+        RUN,
+        NOTE;
 
         public String label() {
             return name().toLowerCase(Locale.ROOT);
@@ -42,8 +62,17 @@ public record PlanDocument(String run, String version, List<String> hosts, List<
      * @param keys what a later plan is compared on
      * @param isOwn whether it concerns only the login of the run that made the plan; not saved
      * @param detail the diff or the command; not saved, because a file on a node can contain secrets
+     * @param savedText the text, unless that quotes a command
      */
-    public record Line(Kind kind, String text, List<String> keys, boolean isOwn, String detail) {}
+    public record Line(Kind kind, String text, List<String> keys, boolean isOwn, String detail, String savedText) {
+        public Line(Kind kind, String text, List<String> keys, boolean isOwn, String detail) {
+            this(kind, text, keys, isOwn, detail, text);
+        }
+
+        public Line savedAs(String other) {
+            return new Line(kind, text, keys, isOwn, detail, other);
+        }
+    }
 
     /** A failure that the plan does not fix. */
     public record Refusal(String target, String check, String reason) {}

@@ -19,7 +19,20 @@ public final class FixObstacles {
 
     private static final Pattern SSHD_FILES = Pattern.compile("/etc/ssh/|/etc/pam\\.d/sshd|authorized_keys");
 
+    public static final String DECLARE_VOTE =
+            "if the check file's run and reload steps affect neither corosync, pve-cluster nor the network, add 'keeps_vote: true' to them";
+
     private FixObstacles() {}
+
+    /** Whether this is a check file's {@code run} or {@code reload} step without {@code keeps_vote}. */
+    public static boolean lacksVoteKey(Change change) {
+        return risksVote(change)
+                && switch (change) {
+                    case Change.Run run -> run.undo().endsWith(Change.Run.UNLESS_FAILED);
+                    case Change.Reload reload -> reload.purpose().equals(Change.brief(reload.manual()));
+                    default -> false;
+                };
+    }
 
     /** Whether the steps change sshd or its keys. */
     public static boolean changesSshd(Remedy.Steps steps) {

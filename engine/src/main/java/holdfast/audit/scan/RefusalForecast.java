@@ -25,7 +25,12 @@ final class RefusalForecast {
 
     /** What remains of a remedy, which a scan does not retain. */
     private record Fix(
-            Set<Remedy.Need> needs, boolean isGuarded, boolean changesSshd, boolean isShared, boolean risksVote) {}
+            Set<Remedy.Need> needs,
+            boolean isGuarded,
+            boolean changesSshd,
+            boolean isShared,
+            boolean risksVote,
+            boolean lacksVoteKey) {}
 
     /**
      * The cluster of a node, or the standalone node itself.
@@ -50,7 +55,8 @@ final class RefusalForecast {
                         FixObstacles.changesSshd(steps),
                         FixObstacles.isForCluster(steps),
                         !steps.needs().contains(Remedy.Need.ADMIN_KEY)
-                                && steps.changes().stream().anyMatch(FixObstacles::risksVote)));
+                                && steps.changes().stream().anyMatch(FixObstacles::risksVote),
+                        steps.changes().stream().anyMatch(FixObstacles::lacksVoteKey)));
     }
 
     /** Returns the findings of a node, or those of the cluster whose fixes run on that node. */
@@ -117,9 +123,9 @@ final class RefusalForecast {
                         : fix.risksVote()
                                 ? QuorumAssessment.against(state, Map.of())
                                 : QuorumAssessment.againstReloading(state, Map.of()))
-                .map(
-                        why -> Remedy.refused(
-                                why,
-                                "restore the missing votes or add a QDevice; to accept the risk instead, run fix with --ignore-quorum"));
+                .map(why -> Remedy.refused(
+                        why,
+                        "restore the missing votes or add a QDevice; to accept the risk instead, run fix with --ignore-quorum"
+                                + (fix.lacksVoteKey() ? "; " + FixObstacles.DECLARE_VOTE : "")));
     }
 }

@@ -3,7 +3,9 @@ package holdfast.operation.fix;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.Verdict;
+import holdfast.audit.scan.FixObstacles;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
 import holdfast.operation.access.AccessRecord;
@@ -233,9 +235,16 @@ final class Applier {
             watcher.note(attempt.plan.target(), "--ignore-quorum: " + blocked.get());
             return;
         }
+        List<String> undeclared = attempt.plan.checks().stream()
+                .filter(check -> check.changes().stream().anyMatch(FixObstacles::lacksVoteKey))
+                .map(check -> check.check().id())
+                .toList();
+        boolean keyHelps = !undeclared.isEmpty()
+                && QuorumGuard.blocked(source, QuorumGuard.QuorumImpact.SERVICE).isEmpty();
         throw new StepFailedException(
                 true,
                 Clean.line(blocked.get(), 400)
+                        + (keyHelps ? "; %s: %s".formatted(Plural.list(undeclared, 3), FixObstacles.DECLARE_VOTE) : "")
                         + cluster.filter(name -> !settings.restartsNothing())
                                 .map(name -> "; to override: --ignore-quorum " + Shell.quote(Clean.line(name, 100)))
                                 .orElse(""));

@@ -1,5 +1,6 @@
 package holdfast.remote.remedy;
 
+import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import java.time.Duration;
 import java.util.Collection;
@@ -17,6 +18,11 @@ public sealed interface Change {
     /** Declares that a command or reload, and its undo, cannot cost a cluster member its vote. */
     default Change keepingVote() {
         return this;
+    }
+
+    /** Returns the purpose of a step that has only this text, such as its command, to describe it. */
+    static String brief(String text) {
+        return Clean.line(text.replace('\n', ' '), 200);
     }
 
     /** The files that it writes or replaces. */

@@ -1,13 +1,14 @@
 package holdfast.output.report.json;
 
+import holdfast.audit.result.PlanDocument;
 import holdfast.base.text.Clean;
-import java.util.function.Function;
+import holdfast.base.yaml.Value;
+import java.io.StringWriter;
 import java.util.List;
 import java.util.Optional;
-import holdfast.audit.result.PlanDocument;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import java.io.StringWriter;
-import holdfast.base.yaml.Value;
+
 /** Writes and reads {@code holdfast.plan/1}. The JSON Schema is {@value #SCHEMA_RESOURCE}. */
 public final class PlanJson {
 
@@ -50,7 +51,7 @@ public final class PlanJson {
         for (PlanDocument.Line line : target.lines()) {
             JsonObject one = lines.addObject();
             one.put("kind", line.kind().label());
-            one.put("text", line.text());
+            one.put("text", line.savedText());
             line.keys().forEach(one.putArray("keys")::add);
         }
     }
@@ -63,23 +64,43 @@ public final class PlanJson {
     public static PlanDocument read(Value json) {
         String schema = text(json, "schema");
         if (!schema.equals(SCHEMA)) {
-            throw new IllegalArgumentException("its schema is '%s', and this version reads %s".formatted(Clean.line(schema, 60), SCHEMA));
+            throw new IllegalArgumentException(
+                    "its schema is '%s', and this version reads %s".formatted(Clean.line(schema, 60), SCHEMA));
         }
-        return new PlanDocument(text(json, "run"), text(json, "version"), texts(json, "hosts"), texts(json, "unread"),
+        return new PlanDocument(
+                text(json, "run"),
+                text(json, "version"),
+                texts(json, "hosts"),
+                texts(json, "unread"),
                 list(json, "targets", PlanJson::target),
-                list(json, "refusals", one -> new PlanDocument.Refusal(text(one, "target"), text(one, "check"), text(one, "reason"))));
+                list(
+                        json,
+                        "refusals",
+                        one -> new PlanDocument.Refusal(text(one, "target"), text(one, "check"), text(one, "reason"))));
     }
 
     private static PlanDocument.Target target(Value json) {
-        return new PlanDocument.Target(text(json, "name"), text(json, "stage"), texts(json, "hosts"), text(json, "policyDigest"),
-                text(json, "risk"), texts(json, "checks"), list(json, "lines", PlanJson::line));
+        return new PlanDocument.Target(
+                text(json, "name"),
+                text(json, "stage"),
+                texts(json, "hosts"),
+                text(json, "policyDigest"),
+                text(json, "risk"),
+                texts(json, "checks"),
+                list(json, "lines", PlanJson::line));
     }
 
     private static PlanDocument.Line line(Value json) {
         String kind = text(json, "kind");
         return new PlanDocument.Line(
-                Stream.of(PlanDocument.Kind.values()).filter(known -> known.label().equals(kind)).findFirst().orElseThrow(() -> invalid(json, "kind")),
-                text(json, "text"), texts(json, "keys"), /* isOwn= */ false, "");
+                Stream.of(PlanDocument.Kind.values())
+                        .filter(known -> known.label().equals(kind))
+                        .findFirst()
+                        .orElseThrow(() -> invalid(json, "kind")),
+                text(json, "text"),
+                texts(json, "keys"),
+                /* isOwn= */ false,
+                "");
     }
 
     private static String text(Value parent, String name) {
@@ -105,10 +126,12 @@ public final class PlanJson {
     }
 
     private static Value field(Value parent, String name) {
-        return (parent instanceof Value.Mapping map ? map.get(name) : Optional.<Value>empty()).orElseThrow(() -> invalid(parent, name));
+        return (parent instanceof Value.Mapping map ? map.get(name) : Optional.<Value>empty())
+                .orElseThrow(() -> invalid(parent, name));
     }
 
     private static IllegalArgumentException invalid(Value near, String name) {
-        return new IllegalArgumentException("the field '%s' near line %d is missing or invalid".formatted(name, near.where().line()));
+        return new IllegalArgumentException("the field '%s' near line %d is missing or invalid"
+                .formatted(name, near.where().line()));
     }
 }
