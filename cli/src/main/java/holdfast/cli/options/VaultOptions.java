@@ -1,37 +1,47 @@
 package holdfast.cli.options;
 
-import holdfast.inventory.ansible.AnsibleConfig;
-import java.util.ArrayList;
 import holdfast.base.text.Clean;
-import java.util.Comparator;
-import java.util.concurrent.ConcurrentHashMap;
 import holdfast.cli.console.Environment;
-import holdfast.inventory.Inventory;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
-import java.util.Optional;
-import java.nio.file.Path;
-import holdfast.remote.node.Secret;
-import java.util.stream.Stream;
 import holdfast.cli.console.Terminal;
-import holdfast.inventory.ansible.UnreadableValueException;
 import holdfast.cli.console.UsageError;
+import holdfast.inventory.Inventory;
+import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.inventory.ansible.AnsibleConfig.VaultId;
+import holdfast.inventory.ansible.UnreadableValueException;
 import holdfast.inventory.ansible.Vault;
 import holdfast.inventory.ansible.VaultPassword;
-import holdfast.inventory.ansible.AnsibleConfig.VaultId;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Secret;
+import holdfast.remote.node.SudoPassword;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /** The sources of Ansible Vault passwords. As in Ansible, those of the options add to those of its configuration. */
 public final class VaultOptions {
 
-    @Option(names = "--vault-password-file", paramLabel = "FILE", description = "Ansible Vault password file, or a program that prints the password (repeatable)")
+    @Option(
+            names = "--vault-password-file",
+            paramLabel = "FILE",
+            description = "Ansible Vault password file, or a program that prints the password (repeatable)")
     private List<Path> files = new ArrayList<>();
 
-    @Option(names = "--vault-id", paramLabel = "[LABEL@]SOURCE", description = "Vault identity: a password file, a program, or 'prompt' (repeatable)")
+    @Option(
+            names = "--vault-id",
+            paramLabel = "[LABEL@]SOURCE",
+            description = "Vault identity: a password file, a program, or 'prompt' (repeatable)")
     private List<String> ids = new ArrayList<>();
 
-    @Option(names = {"--ask-vault-pass", "--ask-vault-password"}, description = "Prompt for the vault password")
+    @Option(
+            names = {"--ask-vault-pass", "--ask-vault-password"},
+            description = "Prompt for the vault password")
     private boolean prompts;
 
     private @Nullable Terminal terminal;
@@ -43,6 +53,11 @@ public final class VaultOptions {
     public void promptIn(Environment environment) {
         terminal = environment.terminal();
         environment.loginPrompts().ifPresent(shared -> entered = shared.secrets());
+    }
+
+    /** Disables prompts, so that a timer is tested with only the passwords that it will have. */
+    public void neverPrompt() {
+        terminal = null;
     }
 
     /** Returns a vault that uses an identity only when it is needed, because it may prompt. */
@@ -57,20 +72,32 @@ public final class VaultOptions {
         }
         List<Vault.Passwords> sources = new ArrayList<>();
         sources.add(() -> given);
-        all(ansible).sorted(Comparator.comparing(VaultId::isPrompt))
-                .forEach(id -> sources.add(() -> List.of(read(id, ansible.vaultIds().contains(id) ? ansible.source() : "--vault-id"))));
+        all(ansible)
+                .sorted(Comparator.comparing(VaultId::isPrompt))
+                .forEach(id -> sources.add(
+                        () -> List.of(read(id, ansible.vaultIds().contains(id) ? ansible.source() : "--vault-id"))));
         return new Vault(sources.toArray(Vault.Passwords[]::new));
     }
 
-    /** Prompts now if a host has a sudo password, which is decrypted only during the parallel logins. */
+    /** Prompts now if a sudo password needs it. Otherwise the prompt would appear during the parallel logins. */
     public void promptFor(Inventory inventory, AnsibleConfig ansible) {
-        if (inventory.hosts().stream().anyMatch(host -> host.access().sudoPassword().isPresent())) {
-            all(ansible).filter(VaultId::isPrompt).forEach(this::prompt);
+        if (terminal != null && terminal.canPrompt() && all(ansible).anyMatch(VaultId::isPrompt)) {
+            inventory.hosts().forEach(host -> host.access().sudoPassword().ifPresent(VaultOptions::decrypt));
+        }
+    }
+
+    private static void decrypt(SudoPassword password) {
+        try {
+            password.read();
+        } catch (NodeException e) {
+            // A login that needs the password reports the error.
         }
     }
 
     private Stream<VaultId> own() {
-        return Stream.concat(ids.stream().map(id -> VaultId.parse(id, file -> Path.of(file).toAbsolutePath())), Stream.of(VaultId.PROMPT).filter(id -> prompts));
+        return Stream.concat(
+                ids.stream().map(id -> VaultId.parse(id, file -> Path.of(file).toAbsolutePath())),
+                Stream.of(VaultId.PROMPT).filter(id -> prompts));
     }
 
     private Stream<VaultId> all(AnsibleConfig ansible) {
@@ -79,21 +106,28 @@ public final class VaultOptions {
 
     private Secret read(VaultId id, String origin) throws UnreadableValueException {
         if (id.isPrompt()) {
-            return prompt(id).orElseThrow(() -> new UnreadableValueException(
-                    "is encrypted with ansible-vault, and there is no terminal for the prompt: specify the password file with --vault-password-file"));
+            return prompt(id)
+                    .orElseThrow(
+                            () -> new UnreadableValueException(
+                                    "is encrypted with ansible-vault, and there is no terminal for the prompt: specify the password file with --vault-password-file"));
         }
         try {
             return VaultPassword.read(id.file(), id.label());
         } catch (UnreadableValueException e) {
-            throw new UnreadableValueException("is encrypted with ansible-vault, but the password file %s (set in %s) %s"
-                    .formatted(Clean.line(id.file().toString()), Clean.line(origin), e.why()));
+            throw new UnreadableValueException(
+                    "is encrypted with ansible-vault, but the password file %s (set in %s) %s"
+                            .formatted(Clean.line(id.file().toString()), Clean.line(origin), e.why()));
         }
     }
 
     private Optional<Secret> prompt(VaultId id) {
-        return Optional.ofNullable(terminal).filter(Terminal::canPrompt).map(screen -> entered.computeIfAbsent(
-                "vault password" + (id.equals(VaultId.PROMPT) ? "" : " (%s)".formatted(Clean.line(id.label(), 60))),
-                prompt -> Secret.of(new String(screen.readPassword(prompt)).strip().toCharArray())));
+        return Optional.ofNullable(terminal)
+                .filter(Terminal::canPrompt)
+                .map(screen -> entered.computeIfAbsent(
+                        "vault password"
+                                + (id.equals(VaultId.PROMPT) ? "" : " (%s)".formatted(Clean.line(id.label(), 60))),
+                        prompt -> Secret.of(
+                                new String(screen.readPassword(prompt)).strip().toCharArray())));
     }
 
     /** Copies the options if the command line has none. */
@@ -113,7 +147,13 @@ public final class VaultOptions {
     /** Returns the options as arguments that work from any directory. */
     List<String> arguments() {
         return Stream.concat(
-                files.stream().flatMap(file -> Stream.of("--vault-password-file", file.toAbsolutePath().normalize().toString())),
-                own().flatMap(id -> id.equals(VaultId.PROMPT) ? Stream.of("--ask-vault-pass") : Stream.of("--vault-id", id.label() + "@" + id.file()))).toList();
+                        files.stream()
+                                .flatMap(file -> Stream.of(
+                                        "--vault-password-file",
+                                        file.toAbsolutePath().normalize().toString())),
+                        own().flatMap(id -> id.equals(VaultId.PROMPT)
+                                ? Stream.of("--ask-vault-pass")
+                                : Stream.of("--vault-id", id.label() + "@" + id.file())))
+                .toList();
     }
 }

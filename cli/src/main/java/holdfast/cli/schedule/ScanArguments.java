@@ -282,6 +282,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                 throw new UsageError(
                         "invalid scan arguments after --: a scheduled scan takes no HOST; select hosts with -i or -l");
             }
+            mixin(parsed, "inventory", InventoryOptions.class).ansible.vault.neverPrompt();
             return parsed;
         } catch (ParameterException e) {
             throw new UsageError("invalid scan arguments after --: " + Clean.line(Commands.reason(e), 400));
@@ -469,8 +470,10 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         if (has("-k")) {
             throw new UsageError("a scheduled scan cannot prompt for a password (-k); use an SSH key");
         }
-        if (has("--ask-vault-pass") || has("--vault-id")) {
-            throw new UsageError("a scheduled scan takes the vault password from a file; replace --ask-vault-pass and --vault-id with --encrypted-credential %s=FILE, before the --".formatted(Credentials.VAULT_PASSWORD));
+        if (has("--ask-vault-password") || has("--vault-id")) {
+            throw new UsageError(
+                    "a scheduled scan takes the vault password from a file; replace --ask-vault-pass and --vault-id with --encrypted-credential %s=FILE, before the --"
+                            .formatted(Credentials.VAULT_PASSWORD));
         }
         if (has("-K") && credentials.stream().noneMatch(one -> one.id().equals(Credentials.SUDO_PASSWORD))) {
             throw new UsageError(

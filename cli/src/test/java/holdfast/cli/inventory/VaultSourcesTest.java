@@ -1,15 +1,17 @@
 package holdfast.cli.inventory;
 
-import java.nio.file.Files;
-import java.io.IOException;
-import holdfast.cli.Invocation;
-import java.util.List;
-import java.nio.file.Path;
-import holdfast.cli.Program;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 final class VaultSourcesTest {
 
     /** The text 192.0.2.77 with the password "correct horse". */
@@ -36,31 +38,92 @@ final class VaultSourcesTest {
                         hash: "{{ x | password_hash }}"
                         address: !vault |
                 """.formatted(template) + ENCRYPTED.indent(10));
-        Path file = Files.writeString(directory.resolve("ansible.cfg"), "[defaults]\ninventory = hosts.yml\n" + configuration);
-        return Stream.concat(Stream.of("inventory", "list", "--strict", "--ansible-config", file.toString()), Stream.of(more)).toArray(String[]::new);
+        Path file = Files.writeString(
+                directory.resolve("ansible.cfg"), "[defaults]\ninventory = hosts.yml\n" + configuration);
+        return Stream.concat(
+                        Stream.of("inventory", "list", "--strict", "--ansible-config", file.toString()),
+                        Stream.of(more))
+                .toArray(String[]::new);
     }
 
     @Test
     void anySourceThatFitsIsEnough() throws IOException {
         String wrong = Files.writeString(directory.resolve("wrong"), "x").toString();
-        assertThat(Invocation.of(list("{{ site.address }}", "vault_identity_list = a@absent, b@prompt, c@right", "--vault-password-file", wrong)).code()).isZero();
-        assertThat(Invocation.of(list("{{ site.address }}", "", "--vault-id", "c@" + directory.resolve("right"))).code()).isZero();
-        assertThat(Invocation.of(list("{{ site.address }}", "vault_identity_list = a@absent, b@wrong")).err()).contains("absent", "does not exist", "incorrect");
+        assertThat(Invocation.of(list(
+                                "{{ site.address }}",
+                                "vault_identity_list = a@absent, b@prompt, c@right",
+                                "--vault-password-file",
+                                wrong))
+                        .code())
+                .isZero();
+        assertThat(Invocation.of(list("{{ site.address }}", "", "--vault-id", "c@" + directory.resolve("right")))
+                        .code())
+                .isZero();
+        assertThat(Invocation.of(list("{{ site.address }}", "vault_identity_list = a@absent, b@wrong"))
+                        .err())
+                .contains("absent", "does not exist", "incorrect");
     }
 
     @Test
     void promptNeedsATerminal() throws IOException {
         for (boolean isOption : List.of(true, false)) {
-            String[] words = isOption ? list("{{ site.address }}", "", "--ask-vault-pass") : list("{{ site.address }}", "ask_vault_pass = true");
-            assertThat(Program.in(directory).answering(List.of("correct horse"), words).code()).isZero();
+            String[] words = isOption
+                    ? list("{{ site.address }}", "", "--ask-vault-pass")
+                    : list("{{ site.address }}", "ask_vault_pass = true");
+            assertThat(Program.in(directory)
+                            .answering(List.of("correct horse"), words)
+                            .code())
+                    .isZero();
             assertThat(Invocation.of(words).err()).contains("no terminal");
         }
     }
 
     @Test
     void onlyTheUsedKeyAndDefaultMustBeReadable() throws IOException {
-        assertThat(Invocation.of(list("{{ site.address | default(omit) }}", "vault_password_file = right")).code()).isZero();
-        assertThat(Invocation.of(list("{{ site.hash | default('a') }}", "")).err()).contains("password_hash");
-        assertThat(Invocation.of(list("{{ site.none | default(omit) }}", "")).err()).contains("omit");
+        assertThat(Invocation.of(list("{{ site.address | default(omit) }}", "vault_password_file = right"))
+                        .code())
+                .isZero();
+        assertThat(Invocation.of(list("{{ site.hash | default('a') }}", "")).err())
+                .contains("password_hash");
+        assertThat(Invocation.of(list("{{ site.none | default(omit) }}", "")).err())
+                .contains("omit");
+    }
+
+    @Test
+    void sudoPasswordPromptsOnlyIfNoFileFits() throws IOException {
+        String sudo =
+                "@" + Files.writeString(directory.resolve("sudo.yml"), "ansible_become_password: '{{ site.address }}'");
+        assertThat(answering("correct horse", list("192.0.2.1", "vault_identity_list = a@prompt, b@right", "-e", sudo)))
+                .contains("pve1")
+                .doesNotContain("vault password");
+        assertThat(answering(
+                        "correct horse", list("192.0.2.1", "vault_identity_list = a@prompt, b@prompt", "-e", sudo)))
+                .containsOnlyOnce("vault password");
+    }
+
+    @Test
+    void emptyAnswerIsAnIncorrectPassword() throws IOException {
+        assertThat(answering("", list("{{ site.address }}", "", "--ask-vault-pass")))
+                .contains("incorrect vault password");
+    }
+
+    @Test
+    void timerIsValidatedWithoutAPrompt() throws IOException {
+        list("{{ site.address }}", "ask_vault_pass = true");
+        assertThat(answering(
+                        "correct horse",
+                        "schedule",
+                        "print",
+                        "--program",
+                        "/bin/true",
+                        "--",
+                        "--ansible-config",
+                        directory.resolve("ansible.cfg").toString()))
+                .doesNotContain("correct horse");
+    }
+
+    private String answering(String answer, String... words) {
+        Invocation run = Program.in(directory).answering(List.of(answer), words);
+        return (run.out() + run.err()).replaceAll("\\s+", " ");
     }
 }

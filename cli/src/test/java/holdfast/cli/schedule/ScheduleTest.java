@@ -102,6 +102,8 @@ final class ScheduleTest {
             value = {
                 "-i FLEET --colour | Unknown option: '--colour'",
                 "-i FLEET -k | cannot prompt for a password (-k)",
+                "-i FLEET --ask-vault-password | holdfast.vault-password=FILE",
+                "-i FLEET --vault-id a@prompt | holdfast.vault-password=FILE",
                 "-i FLEET -K | holdfast.sudo-password=FILE",
                 "-i DIR/none.yml | none.yml",
                 "-i FLEET --private-key %d/ssh-key | no such credential; add --credential ssh-key=FILE",

@@ -80,6 +80,7 @@ final class VaultedSudoTest {
             strings = {
                 INLINE,
                 "ansible_become_pass: VAULTED",
+                "ansible_become_password: '{{ in_file | default(omit) }}'",
                 "ansible_sudo_pass: VAULTED\nansible_become_password: old",
                 "ansible_become_password: '{{ in_file }}'",
                 "ansible_become_password: '{{ each[inventory_hostname] }}'\neach:\n  pve1: VAULTED"
@@ -155,6 +156,17 @@ final class VaultedSudoTest {
         assertThat(login(target).orElseThrow()).contains("--vault-password-file");
         required = "";
         assertThat(login(target)).isEmpty();
+    }
+
+    @Test
+    void vaultPasswordIsBlamedOnlyIfAFileWasSkipped() throws IOException, InterruptedException {
+        assertThat(login(target("ansible_become_password: '{{ in_file | mandatory }}'"))
+                        .orElseThrow())
+                .contains("refer to the encrypted variable directly, or use -K")
+                .doesNotContain("--vault-password-file", "mandatory");
+        vault = new Vault(List.of(secret("wrong")));
+        assertThat(login(target("ansible_become_password: '{{ in_file }}'")).orElseThrow())
+                .contains("a file that may define it cannot be decrypted: incorrect vault password");
     }
 
     @Test
