@@ -1,6 +1,5 @@
 package holdfast.remote.node.ssh;
 
-import java.util.concurrent.Future;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -51,8 +51,8 @@ final class AgentClient {
     record Key(byte[] blob, String comment) {}
 
     /** The keys that the agent holds, in its order. */
-    List<Key> keys() throws IOException {
-        ByteArrayBuffer response = exchange(new byte[] {LIST}, LIST_RESPONSE, TIMEOUT);
+    List<Key> keys(Duration timeout) throws IOException {
+        ByteArrayBuffer response = exchange(new byte[] {LIST}, LIST_RESPONSE, timeout);
         try {
             long count = response.getUInt();
             if (count > KEY_LIMIT) {

@@ -1,23 +1,23 @@
 package holdfast.remote.node.ssh;
 
-import java.nio.channels.ClosedChannelException;
-import java.util.concurrent.Future;
-import java.util.HashSet;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.Set;
 import holdfast.base.text.Clean;
 import holdfast.remote.probe.LoginTest;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
 
@@ -34,6 +34,9 @@ final class Identities {
 
     /** Cache entries expire because the user may add a key to the agent during a long-running command. */
     private static final Duration CACHE_TTL = Duration.ofSeconds(20);
+
+    /** Enough for an agent that has been unlocked since its timeout. */
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(2);
 
     /** Everything that the selection depends on; the same for most hosts in a fleet. */
     private record CacheKey(
@@ -52,13 +55,19 @@ final class Identities {
     private final Map<Path, String> keyErrors = new ConcurrentHashMap<>();
     private final CachingPrompter prompter;
     private final Consumer<String> notices;
+    private final Duration agentTimeout;
 
     private final ReentrantLock listing = new ReentrantLock();
 
-    /** The agents that have timed out. Waiting for one again could outlast a rollback timer. */
+    /** The agents whose last request timed out. Another long wait for one could outlast a rollback timer. */
     private final Set<Path> hung = new HashSet<>();
 
     Identities(CachingPrompter prompter, Consumer<String> notices) {
+        this(prompter, notices, AgentClient.TIMEOUT);
+    }
+
+    Identities(CachingPrompter prompter, Consumer<String> notices, Duration agentTimeout) {
+        this.agentTimeout = agentTimeout;
         this.prompter = prompter;
         this.notices = notices;
     }
@@ -80,16 +89,18 @@ final class Identities {
         // One request at a time, so that a locked agent prompts once and not for each host.
         listing.lock();
         try {
-        Found known = found.get(cacheKey);
-        if (known == null || System.nanoTime() - known.at() > CACHE_TTL.toNanos()) {
-            Agent agent = agent(host);
-            known = new Found(selectKeys(host, explicit, limit, agent), System.nanoTime());
-            // An agent that failed may respond for the next host.
-            if (host.agent().isEmpty() || agent.maybe().isPresent()) {
-                found.put(cacheKey, known);
+            Found known = found.get(cacheKey);
+            if (known == null || System.nanoTime() - known.at() > CACHE_TTL.toNanos()) {
+                Agent agent = agent(host);
+                known = new Found(selectKeys(host, explicit, limit, agent), System.nanoTime());
+                // An agent that failed at once may respond for the next host.
+                if (host.agent().isEmpty()
+                        || agent.maybe().isPresent()
+                        || hung.contains(host.agent().get())) {
+                    found.put(cacheKey, known);
+                }
             }
-        }
-        return known.identities();
+            return known.identities();
         } finally {
             listing.unlock();
         }
@@ -257,15 +268,19 @@ final class Identities {
     }
 
     private Agent agent(HostSettings host) {
-        if (host.agent().isEmpty() || hung.contains(host.agent().get())) {
+        if (host.agent().isEmpty()) {
             return new Agent(Optional.empty(), List.of());
         }
         AgentClient client = new AgentClient(host.agent().get());
-        Future<?> notice = AgentClient.ifSlow(() -> notices.accept("waiting for the ssh-agent at %s; unlock it if it prompts".formatted(host.agent().get())));
+        Future<?> notice =
+                AgentClient.ifSlow(() -> notices.accept("waiting for the ssh-agent at %s; unlock it if it prompts"
+                        .formatted(host.agent().get())));
         try {
-            return new Agent(Optional.of(client), client.keys());
+            return new Agent(
+                    Optional.of(client), client.keys(hung.remove(host.agent().get()) ? RETRY_TIMEOUT : agentTimeout));
         } catch (IOException | RuntimeException e) {
-            if (e.getCause() instanceof ClosedChannelException && !Thread.currentThread().isInterrupted()) {
+            if (e.getCause() instanceof ClosedChannelException
+                    && !Thread.currentThread().isInterrupted()) {
                 hung.add(host.agent().get());
             }
             notices.accept("cannot use the ssh-agent at %s: %s"

@@ -19,21 +19,25 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class IdentitiesTest {
 
     @TempDir
     Path home;
 
-    /** Starts an agent with one key that drops its first request. */
-    private Thread agent(ServerSocketChannel listener, byte[] key, AtomicInteger requests) {
+    /** Starts an agent with one key that drops or ignores its first request. */
+    private Thread agent(ServerSocketChannel listener, byte[] key, AtomicInteger requests, boolean hangs) {
         return Thread.ofPlatform().daemon().start(() -> {
             try {
                 while (true) {
                     try (SocketChannel client = listener.accept()) {
                         if (requests.incrementAndGet() == 1) {
+                            if (hangs) {
+                                Channels.newInputStream(client).readAllBytes();
+                            }
                             continue;
                         }
                         Channels.newInputStream(client).readNBytes(5);
@@ -55,8 +59,9 @@ final class IdentitiesTest {
         });
     }
 
-    @Test
-    void agentIsQueriedOnceForAllHostsAndRetriedAfterFailure() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void agentIsQueriedOnceForAllHostsAndRetriedAfterFailure(boolean hangs) throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         byte[] key = Blobs.of(generator.generateKeyPair().getPublic());
@@ -68,18 +73,24 @@ final class IdentitiesTest {
                 new SshConfigContext(
                         environment, (name, family) -> false, new MatchCommands(environment, Duration.ZERO), x -> {}));
         List<String> notices = Collections.synchronizedList(new ArrayList<>());
-        Identities identities = new Identities(new CachingPrompter(Prompter.none()), notices::add);
+        Identities identities =
+                new Identities(new CachingPrompter(Prompter.none()), notices::add, Duration.ofSeconds(hangs ? 1 : 30));
         AtomicInteger requests = new AtomicInteger();
         try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             listener.bind(UnixDomainSocketAddress.of(socket));
-            agent(listener, key, requests);
+            agent(listener, key, requests, hangs);
             List<Integer> offered = new ArrayList<>();
             for (String host : List.of("pve1", "pve2", "pve3", "pve4")) {
                 offered.add(identities
                         .of(configs.resolve(OpenSsh.target(host, 22)), Optional.empty(), 5)
                         .size());
             }
-            assertThat(offered).containsExactly(0, 1, 1, 1);
+            assertThat(offered).isEqualTo(hangs ? List.of(0, 0, 0, 0) : List.of(0, 1, 1, 1));
+            if (hangs) {
+                // Another limit bypasses the cache, as its expiry does.
+                assertThat(identities.of(configs.resolve(OpenSsh.target("pve1", 22)), Optional.empty(), 4))
+                        .hasSize(1);
+            }
             assertThat(requests).hasValue(2);
             assertThat(notices).hasSize(1);
         }

@@ -1,6 +1,5 @@
 package holdfast.remote.node.ssh;
 
-import java.util.OptionalInt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -237,7 +237,9 @@ class OpenSshTest {
         }
         String message = failure(ssh.target());
         assertThat(message.split("SHA256:", -1)).hasSize(1 + Identities.OFFER_LIMIT);
-        assertThat(message).doesNotContain("Too many");
+        assertThat(message)
+                .contains("at most 5 keys are offered, so select a further one with --private-key")
+                .doesNotContain("Too many");
         assertThat(ssh.notices).anyMatch(notice -> notice.contains("only the first 5 of"));
     }
 
@@ -510,10 +512,15 @@ class OpenSshTest {
     void secondFactorIsNamedWithTheCommandForAJumpHost() throws Exception {
         try (OpenSsh gate = new OpenSsh(home)) {
             gate.start("AuthenticationMethods publickey,publickey");
-            ssh.write(".ssh/config", "Host gate\nHostName 127.0.0.1\nPort %d\nHost pve1\nProxyJump gate\n".formatted(gate.port));
+            ssh.write(
+                    ".ssh/config",
+                    "Host gate\nHostName 127.0.0.1\nPort %d\nHost pve1\nProxyJump gate\n".formatted(gate.port));
             ssh.write(".ssh/known_hosts", gate.name() + " " + ssh.key("host_ed25519"));
-            assertThatThrownBy(() -> whoami(gate.target())).hasMessageContaining("accepted the key, but requires a second factor");
-            assertThatThrownBy(() -> whoami(new Target("pve1", "pve1", OptionalInt.empty(), Optional.empty(), Optional.empty(), false, false))).hasMessageContaining("ProxyCommand env ssh -S ~/.ssh/jump-gate -W '[%h]:%p' gate");
+            assertThatThrownBy(() -> whoami(gate.target()))
+                    .hasMessageContaining("accepted the key, but requires a second factor");
+            assertThatThrownBy(() -> whoami(new Target(
+                            "pve1", "pve1", OptionalInt.empty(), Optional.empty(), Optional.empty(), false, false)))
+                    .hasMessageContaining("ProxyCommand env ssh -S ~/.ssh/jump-gate -W '[%h]:%p' gate");
         }
     }
 
