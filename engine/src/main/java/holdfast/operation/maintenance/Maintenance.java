@@ -268,7 +268,8 @@ public final class Maintenance {
         try {
             operations.unlock(lane.getLast());
         } catch (NodeException e) {
-            if (UnwritableException.caused(e)) {
+            if (UnwritableException.caused(e)
+                    || state.locksLeft().contains(lane.getLast().name())) {
                 locksLeft.add(lane.getLast().name());
             }
             outcomes.put(

@@ -169,7 +169,8 @@ ha_failures() {
 # require_space [APT_OPTION...]: apt's figures are net, so each file system also needs a reserve of 200 MB. dpkg unpacks
 # a package beside its old files, and the cluster file system must still be able to write.
 require_space() {
-    figures=$(apt-get "$@" -o quiet=1 --print-uris --assume-no dist-upgrade 2>&1)
+    # The URIs can contain a repository's password.
+    figures=$(apt-get "$@" -o quiet=1 -o APT::Output-Version=0 --print-uris --assume-no dist-upgrade 2>&1 | grep -v "^'")
     case $figures in *'After this operation, '*) ;; *) die "apt did not report the space that the upgrade needs: $figures" ;; esac
     archives=/var/cache/apt/archives
     eval "$(apt-config shell archives Dir::Cache::archives/d)"

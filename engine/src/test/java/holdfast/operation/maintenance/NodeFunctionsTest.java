@@ -141,4 +141,13 @@ class NodeFunctionsTest {
                 .contains("second", "run on the node: dpkg --configure -a")
                 .doesNotContain("first", "Reading");
     }
+
+    @Test
+    void unreadableFiguresAreQuotedWithoutUris() throws IOException {
+        program("apt-get", "echo Summary; echo \"'https://me:SECRET@mirror.example/a.deb' a.deb 1\"");
+
+        assertThat(call("require_space", "none"))
+                .contains("did not report the space", "Summary")
+                .doesNotContain("SECRET");
+    }
 }

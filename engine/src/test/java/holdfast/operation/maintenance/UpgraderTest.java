@@ -93,6 +93,10 @@ class UpgraderTest extends SimulatedRuns {
         resume(plain(), true);
         assertThat(MaintenanceState.replay(fleet.journal).locksLeft()).hasSize(1);
         fleet.isDiskFull = false;
+        fleet.nodes.values().forEach(node -> node.hasQuorum = false);
+        resume(plain(), true);
+        assertThat(MaintenanceState.replay(fleet.journal).locksLeft()).hasSize(1);
+        fleet.nodes.values().forEach(node -> node.hasQuorum = true);
         resume(plain(), true);
         assertThat(MaintenanceState.replay(fleet.journal).locksLeft()).isEmpty();
     }
