@@ -11,6 +11,7 @@ import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.checks.access.Access.Violation;
+import holdfast.model.access.Realm;
 import holdfast.model.access.SecondFactors;
 import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
@@ -57,7 +58,9 @@ public final class LockedSecondFactor implements AccessCheck {
         for (User user : access.config().users().values()) {
             SecondFactors.OfUser own = factors.of(user.id());
             boolean all = own.lockedUntil() > access.now();
-            if (own.isExhausted(access.hasWebauthn()) && user.isActive(access.now())) {
+            boolean isLocked = all || own.totpLocked();
+            // A lock comes first: someone else may know the password, so the factors must not be removed yet.
+            if (!isLocked && own.isExhausted(access.hasWebauthn()) && user.isActive(access.now())) {
                 hasExhausted = true;
                 locked.add(violation(
                         Fault.of("recovery-keys-used", user.id()),
@@ -65,10 +68,8 @@ public final class LockedSecondFactor implements AccessCheck {
                         line(
                                 user.line(),
                                 "user %s: all recovery keys are used, and no other factor works".formatted(user.id())),
-                        "remove the user's second factors: pveum user tfa delete " + PveumAdvice.quote(user.id()),
-                        "the password alone then logs in, so have %s add TOTP and Recovery Keys at once"
-                                .formatted(user.id())));
-            } else if (all || own.totpLocked()) {
+                        recovery(access, user, own)));
+            } else if (isLocked) {
                 locked.add(violation(
                         all
                                 ? Fault.of("tfa-locked", user.id()).with("until", own.lockedUntil())
@@ -98,5 +99,21 @@ public final class LockedSecondFactor implements AccessCheck {
                                 : "users locked out after a correct password and too many wrong TFA codes",
                         locked)
                 .expected("no locked second factors");
+    }
+
+    private static String[] recovery(Access access, User user, SecondFactors.OfUser own) {
+        if (own.has("webauthn") && !access.hasWebauthn()) {
+            return new String[] {
+                "restore the webauthn setting with which the user's key was registered: see access.webauthn"
+            };
+        }
+        return new String[] {
+            "remove the user's second factors: pveum user tfa delete " + PveumAdvice.quote(user.id()),
+            access.files().realm(user.realm()).flatMap(Realm::requiredFactor).isPresent()
+                    ? "the realm enforces TFA, so an administrator must then add a factor for %s under Datacenter > Permissions > Two Factor"
+                            .formatted(user.id())
+                    : "the password alone then logs in, so have %s add TOTP and Recovery Keys at once"
+                            .formatted(user.id())
+        };
     }
 }

@@ -173,4 +173,31 @@ final class SecondFactorTest {
                 .passes("alice@pve cannot log in");
         bench(new LockedSecondFactor(), source).fails("alice@pve").advising("pveum user tfa delete 'alice@pve'");
     }
+
+    @Test
+    void adviceForUsedRecoveryKeysDependsOnLocksKeysAndTheRealm() {
+        String used = "factor\talice@pve\trecovery\t1\t0\t0\n";
+        bench(
+                        new LockedSecondFactor(),
+                        alice(ADMINISTRATOR)
+                                .factors("lock\talice@pve\t1\t0\n" + used)
+                                .source())
+                .fails("too many wrong")
+                .advising("change the password");
+        bench(
+                        new LockedSecondFactor(),
+                        alice(ADMINISTRATOR)
+                                .factors(used + "factor\talice@pve\twebauthn\t1\t0\t1\n")
+                                .source())
+                .fails("alice@pve")
+                .advising("restore the webauthn setting");
+        bench(
+                        new LockedSecondFactor(),
+                        alice(ADMINISTRATOR)
+                                .factors(used)
+                                .realms("pve: pve\n\ttfa type=oath\n")
+                                .source())
+                .fails("alice@pve")
+                .advising("the realm enforces TFA");
+    }
 }

@@ -220,4 +220,17 @@ final class WaiverSubjectsTest {
     void confirmationShowsTheMessageInsteadOfTheStoredSubject() {
         assertThat(waive("--until 30d --why stick").out()).contains("covers: ").doesNotContain("host-access");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"usb0", "host-access vm:101"})
+    void partialSubjectCoversNothingAndTheCompleteOneIsNamed(String subject) throws IOException {
+        Files.writeString(policy, OLDER.replace("reason:", "subjects: ['%s'], reason:".formatted(subject)));
+
+        Invocation scanned = scan();
+
+        assertThat(scanned.code()).isEqualTo(1);
+        assertThat(scanned.out())
+                .contains("needs the complete subject, such as", "host-access vm:101 usb0 #b4e2")
+                .doesNotContain("remove it");
+    }
 }

@@ -1,11 +1,11 @@
 package holdfast.audit.result;
 
-import holdfast.base.text.Clean;
-import holdfast.model.policy.WaiverRequest;
 import holdfast.base.problem.Problems;
+import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Waiver;
+import holdfast.model.policy.WaiverRequest;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -173,11 +173,18 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                                                             .toList())
                                             : ""));
         }
-        Optional<String> meant = findings.stream().flatMap(finding -> finding.basis().open().stream())
-                .filter(fault -> waiver.subjects().stream().anyMatch(subject -> !(fault + " ").startsWith(subject + " ") && WaiverRequest.matches(subject, fault)))
+        Optional<String> meant = findings.stream()
+                .flatMap(finding -> finding.basis().open().stream())
+                .filter(fault -> waiver.subjects().stream()
+                        .anyMatch(subject -> !Waiver.includes(fault, subject) && WaiverRequest.matches(subject, fault)))
                 .findFirst();
         if (meant.isPresent()) {
-            return new WaiverReview(waiver, State.UNMATCHED, 0, "matches nothing: a policy file needs the complete subject, such as \"%s\"".formatted(Clean.line(meant.get(), 300)));
+            return new WaiverReview(
+                    waiver,
+                    State.UNMATCHED,
+                    0,
+                    "matches nothing: a policy file needs the complete subject, such as \"%s\""
+                            .formatted(Clean.line(meant.get(), 300)));
         }
         return unknown
                 ? new WaiverReview(waiver, State.UNTOLD, 0, "the waived check was not run, or its result is unknown")
