@@ -7,10 +7,14 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.operation.journal.JournalDirectory;
+import holdfast.remote.node.Connection;
 import holdfast.remote.node.Connector;
+import holdfast.remote.node.NodeException;
 import holdfast.remote.node.ssh.Timeouts;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -35,6 +39,32 @@ public record Program(Path state, Function<Supplier<Connector>, Connector> conne
     /** With a state directory that exists as long as the cluster does. */
     public static Program of(SimulatedCluster cluster) {
         return in(cluster.directory().resolve("controller-state"));
+    }
+
+    /** Replaces the results of a connection's methods. */
+    public interface Interceptor {
+        /** Returns empty to call the real method. */
+        Optional<Object> result(String method, List<Object> arguments) throws NodeException;
+    }
+
+    public Program intercepting(Interceptor interceptor) {
+        return new Program(state, real -> proxy(Connector.class, connector.apply(real), interceptor), clock);
+    }
+
+    private static <T> T proxy(Class<T> type, T real, Interceptor interceptor) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+                    Optional<Object> replaced =
+                            interceptor.result(method.getName(), arguments == null ? List.of() : List.of(arguments));
+                    try {
+                        Object result = replaced.isPresent() ? replaced.get() : method.invoke(real, arguments);
+                        return result instanceof Connection opened
+                                ? proxy(Connection.class, opened, interceptor)
+                                : result;
+                    } catch (InvocationTargetException e) {
+                        throw e.getTargetException();
+                    }
+                }));
     }
 
     public Environment environment(Terminal terminal) {

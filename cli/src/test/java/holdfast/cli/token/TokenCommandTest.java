@@ -18,6 +18,9 @@ import holdfast.lab.access.LargeAccess;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import holdfast.output.report.TokenReport;
+import holdfast.remote.node.Command;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +35,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** What each {@code holdfast token} subcommand does and refuses, over real SSH to embedded clusters. */
@@ -117,6 +122,40 @@ final class TokenCommandTest extends OwnState {
             output(cluster, 2, "revoke", ID + "-r2", "--yes");
             assertThat(output(cluster, 1, "verify", ID + "-r2", "--secret-from", file("two")))
                     .contains("401");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failedPrivilegeTestIsAWarningUnlessItWasInterrupted(boolean isInterrupted) throws IOException {
+        try (SimulatedCluster cluster = TokenNodes.start(1)) {
+            List<String> words = new ArrayList<>(List.of("token"));
+            words.addAll(List.of(TokenNodes.create(ID, "--secret-file", file("one"))));
+            words.addAll(TokenNodes.with(cluster));
+            Invocation run = Program.of(cluster)
+                    .intercepting((method, arguments) -> {
+                        if (method.equals("execute")
+                                && arguments.getFirst() instanceof Command command
+                                && command.input().stream()
+                                        .anyMatch(part ->
+                                                new String(part, StandardCharsets.UTF_8).contains("aliases//"))) {
+                            if (isInterrupted) {
+                                Thread.currentThread().interrupt();
+                            }
+                            throw new NodeException(Phase.PROBE, "ended early");
+                        }
+                        return Optional.empty();
+                    })
+                    .run(words);
+            Thread.interrupted();
+
+            assertThat((run.out() + run.err()).replaceAll("\\s+", " "))
+                    .contains(isInterrupted ? "interrupted" : "failed: ended early; test the token with its client");
+            assertThat(List.of(
+                            run.code() == 0,
+                            Files.exists(directory.resolve("one")),
+                            cluster.node(1).read("/etc/pve/user.cfg").contains(ID)))
+                    .containsOnly(!isInterrupted);
         }
     }
 

@@ -308,6 +308,9 @@ public final class TokenCreator {
                                 why -> warnings.add("the request for %s failed: %s; test the token with its client"
                                         .formatted(call.description(), why)),
                                 () -> verified.add("status 200 for " + call.description())));
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
         return new CreatedToken(token, secret, verified, warnings);
     }
 
