@@ -21,7 +21,9 @@ public final class Queries {
     /** The changes without the queries. */
     public static List<Change> actions(Remedy.Steps steps) {
         return steps.changes().stream()
-                .filter(change -> !(change instanceof Precondition || change instanceof Change.Verify || change instanceof Change.Lifetime))
+                .filter(change -> !(change instanceof Precondition
+                        || change instanceof Change.Verify
+                        || change instanceof Change.Lifetime))
                 .toList();
     }
 

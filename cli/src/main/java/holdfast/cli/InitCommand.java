@@ -331,7 +331,8 @@ final class InitCommand implements Callable<Integer> {
         String limit = inventory.limitFor(loaded, fleet.hosts());
         println("The project is limited to: " + Clean.line(limit));
         if (!loaded.groups().containsKey(limit)) {
-            println("No single group has exactly these hosts. Add later nodes to the limit in %s too.".formatted(project.settings()));
+            println("No single group has exactly these hosts. Add later nodes to the limit in %s too."
+                    .formatted(project.settings()));
         }
         survey.partialClusters()
                 .forEach(name -> println(

@@ -61,7 +61,8 @@ final class EffectivePolicy {
                 .map(Object::toString)
                 .toList();
         String effect = switch (key.get().apply(host.policy())) {
-            case Collection<?> list -> policies.isOverride(places.getLast()) ? "; extends the list in " : "; replaces the list in ";
+            case Collection<?> list ->
+                policies.isOverride(places.getLast()) ? "; extends the list in " : "; replaces the list in ";
             case Map<?, ?> map -> "; merged over ";
             default -> "; overrides ";
         };

@@ -131,7 +131,11 @@ final class HostVariables implements Jinja.Variables {
             throw own.vaultError != null
                     ? own.vaultError
                     : new UnreadableValueException(
-                            "is a template that is not supported or refers to an undefined variable" + context.vault().lastError().map(skipped -> "; a file that may define it " + skipped.why()).orElse(": refer to the encrypted variable directly, or use -K"));
+                            "is a template that is not supported or refers to an undefined variable"
+                                    + context.vault()
+                                            .lastError()
+                                            .map(skipped -> "; a file that may define it " + skipped.why())
+                                            .orElse(": refer to the encrypted variable directly, or use -K"));
         }
         if (own.decrypted.stream().noneMatch(part -> !part.isBlank() && text.contains(part.strip()))) {
             throw new UnreadableValueException("is empty or not encrypted: encrypt it with ansible-vault, or use -K");
@@ -208,7 +212,7 @@ final class HostVariables implements Jinja.Variables {
             boolean before = secret;
             secret = Variables.isSecret(name);
             try {
-            evaluated = new Evaluated(evaluated(name, value), secret);
+                evaluated = new Evaluated(evaluated(name, value), secret);
             } finally {
                 secret |= before;
             }
@@ -244,7 +248,8 @@ final class HostVariables implements Jinja.Variables {
     private static UnreadableValueException dependingOn(String name, Value value, UnreadableValueException e) {
         return e.why().startsWith(DEPENDS_ON) || e.why().startsWith(CYCLE)
                 ? e
-                : new UnreadableValueException("%s%s (%s), which %s".formatted(DEPENDS_ON, name, value.where(), e.why()));
+                : new UnreadableValueException(
+                        "%s%s (%s), which %s".formatted(DEPENDS_ON, name, value.where(), e.why()));
     }
 
     /** Returns the few magic variables that identify a host or file; other magic variables are unsupported. */
@@ -283,7 +288,7 @@ final class HostVariables implements Jinja.Variables {
                 Map<String, @Nullable Object> fields = new LinkedHashMap<>();
                 for (Map.Entry<String, Value.Entry> field : map.entries().entrySet()) {
                     try {
-                    fields.put(field.getKey(), plain(field.getValue().value()));
+                        fields.put(field.getKey(), plain(field.getValue().value()));
                     } catch (UnreadableValueException e) {
                         fields.put(field.getKey(), Jinja.unreadable(dependingOn(open.getLast(), value, e)));
                     }

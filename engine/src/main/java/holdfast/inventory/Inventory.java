@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -98,7 +97,8 @@ public final class Inventory {
                             .formatted(Clean.line(context.ansible().source())));
         }
         if (context.ansible().hasBecomePasswordFile()) {
-            draft.notices.add("become_password_file in %s is not read; use -K, or an encrypted ansible_become_password".formatted(Clean.line(context.ansible().source())));
+            draft.notices.add("become_password_file in %s is not read; use -K, or an encrypted ansible_become_password"
+                    .formatted(Clean.line(context.ansible().source())));
         }
         Sources reader = new Sources(draft, policies);
         reader.read(sources, context.project());

@@ -383,7 +383,8 @@ final class SelectionTest {
                 Optional.empty(),
                 List.of(),
                 false,
-                false, false);
+                false,
+                false);
         Path file = Files.writeString(dir.resolve("h.ini"), """
                 pve1 ansible_user=inv ansible_port=22 ansible_ssh_common_args='-J x'
                 pve2 ansible_become=no ansible_ssh_common_args="{{ lookup('env', 'GONE') }}"

@@ -120,10 +120,14 @@ public final class TokenExpiry implements AccessCheck {
                 PveumFix.unsafeTokens(tokens),
                 Stream.<Change>concat(
                                 tokens.stream().map(token -> PveumFix.expire(token, expires)),
-                                Stream.of(new Change.Lifetime(expires, lifetime), Change.Precondition.ends(
-                                        "these tokens will stop working on %s unless they are rotated first"
-                                                .formatted(day(expires)),
-                                        ids).identifiedBy(Identity.of("token after " + Plural.count(lifetime.toDays(), "day"), ids))))
+                                Stream.of(
+                                        new Change.Lifetime(expires, lifetime),
+                                        Change.Precondition.ends(
+                                                        "these tokens will stop working on %s unless they are rotated first"
+                                                                .formatted(day(expires)),
+                                                        ids)
+                                                .identifiedBy(Identity.of(
+                                                        "token after " + Plural.count(lifetime.toDays(), "day"), ids))))
                         .toList(),
                 notes.toArray(String[]::new));
     }

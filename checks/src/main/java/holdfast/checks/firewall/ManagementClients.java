@@ -31,8 +31,9 @@ final class ManagementClients {
                         .collect(Collectors.joining(" ", port + " ", "")))
                 .toArray(String[]::new);
         return Change.Precondition.ends(
-                "SSH and API access to %s for recent clients that the policy does not list (tcp 8006 in firewall.private_services keeps the API)"
-                        .formatted(Clean.line(callers.membership().nodeName(), 64)),
-                Perl.command(SCRIPT, kept)).identifiedBy(Identity.FIRST_WORD);
+                        "SSH and API access to %s for recent clients that the policy does not list (tcp 8006 in firewall.private_services keeps the API)"
+                                .formatted(Clean.line(callers.membership().nodeName(), 64)),
+                        Perl.command(SCRIPT, kept))
+                .identifiedBy(Identity.FIRST_WORD);
     }
 }

@@ -109,7 +109,13 @@ final class ObservedTraffic {
             service(first, inFamily)
                     .ifPresentOrElse(
                             name -> findings.ends(
-                                    "observed access to " + name + where + networks(port, SHOWN) + replies, Identity.of("observed access to %s on %s".formatted(name, access.node()), port.stream().map(ObservedTraffic::network).distinct().toList())),
+                                    "observed access to " + name + where + networks(port, SHOWN) + replies,
+                                    Identity.of(
+                                            "observed access to %s on %s".formatted(name, access.node()),
+                                            port.stream()
+                                                    .map(ObservedTraffic::network)
+                                                    .distinct()
+                                                    .toList())),
                             () -> closed.add(port));
         }
         if (!closed.isEmpty()) {

@@ -124,11 +124,16 @@ public final class RecentLogins {
             Sections sections = Sections.parse(String.join("\n", output));
             List<Login> all = logins(sections);
             String since = sections.text("since").orElse("");
-            List<Login> ended = ending.among(all).stream().sorted(Comparator.comparing(Login::last).reversed()).toList();
-            List<Change> lines = new ArrayList<>(ended.stream().limit(SHOWN).map(this::line).toList());
+            List<Login> ended = ending.among(all).stream()
+                    .sorted(Comparator.comparing(Login::last).reversed())
+                    .toList();
+            List<Change> lines =
+                    new ArrayList<>(ended.stream().limit(SHOWN).map(this::line).toList());
             if (ended.size() > SHOWN) {
-                lines.add(Change.Precondition.ends("%d further logins in use: journalctl -g ^Accepted".formatted(ended.size() - SHOWN), "")
-                        .identifiedBy(Identity.of(ended.stream().skip(SHOWN).map(Login::id).toList())));
+                lines.add(Change.Precondition.ends(
+                                "%d further logins in use: journalctl -g ^Accepted".formatted(ended.size() - SHOWN), "")
+                        .identifiedBy(Identity.of(
+                                ended.stream().skip(SHOWN).map(Login::id).toList())));
             }
             Remedy.Steps steps = Remedy.steps(lines.toArray(Change[]::new));
             // A log that works has at least the login of this run.
@@ -143,10 +148,18 @@ public final class RecentLogins {
         /** The runners of a CI job share a key, but not an address. */
         private Change line(Login login) {
             boolean isOwn = login.byPassword()
-                    ? !sshd.login().byKey() && login.user().equals(sshd.login().user()) && sshd.client().filter(client -> client.isFrom(List.of(login.source()))).isPresent()
+                    ? !sshd.login().byKey()
+                            && login.user().equals(sshd.login().user())
+                            && sshd.client()
+                                    .filter(client -> client.isFrom(List.of(login.source())))
+                                    .isPresent()
                     : sshd.login().key().equals(Optional.of(login.key()));
-            return Change.Precondition.ends("a login in use: " + login.describe(sshd)
-                            + ending.entry(login).map("; to keep it, add to the policy's "::concat).orElse(""), "")
+            return Change.Precondition.ends(
+                            "a login in use: " + login.describe(sshd)
+                                    + ending.entry(login)
+                                            .map("; to keep it, add to the policy's "::concat)
+                                            .orElse(""),
+                            "")
                     .identifiedBy(new Identity(List.of(login.id()), /* byFirstWord= */ false, isOwn));
         }
     }

@@ -222,7 +222,10 @@ final class RootLoginFix {
             access += ", except as allowed from %s".formatted(Cidr.list(kept));
         }
         return RecentLogins.named(
-                users.isEmpty() ? steps : steps.given(Change.Precondition.ends(access, users).identifiedBy(Identity.of("SSH login as root", users))),
+                users.isEmpty()
+                        ? steps
+                        : steps.given(Change.Precondition.ends(access, users)
+                                .identifiedBy(Identity.of("SSH login as root", users))),
                 facts,
                 new Ending(facts, addresses, policy));
     }

@@ -1,6 +1,5 @@
 package holdfast.cli.init;
 
-import holdfast.cli.console.UsageError;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.yaml.TextFile;
@@ -8,6 +7,7 @@ import holdfast.base.yaml.Value;
 import holdfast.base.yaml.YamlEditor;
 import holdfast.base.yaml.YamlWriter;
 import holdfast.cli.console.EditedFile;
+import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policies;
@@ -127,22 +127,32 @@ final class PolicyDraft {
 
     /** Limits the decisions about the present clusters to them, before another one is added. */
     void separate() {
-        String present = String.join(", ", HostGroups.covering(fleet.hosts().stream().map(Host::name).toList(), HostGroups.of(fleet.hosts())));
+        String present = String.join(
+                ", ",
+                HostGroups.covering(fleet.hosts().stream().map(Host::name).toList(), HostGroups.of(fleet.hosts())));
         for (String key : LOCAL_KEYS) {
             if (!isEmpty(value(policies.base(), key))) {
-                text = withOverrides().flatMap(old -> YamlEditor.move(old, path(List.of(), key), List.of(Policies.OVERRIDES, present))).orElse(text);
+                text = withOverrides()
+                        .flatMap(
+                                old -> YamlEditor.move(old, path(List.of(), key), List.of(Policies.OVERRIDES, present)))
+                        .orElse(text);
             }
         }
         policies = parse(fleet, text, new Problems());
-        List<String> left = LOCAL_KEYS.stream().filter(key -> !isEmpty(value(policies.base(), key))).toList();
+        List<String> left = LOCAL_KEYS.stream()
+                .filter(key -> !isEmpty(value(policies.base(), key)))
+                .toList();
         if (!left.isEmpty()) {
-            throw new UsageError("%s would also apply to the new cluster, and cannot be moved safely; move that below 'overrides:' and '%s:' in the policy, then run the command again"
-                    .formatted(String.join(", ", left), present));
+            throw new UsageError(
+                    "%s would also apply to the new cluster, and cannot be moved safely; move that below 'overrides:' and '%s:' in the policy, then run the command again"
+                            .formatted(String.join(", ", left), present));
         }
     }
 
     private Optional<String> withOverrides() {
-        return YamlEditor.find(text, List.of(Policies.OVERRIDES)).isEmpty() ? YamlEditor.add(text, List.of(), OVERRIDES) : Optional.of(text);
+        return YamlEditor.find(text, List.of(Policies.OVERRIDES)).isEmpty()
+                ? YamlEditor.add(text, List.of(), OVERRIDES)
+                : Optional.of(text);
     }
 
     /** Members that could not be read count, because they need the settings of their cluster. */

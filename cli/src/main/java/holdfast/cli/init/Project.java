@@ -113,8 +113,8 @@ public record Project(Path directory) {
         ClusterEntry entry = ClusterEntry.of(file, taken, discovered, user);
         if (!policies.isEmpty()) {
             EditedFile policy = EditedFile.read(policies.getFirst());
-            PolicyDraft draft =
-                    new PolicyDraft(new Fleet(List.of(), policies, present.hosts(), /* isAdopted= */ false), policy.text());
+            PolicyDraft draft = new PolicyDraft(
+                    new Fleet(List.of(), policies, present.hosts(), /* isAdopted= */ false), policy.text());
             draft.separate();
             policy.write(draft.text());
         }

@@ -1,15 +1,9 @@
 package holdfast.cli.options;
 
-import picocli.CommandLine.Mixin;
 import holdfast.base.problem.Problems;
-import holdfast.base.text.Clean;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.InventoryContext;
 import holdfast.inventory.ansible.AnsibleConfig;
-import holdfast.inventory.ansible.UnreadableValueException;
-import holdfast.inventory.ansible.Vault;
-import holdfast.inventory.ansible.VaultPassword;
-import holdfast.remote.node.Secret;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options for inventories shared with Ansible: {@code ansible.cfg} and the vault password. */
@@ -135,7 +130,8 @@ public final class AnsibleOptions {
     private Optional<String> consult(String name) {
         Optional<String> value = variable(name);
         // A schedule specifies the inventory explicitly, and never uses Ansible's SSH password.
-        if (value.isPresent() && !name.matches("HOME|ANSIBLE_(INVENTORY|ASK_(VAULT_)?PASS|(BECOME|CONNECTION)_PASSWORD_FILE)")) {
+        if (value.isPresent()
+                && !name.matches("HOME|ANSIBLE_(INVENTORY|ASK_(VAULT_)?PASS|(BECOME|CONNECTION)_PASSWORD_FILE)")) {
             consulted.add(name);
         }
         return value;

@@ -1,6 +1,5 @@
 package holdfast.cli.settings;
 
-import holdfast.remote.node.local.ThisMachine;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
@@ -12,6 +11,7 @@ import holdfast.base.yaml.Value.Scalar;
 import holdfast.base.yaml.Value.Sequence;
 import holdfast.base.yaml.Yaml;
 import holdfast.cli.settings.Setting.Level;
+import holdfast.remote.node.local.ThisMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -241,7 +241,11 @@ final class SettingsReader {
         Object owner = Files.getAttribute(path, "unix:uid");
         // On Linux, Java reports the UID 0 for a user without an entry in passwd, as in a container.
         Path self = Path.of("/proc/self");
-        return owner.equals(0) || owner.equals(Files.exists(self) ? Files.getAttribute(self, "unix:uid") : (Object) (int) ThisMachine.userId());
+        return owner.equals(0)
+                || owner.equals(
+                        Files.exists(self)
+                                ? Files.getAttribute(self, "unix:uid")
+                                : (Object) (int) ThisMachine.userId());
     }
 
     static boolean isWorldWritable(Path path) throws IOException {

@@ -208,7 +208,8 @@ final class RealFix {
                 Optional.empty()));
         entries.addAll(run.journal);
         try (SshConnector connector = connector()) {
-            return new holdfast.operation.fix.Undoer(sessions(connector), InventoryLogins.READ_ONLY, List::of, note -> {})
+            return new holdfast.operation.fix.Undoer(
+                            sessions(connector), InventoryLogins.READ_ONLY, List::of, note -> {})
                     .plan(
                             new holdfast.operation.journal.RecordedRun(run.id, entries, false),
                             Set.of(),

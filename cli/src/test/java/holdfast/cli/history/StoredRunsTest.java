@@ -1,10 +1,5 @@
 package holdfast.cli.history;
 
-import java.util.Collections;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.regex.MatchResult;
-import java.util.Objects;
-import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,12 +13,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
+import java.util.Objects;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every version must read the history and the journals that each release stored for a three-node cluster. */
 final class StoredRunsTest {
@@ -34,7 +31,9 @@ final class StoredRunsTest {
 
     private String out(String... words) {
         Invocation run = Program.in(directory).run(words);
-        assertThat(run.code()).as("%s:%n%s", List.of(words), run.out() + run.err()).isZero();
+        assertThat(run.code())
+                .as("%s:%n%s", List.of(words), run.out() + run.err())
+                .isZero();
         return run.out();
     }
 
@@ -43,28 +42,57 @@ final class StoredRunsTest {
     void everyRunIsIntactAndCanBeShown(String release, int journals) throws IOException {
         StoredState.unpack(release + ".zip", directory);
         assertThat(out("history", "verify")).contains("intact");
-        List<String> runs = Pattern.compile("\\d{8}T\\d{6}Z-\\w{6}").matcher(out("history")).results().map(MatchResult::group).distinct().toList();
-        String[] changes = Objects.requireNonNull(directory.resolve("runs").toFile().list());
+        List<String> runs = Pattern.compile("\\d{8}T\\d{6}Z-\\w{6}")
+                .matcher(out("history"))
+                .results()
+                .map(MatchResult::group)
+                .distinct()
+                .toList();
+        String[] changes =
+                Objects.requireNonNull(directory.resolve("runs").toFile().list());
         assertThat(changes).hasSize(journals);
         assertThat(runs).contains(changes).hasSizeGreaterThan(journals);
         for (String run : runs) {
             assertThat(out("history", run)).contains(run);
-            assertThat(List.of(changes).contains(run) ? out("history", run) : out("report", "show", run, "--format", "json")).containsPattern("[a-z]+[123]\\b");
+            assertThat(
+                            List.of(changes).contains(run)
+                                    ? out("history", run)
+                                    : out("report", "show", run, "--format", "json"))
+                    .containsPattern("[a-z]+[123]\\b");
         }
-        assertThat(out("report", "show", Collections.min(runs), "--since", "approved")).contains("approved");
+        assertThat(out("report", "show", Collections.min(runs), "--since", "approved"))
+                .contains("approved");
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1.309, 20261217T201109Z-cb97b9", "0.1.636, 20261225T232201Z-e3de79", "0.1.1058, 20261229T053157Z-ac58a1", "0.1.1218, 20261230T124332Z-ed2cc3", "0.1.1449, 20270101T000741Z-8911c1"})
+    @CsvSource({
+        "0.1.309, 20261217T201109Z-cb97b9",
+        "0.1.636, 20261225T232201Z-e3de79",
+        "0.1.1058, 20261229T053157Z-ac58a1",
+        "0.1.1218, 20261230T124332Z-ed2cc3",
+        "0.1.1449, 20270101T000741Z-8911c1"
+    })
     void undoOrRedoCanBePlanned(String release, String fix) throws IOException, JournalException {
         StoredState.unpack(release + ".zip", directory);
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             RecordedRun run = Program.in(directory).runs().read(fix);
-            List<String> nodes = run.planned().values().stream().map(Entry.Planned::node).distinct().sorted().toList();
-            Path inventory = Files.write(directory.resolve("fleet"), nodes.stream().map(node -> "%s ansible_host=pve%d".formatted(node, nodes.indexOf(node) + 1)).toList());
+            List<String> nodes = run.planned().values().stream()
+                    .map(Entry.Planned::node)
+                    .distinct()
+                    .sorted()
+                    .toList();
+            Path inventory = Files.write(
+                    directory.resolve("fleet"),
+                    nodes.stream()
+                            .map(node -> "%s ansible_host=pve%d".formatted(node, nodes.indexOf(node) + 1))
+                            .toList());
             for (Entry.Planned planned : run.planned().values()) {
                 for (Entry.FileChange file : planned.files()) {
-                    file.after().ifPresent(content -> cluster.node(nodes.indexOf(planned.node()) + 1).file(file.path(), new String(Base64.getDecoder().decode(content), UTF_8)));
+                    file.after()
+                            .ifPresent(content -> cluster.node(nodes.indexOf(planned.node()) + 1)
+                                    .file(
+                                            file.path(),
+                                            new String(Base64.getDecoder().decode(content), UTF_8)));
                 }
             }
             assertThat(out(
@@ -82,7 +110,10 @@ final class StoredRunsTest {
                             "--policy",
                             Files.writeString(directory.resolve("policy.yml"), "profile: enhanced\n")
                                     .toString()))
-                    .contains(run.planned().values().stream().flatMap(planned -> planned.files().stream()).map(file -> file.path()).toList());
+                    .contains(run.planned().values().stream()
+                            .flatMap(planned -> planned.files().stream())
+                            .map(file -> file.path())
+                            .toList());
         }
     }
 }

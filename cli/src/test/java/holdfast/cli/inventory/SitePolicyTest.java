@@ -111,8 +111,18 @@ final class SitePolicyTest {
 
     @Test
     void overrideExtendsTheCommonList() throws IOException {
-        Path policy = Files.writeString(directory.resolve("policy.yml"), "host: {root_users: [anna]}\noverrides: {berlin: {host: {root_users: [bob]}}}");
-        assertThat(Invocation.of("inventory", "list", "--show-policy", "-i", inventory("{}"), "--policy", policy.toString()).out())
+        Path policy = Files.writeString(
+                directory.resolve("policy.yml"),
+                "host: {root_users: [anna]}\noverrides: {berlin: {host: {root_users: [bob]}}}");
+        assertThat(Invocation.of(
+                                "inventory",
+                                "list",
+                                "--show-policy",
+                                "-i",
+                                inventory("{}"),
+                                "--policy",
+                                policy.toString())
+                        .out())
                 .contains("[\"anna\", \"bob\"]", "extends the list in");
     }
 }

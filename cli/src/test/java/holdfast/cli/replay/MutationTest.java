@@ -56,7 +56,9 @@ final class MutationTest {
         Recording recording = Recording.named(name);
         boolean isStandIn = recording.origin().startsWith("container lab");
         assumeFalse(isStandIn && !"true".equals(System.getenv("CI")), "needs a recording of Proxmox VE");
-        assertThat(isStandIn).as("with CI=true, %s must be a recording of Proxmox VE", name).isFalse();
+        assertThat(isStandIn)
+                .as("with CI=true, %s must be a recording of Proxmox VE", name)
+                .isFalse();
         return recording;
     }
 

@@ -1,11 +1,11 @@
 package holdfast.base.yaml;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,7 +40,8 @@ public final class YamlEditor {
     public static Optional<String> add(String text, List<String> path, String addition) {
         String complete = text.isEmpty() || text.endsWith("\n") ? text : text + "\n";
         String added = nested(path, addition);
-        return parse(added).flatMap(valid -> parse(complete))
+        return parse(added)
+                .flatMap(valid -> parse(complete))
                 .map(document -> insert(complete, document, path, addition))
                 .filter(edited -> parse(edited).isPresent() && allLeaves(edited).equals(allLeaves(complete, added)));
     }
@@ -53,7 +54,8 @@ public final class YamlEditor {
      */
     public static Optional<String> move(String text, List<String> path, List<String> prefix) {
         List<String> parent = path.subList(0, path.size() - 1);
-        if (!(find(text, parent).orElse(null) instanceof Value.Mapping map) || !(map.entries().get(path.getLast()) instanceof Value.Entry entry)) {
+        if (!(find(text, parent).orElse(null) instanceof Value.Mapping map)
+                || !(map.entries().get(path.getLast()) instanceof Value.Entry entry)) {
             return Optional.empty();
         }
         List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
@@ -62,7 +64,11 @@ public final class YamlEditor {
         if (line.startsWith("{", map.where().column() - 1)) {
             Map<String, Value.Entry> rest = new LinkedHashMap<>(map.entries());
             rest.remove(path.getLast());
-            lines.set(map.where().line() - 1, line.substring(0, map.where().column() - 1) + flow(new Value.Mapping(map.where(), rest)) + line.substring(line.lastIndexOf('}') + 1));
+            lines.set(
+                    map.where().line() - 1,
+                    line.substring(0, map.where().column() - 1)
+                            + flow(new Value.Mapping(map.where(), rest))
+                            + line.substring(line.lastIndexOf('}') + 1));
         } else {
             int start = entry.where().line() - 1;
             while (lines.get(start - 1).strip().startsWith("#")) {
@@ -79,7 +85,11 @@ public final class YamlEditor {
     }
 
     private static List<String> allLeaves(String... documents) {
-        return Stream.of(documents).flatMap(text -> parse(text).stream()).flatMap(value -> leaves("", value)).sorted().toList();
+        return Stream.of(documents)
+                .flatMap(text -> parse(text).stream())
+                .flatMap(value -> leaves("", value))
+                .sorted()
+                .toList();
     }
 
     private static String insert(String text, Value document, List<String> path, String addition) {

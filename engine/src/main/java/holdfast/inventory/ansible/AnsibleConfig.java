@@ -58,7 +58,8 @@ public record AnsibleConfig(
         Optional<String> otherBecome,
         List<String> ignoredFiles,
         boolean mergesHashes,
-        boolean hasPassword, boolean hasBecomePasswordFile) {
+        boolean hasPassword,
+        boolean hasBecomePasswordFile) {
 
     /** Nothing is configured. */
     public static final AnsibleConfig NONE = new AnsibleConfig(
@@ -74,7 +75,8 @@ public record AnsibleConfig(
             Optional.empty(),
             List.of(),
             false,
-            false, false);
+            false,
+            false);
 
     /** A file or program with a vault password, and the label that a client script is called with. */
     public record VaultId(String label, Path file) {
@@ -86,7 +88,9 @@ public record AnsibleConfig(
         public static VaultId parse(String text, Function<String, Path> resolve) {
             int at = text.indexOf('@');
             String source = text.substring(at + 1).strip();
-            return new VaultId(at < 0 ? PROMPT.label : text.substring(0, at).strip(), source.matches("prompt(_ask_vault_pass)?") ? PROMPT.file : resolve.apply(source));
+            return new VaultId(
+                    at < 0 ? PROMPT.label : text.substring(0, at).strip(),
+                    source.matches("prompt(_ask_vault_pass)?") ? PROMPT.file : resolve.apply(source));
         }
 
         public boolean isPrompt() {
@@ -130,7 +134,8 @@ public record AnsibleConfig(
                 otherBecome,
                 ignoredFiles,
                 mergesHashes,
-                hasPassword, hasBecomePasswordFile));
+                hasPassword,
+                hasBecomePasswordFile));
     }
 
     /** Whether Ansible skips an inventory directory entry with this name. */
@@ -229,7 +234,9 @@ public record AnsibleConfig(
                         .isPresent(),
                 reader.isEnabled("ANSIBLE_ASK_PASS", "defaults.ask_pass")
                         || reader.text("ANSIBLE_CONNECTION_PASSWORD_FILE", "defaults.connection_password_file")
-                                .isPresent(), reader.text("ANSIBLE_BECOME_PASSWORD_FILE", "defaults.become_password_file").isPresent());
+                                .isPresent(),
+                reader.text("ANSIBLE_BECOME_PASSWORD_FILE", "defaults.become_password_file")
+                        .isPresent());
     }
 
     /** Parses the file like Python's configparser, including the inline comments that Ansible allows. */

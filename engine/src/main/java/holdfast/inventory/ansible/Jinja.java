@@ -1,12 +1,12 @@
 package holdfast.inventory.ansible;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +58,8 @@ public final class Jinja {
         if (value instanceof Unreadable(var error)) {
             throw error;
         }
-        for (Object item : value instanceof Map<?, ?> map ? map.values() : value instanceof List<?> list ? list : List.of()) {
+        for (Object item :
+                value instanceof Map<?, ?> map ? map.values() : value instanceof List<?> list ? list : List.of()) {
             requireReadable(item);
         }
     }
@@ -399,7 +400,9 @@ public final class Jinja {
 
         /** Skips an argument that only names a variable, such as {@code omit}. */
         private boolean skipsName() {
-            Matcher name = Pattern.compile("\\s*[A-Za-z_][\\w.]*(?=\\s*[,)])").matcher(text).region(at, text.length());
+            Matcher name = Pattern.compile("\\s*[A-Za-z_][\\w.]*(?=\\s*[,)])")
+                    .matcher(text)
+                    .region(at, text.length());
             boolean isName = name.lookingAt();
             at = isName ? name.end() : at;
             return isName;

@@ -1,21 +1,20 @@
 package holdfast.inventory.ansible;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
 import holdfast.remote.node.Secret;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Cipher;
@@ -105,7 +104,8 @@ public final class Vault {
         if (text.isPresent()) {
             return text.get();
         }
-        UnreadableValueException error = failure(header.group("label") == null ? "" : " (vault ID %s)".formatted(header.group("label")));
+        UnreadableValueException error =
+                failure(header.group("label") == null ? "" : " (vault ID %s)".formatted(header.group("label")));
         lastError = error;
         throw error;
     }
@@ -136,11 +136,15 @@ public final class Vault {
 
     private synchronized UnreadableValueException failure(String id) {
         if (refusal != null) {
-            return passwords.isEmpty() ? refusal : new UnreadableValueException("%s; the other vault passwords are incorrect%s".formatted(refusal.why(), id));
+            return passwords.isEmpty()
+                    ? refusal
+                    : new UnreadableValueException(
+                            "%s; the other vault passwords are incorrect%s".formatted(refusal.why(), id));
         }
-        return new UnreadableValueException(passwords.isEmpty()
-                ? "is encrypted with ansible-vault: specify the password file with --vault-password-file"
-                : "cannot be decrypted: incorrect vault password" + id);
+        return new UnreadableValueException(
+                passwords.isEmpty()
+                        ? "is encrypted with ansible-vault: specify the password file with --vault-password-file"
+                        : "cannot be decrypted: incorrect vault password" + id);
     }
 
     private static Optional<Secret> decrypt(String body, List<Secret> passwords) throws UnreadableValueException {

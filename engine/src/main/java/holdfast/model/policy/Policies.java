@@ -132,8 +132,10 @@ public final class Policies {
 
     /** Whether an override sets a key at this place. */
     public boolean isOverride(SourceLocation place) {
-        return layers.stream().filter(layer -> !layer.names().isEmpty())
-                .flatMap(layer -> layer.settings().values().stream()).anyMatch(setting -> setting.where().equals(place));
+        return layers.stream()
+                .filter(layer -> !layer.names().isEmpty())
+                .flatMap(layer -> layer.settings().values().stream())
+                .anyMatch(setting -> setting.where().equals(place));
     }
 
     /** Returns the policy without inventory overrides. */

@@ -1,6 +1,5 @@
 package holdfast.model.policy;
 
-import java.util.stream.Stream;
 import holdfast.base.problem.Problems;
 import holdfast.base.yaml.Value;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The settings of a policy file for all hosts, or one entry of its overrides.
@@ -49,9 +49,18 @@ record PolicyLayer(List<String> names, Map<String, PolicyReader.Setting> setting
 
     /** An override extends a list, so that an entry that advice adds to the common list always takes effect. */
     void addTo(Map<String, PolicyReader.Setting> lower) {
-        settings.forEach((key, setting) -> lower.merge(key, setting, (common, own) ->
-                !names.isEmpty() && !key.startsWith("vars.") && common.value() instanceof List<?> first && own.value() instanceof List<?> more
-                        ? new PolicyReader.Setting(Stream.concat(first.stream(), more.stream()).distinct().toList(), own.where())
+        settings.forEach((key, setting) -> lower.merge(
+                key,
+                setting,
+                (common, own) -> !names.isEmpty()
+                                && !key.startsWith("vars.")
+                                && common.value() instanceof List<?> first
+                                && own.value() instanceof List<?> more
+                        ? new PolicyReader.Setting(
+                                Stream.concat(first.stream(), more.stream())
+                                        .distinct()
+                                        .toList(),
+                                own.where())
                         : own));
     }
 

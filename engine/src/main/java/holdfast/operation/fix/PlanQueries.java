@@ -78,14 +78,17 @@ final class PlanQueries {
         List<PlannedLoss> ends = new ArrayList<>();
         for (Change change : steps.changes()) {
             if (change instanceof Change.Precondition query) {
-                Optional<RootSession.ScriptResult> result = query.command().isEmpty() ? Optional.empty() : Optional.of(execute(query, session));
+                Optional<RootSession.ScriptResult> result =
+                        query.command().isEmpty() ? Optional.empty() : Optional.of(execute(query, session));
                 Optional<RefusalReason> found = result.isEmpty()
                         ? Optional.of(new RefusalReason(query.why(), List.of(query.instead())))
                         : find(query, result.get());
                 if (found.isPresent() && query.kind() != Change.Precondition.Kind.ENDS_ACCESS) {
                     return Result.refused(found.get());
                 }
-                List<String> users = result.filter(RootSession.ScriptResult::ok).map(PlanQueries::lines).orElse(List.of());
+                List<String> users = result.filter(RootSession.ScriptResult::ok)
+                        .map(PlanQueries::lines)
+                        .orElse(List.of());
                 found.ifPresent(reason -> ends.add(PlannedLoss.of(query, reason.why(), users)));
             }
         }
@@ -103,7 +106,11 @@ final class PlanQueries {
     }
 
     private static List<String> lines(RootSession.ScriptResult result) {
-        return result.output().lines().filter(line -> !line.isBlank()).map(line -> Clean.line(line.strip(), 300)).toList();
+        return result.output()
+                .lines()
+                .filter(line -> !line.isBlank())
+                .map(line -> Clean.line(line.strip(), 300))
+                .toList();
     }
 
     /** Returns the query's sentence with the users or the error, or nothing if it found no obstacle. */

@@ -2,6 +2,7 @@ package holdfast.operation.fix;
 
 import holdfast.remote.remedy.Change;
 import java.util.List;
+
 /**
  * An access that a fix ends.
  *
@@ -16,7 +17,9 @@ public record PlannedLoss(String text, List<String> keys, boolean isOwn) {
         Change.Precondition.Identity identity = query.identity();
         List<String> keys = !identity.keys().isEmpty()
                 ? identity.keys()
-                : users.stream().map(user -> query.why() + ": " + (identity.byFirstWord() ? user.split(" ", 2)[0] : user)).toList();
+                : users.stream()
+                        .map(user -> query.why() + ": " + (identity.byFirstWord() ? user.split(" ", 2)[0] : user))
+                        .toList();
         return new PlannedLoss(text, keys.isEmpty() ? List.of(text) : keys, identity.isOwn());
     }
 }

@@ -46,7 +46,9 @@ public final class FeedDirectory {
             return Reading.known(new VulnerabilityData.FeedFile(
                     modified(file), Files.size(file), () -> switch (parse(file, codename, isOfRelease)) {
                         case Reading.Unknown<DebianFeed>(var why) ->
-                            Reading.unknown("cannot use %s: %s; if a new download gives the same error, check its source or upgrade holdfast", file, why);
+                            Reading.unknown(
+                                    "cannot use %s: %s; if a new download gives the same error, check its source or upgrade holdfast",
+                                    file, why);
                         case Reading.Known<DebianFeed> known -> known;
                     }));
         } catch (IOException e) {

@@ -1,19 +1,21 @@
 package holdfast.output.report;
 
+import holdfast.audit.result.PlanDocument;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import holdfast.audit.result.PlanDocument;
-import holdfast.base.text.Plural;
 import java.util.Set;
 import java.util.stream.Stream;
+
 /** The plan of a dry run in the Markdown and HTML reports. Each line appears once, with all targets that have it. */
 final class PlanSection {
 
     /** Who loses and gains access comes first, so that a limit on the length cuts it last. */
-    private static final List<String> ORDER = List.of("not read", "ends", "grants", "refused", "risk", "fixes", "file", "run", "note");
+    private static final List<String> ORDER =
+            List.of("not read", "ends", "grants", "refused", "risk", "fixes", "file", "run", "note");
 
     private static final int MAX_TEXT = 8_000;
 
@@ -44,23 +46,36 @@ final class PlanSection {
     }
 
     private Stream<Map.Entry<Row, Set<String>>> sorted() {
-        return ORDER.stream().flatMap(label -> rows.entrySet().stream().filter(row -> row.getKey().label().equals(label)));
+        return ORDER.stream()
+                .flatMap(label -> rows.entrySet().stream()
+                        .filter(row -> row.getKey().label().equals(label)));
     }
 
     /** Returns the section, and says so if it does not fit into this many characters. */
     String markdown(int maxLength) {
         StringBuilder body = new StringBuilder(rows.isEmpty() ? "" : "| | what | where |\n| --- | --- | --- |\n");
         List<String> parts = Stream.concat(
-                sorted().map(row -> "| %s | %s | %s |\n".formatted(row.getKey().label(), MarkdownText.inline(row.getKey().text(), MAX_TEXT), names(row.getValue()))),
-                // Unlike a fence, an indented block cannot be closed by its content.
-                diffs.entrySet().stream().map(diff -> "\nOn %s:\n\n%s".formatted(names(diff.getValue()), Clean.block(diff.getKey()).indent(4))))
+                        sorted().map(row -> "| %s | %s | %s |\n"
+                                .formatted(
+                                        row.getKey().label(),
+                                        MarkdownText.inline(row.getKey().text(), MAX_TEXT),
+                                        names(row.getValue()))),
+                        // Unlike a fence, an indented block cannot be closed by its content.
+                        diffs.entrySet().stream()
+                                .map(diff -> "\nOn %s:\n\n%s"
+                                        .formatted(
+                                                names(diff.getValue()),
+                                                Clean.block(diff.getKey()).indent(4))))
                 .toList();
         int shown = 0;
         while (shown < parts.size() && body.length() + parts.get(shown).length() <= maxLength) {
             body.append(parts.get(shown++));
         }
         return "### Plan\n\n" + (isEmpty ? "Nothing to change.\n\n" : "")
-                + (shown == parts.size() ? "" : "**This plan is incomplete: %d rows and diffs are omitted to limit the length. Review the HTML report.**\n\n".formatted(parts.size() - shown))
+                + (shown == parts.size()
+                        ? ""
+                        : "**This plan is incomplete: %d rows and diffs are omitted to limit the length. Review the HTML report.**\n\n"
+                                .formatted(parts.size() - shown))
                 + body + "\n";
     }
 
@@ -74,10 +89,15 @@ final class PlanSection {
         page.raw(isEmpty ? "<p>Nothing to change.</p>\n" : "");
         if (!rows.isEmpty()) {
             page.table("Planned changes");
-            page.raw("<thead><tr><th scope=\"col\">Kind</th><th scope=\"col\">What</th><th scope=\"col\">Where</th></tr></thead>\n<tbody>");
-            sorted().forEach(row -> page.raw("<tr><th scope=\"row\">").text(row.getKey().label())
-                    .raw("</th><td>").text(row.getKey().text(), MAX_TEXT)
-                    .raw("</td><td>").text(Plural.list(row.getValue(), 100), MAX_TEXT).raw("</td></tr>\n"));
+            page.raw(
+                    "<thead><tr><th scope=\"col\">Kind</th><th scope=\"col\">What</th><th scope=\"col\">Where</th></tr></thead>\n<tbody>");
+            sorted().forEach(row -> page.raw("<tr><th scope=\"row\">")
+                    .text(row.getKey().label())
+                    .raw("</th><td>")
+                    .text(row.getKey().text(), MAX_TEXT)
+                    .raw("</td><td>")
+                    .text(Plural.list(row.getValue(), 100), MAX_TEXT)
+                    .raw("</td></tr>\n"));
             page.raw("</tbody></table></div>\n");
         }
         page.raw("</section>\n");

@@ -1,9 +1,9 @@
 package holdfast.output.report;
 
-import holdfast.audit.result.PlanDocument;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.framework.Framework;
 import holdfast.audit.result.Assessment;
+import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.TrendPoint;
 import java.util.LinkedHashMap;
@@ -30,7 +30,8 @@ public record ReportModel(
         Map<String, CheckPage> checks,
         List<Framework> frameworks,
         String checkOptions,
-        Heading heading, Optional<PlanDocument> plan) {
+        Heading heading,
+        Optional<PlanDocument> plan) {
 
     public ReportModel {
         trend = List.copyOf(trend);

@@ -22,9 +22,17 @@ public record LoginUsed(
         Optional<OfferedAlgorithms> offered,
         List<String> refusedKeys,
         boolean isTunneled,
-        boolean usesJumpHost, boolean usesSecurityKey) {
+        boolean usesJumpHost,
+        boolean usesSecurityKey) {
 
-    public LoginUsed(String user, boolean byKey, Optional<String> key, Optional<OfferedAlgorithms> offered, List<String> refusedKeys, boolean isTunneled, boolean usesJumpHost) {
+    public LoginUsed(
+            String user,
+            boolean byKey,
+            Optional<String> key,
+            Optional<OfferedAlgorithms> offered,
+            List<String> refusedKeys,
+            boolean isTunneled,
+            boolean usesJumpHost) {
         this(user, byKey, key, offered, refusedKeys, isTunneled, usesJumpHost, false);
     }
 

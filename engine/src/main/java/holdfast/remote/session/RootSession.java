@@ -240,7 +240,8 @@ public final class RootSession implements AutoCloseable {
                 connection.offered(),
                 connection.refusedKeys(),
                 connection.isTunneled(),
-                connection.usesJumpHost(), publicKey().filter(key -> key.startsWith("sk-")).isPresent());
+                connection.usesJumpHost(),
+                publicKey().filter(key -> key.startsWith("sk-")).isPresent());
     }
 
     /** See {@link Connection#refusedPublicKeys}. */

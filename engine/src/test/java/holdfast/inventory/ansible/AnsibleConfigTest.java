@@ -209,7 +209,8 @@ final class AnsibleConfigTest {
 
         assertThat(config.vaultIds())
                 .extracting(AnsibleConfig.VaultId::file)
-                .containsExactly(dir.resolve(".v"), dir.resolve("lab.pw"), Path.of("/home/me/prod.pw"), Path.of("prompt"));
+                .containsExactly(
+                        dir.resolve(".v"), dir.resolve("lab.pw"), Path.of("/home/me/prod.pw"), Path.of("prompt"));
         assertThatThrownBy(() -> read("[defaults]\nremote_user ops\n"))
                 .hasMessageStartingWith(dir + "/ansible.cfg:2:1: \"remote_user ops\" is not a valid setting");
     }

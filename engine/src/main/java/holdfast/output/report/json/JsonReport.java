@@ -1,7 +1,5 @@
 package holdfast.output.report.json;
 
-import java.util.function.Consumer;
-import holdfast.audit.result.PlanDocument;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.drift.Drift;
@@ -12,6 +10,7 @@ import holdfast.audit.result.Counts;
 import holdfast.audit.result.DataGap;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
+import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.Clean;
@@ -26,6 +25,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import tools.jackson.core.exc.JacksonIOException;
 
 /**

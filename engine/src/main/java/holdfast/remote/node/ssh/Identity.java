@@ -3,7 +3,6 @@ package holdfast.remote.node.ssh;
 import holdfast.remote.probe.LoginTest;
 import java.security.KeyPair;
 import java.security.PublicKey;
-import java.time.Duration;
 import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.List;
 import java.util.Map;

@@ -84,7 +84,14 @@ final class JumpHosts {
             return shared.get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof NodeException problem) {
-                throw new NodeException(problem, Phase.CONNECT, "jump host %s: %s", hop.alias(), problem.getCause() instanceof LoginRefused refused && refused.needsSecondFactor ? secondFactor(hop) : problem.why());
+                throw new NodeException(
+                        problem,
+                        Phase.CONNECT,
+                        "jump host %s: %s",
+                        hop.alias(),
+                        problem.getCause() instanceof LoginRefused refused && refused.needsSecondFactor
+                                ? secondFactor(hop)
+                                : problem.why());
             }
             throw new NodeException(e, Phase.CONNECT, "jump host %s: %s", hop.alias(), Failures.reason(e));
         }

@@ -598,7 +598,11 @@ public final class SshConnector implements Connector, HostKeyScanner {
         List<String> accepted = List.of(methods.split(","));
         if (context.needsSecondFactor()) {
             return "%s: the server accepted the %s, but requires a second factor (%s): if that is a password, %s; holdfast cannot enter one-time codes, so for those set 'AuthenticationMethods publickey' in a Match block for this account and address"
-                    .formatted(host.login(), context.signedWith().isPresent() ? "key" : "password", methods, context.password.isPresent() ? "check it" : "use -k");
+                    .formatted(
+                            host.login(),
+                            context.signedWith().isPresent() ? "key" : "password",
+                            methods,
+                            context.password.isPresent() ? "check it" : "use -k");
         }
         if (offered.isEmpty()) {
             advice = context.identities.isEmpty()
@@ -624,7 +628,8 @@ public final class SshConnector implements Connector, HostKeyScanner {
                             .formatted(host.user());
         }
         if (context.identities.size() == Identities.OFFER_LIMIT) {
-            advice = "at most %d keys are offered, so select a further one with --private-key or IdentityFile; %s".formatted(Identities.OFFER_LIMIT, advice);
+            advice = "at most %d keys are offered, so select a further one with --private-key or IdentityFile; %s"
+                    .formatted(Identities.OFFER_LIMIT, advice);
         }
         String what = offered.isEmpty() ? "no credentials offered" : "offered: " + String.join(", ", offered);
         String ended = context.lost();
