@@ -138,7 +138,8 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
     /** Returns the key of a login, unless it is a member's, or a fix removes it. */
     private Optional<RootAccess.Key> key(RecentLogins.Login login) {
         return cluster.keys().stream()
-                .filter(key -> key.fingerprint().equals(login.key()))
+                .filter(key -> key.fingerprint().equals(login.key())
+                        && !cluster.users().contains(key.user()))
                 .filter(key ->
                         cluster.isLoginKey(key) || draft.has(cluster, policy -> AccessQuestions.approves(policy, key)))
                 .findFirst();

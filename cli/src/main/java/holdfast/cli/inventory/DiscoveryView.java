@@ -61,7 +61,7 @@ final class DiscoveryView {
 
     private static String word(KeyCheck.State state) {
         return switch (state) {
-            case VERIFIED -> "verified: the host key matches the cluster's record";
+            case VERIFIED -> "verified: the host key matches the record in /etc/pve";
             case MISMATCH -> "HOST KEY MISMATCH: no key saved; do not log in until you know the cause";
             case UNVERIFIED -> "not verified: no key saved";
             case UNANSWERED -> "no response";

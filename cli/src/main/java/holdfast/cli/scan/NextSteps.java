@@ -133,7 +133,15 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
         }
         String without = typed.line().replaceAll(" (--check|-C|--diff|-D)(?= |$)", "");
         return words.length > 1 && words[1].equals("fix") && !without.equals(typed.line())
-                ? Optional.of(without.replaceFirst("( '?)--out(?=[ =])", "$1--plan"))
+                ? Optional.of(withSavedPlan(without))
                 : Optional.empty();
+    }
+
+    /** Applying a saved plan must not overwrite the reports that were reviewed. */
+    private static String withSavedPlan(String line) {
+        String applied = line.replaceFirst("( '?)--out(?=[ =])", "$1--plan");
+        return applied.equals(line)
+                ? line
+                : REPORT_AND_NOTIFY_OPTIONS.matcher(applied).replaceAll("");
     }
 }

@@ -69,7 +69,7 @@ final class SavedPlanTest {
                     "--report",
                     "json=" + directory.resolve("json"));
             assertThat(saved.code()).as(saved.out() + saved.err()).isEqualTo(6);
-            assertThat(saved.out()).contains("--plan " + plan);
+            assertThat(saved.out()).contains("--plan " + plan + "\n");
             assertThat(JsonSchemas.at(PlanJson.SCHEMA_RESOURCE)
                             .validate(Files.readString(Path.of(plan)), InputFormat.JSON))
                     .isEmpty();

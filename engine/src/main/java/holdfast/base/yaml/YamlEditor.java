@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,9 +56,10 @@ public final class YamlEditor {
     public static Optional<String> move(String text, List<String> path, List<String> prefix) {
         List<String> parent = path.subList(0, path.size() - 1);
         if (!(find(text, parent).orElse(null) instanceof Value.Mapping map)
-                || !(map.entries().get(path.getLast()) instanceof Value.Entry entry)) {
+                || map.get(path.getLast()).isEmpty()) {
             return Optional.empty();
         }
+        Value.Entry entry = Objects.requireNonNull(map.entries().get(path.getLast()));
         List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
         String line = lines.get(map.where().line() - 1);
         String moved = path.getLast() + ": " + flow(entry.value());
@@ -77,6 +79,9 @@ public final class YamlEditor {
             List<String> own = lines.subList(start, end(lines, entry.where()));
             moved = String.join("\n", own).indent(1 - entry.where().column());
             own.clear();
+            if (map.entries().size() == 1 && lines.get(start - 1).strip().equals(parent.getLast() + ":")) {
+                lines.remove(start - 1);
+            }
         }
         String remaining = String.join("\n", lines);
         return allLeaves(remaining, nested(parent, moved)).equals(allLeaves(text))

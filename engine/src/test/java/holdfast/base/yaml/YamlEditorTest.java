@@ -36,6 +36,7 @@ final class YamlEditorTest {
 
     @Test
     void movedEntryKeepsItsComments() {
+        assertThat(YamlEditor.move("a:\n  b: 1\n", PATH, List.of("z"))).contains("z:\n  a:\n    b: 1\n");
         assertThat(YamlEditor.move("a:\n  # why\n  b:\n  - x # who\n  c: 1\n", PATH, List.of("z")))
                 .contains("a:\n  c: 1\n\nz:\n  a:\n    # why\n    b:\n    - x # who\n");
         assertThat(YamlEditor.move("a: {b: [x], c: 1} # why\n", PATH, List.of("z")))
