@@ -41,7 +41,7 @@ final class ExitCodesTest {
                 | 3 | Unknown or incomplete, such as an unreachable node |
                 | 4 | A change failed: it was rolled back, or a maintenance stopped |
                 | 5 | The outcome is not confirmed: inspect the node |
-                | 6 | A maintenance is paused |
+                | 6 | A maintenance is paused, or a dry run of a fix has pending changes |
                 | 70 | Internal error or out of memory: see the last line of the output |
                 | 130 | Interrupted |
 

@@ -250,7 +250,13 @@ final class AccessFixTest extends OwnState {
             };
             Invocation refused = fix(cluster, words);
             assertThat(refused.code()).isEqualTo(1);
-            assertThat(refused.out().replaceAll("\\s+", " ")).contains("in_use", "--revoke");
+            assertThat(refused.out().replaceAll("\\s+", " ")).contains("in_use");
+            assertThat(fix(
+                                    cluster,
+                                    Stream.concat(Stream.of(words), Stream.of("-v"))
+                                            .toArray(String[]::new))
+                            .out())
+                    .contains("--revoke");
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).isEqualTo(expired);
             Invocation removed = fix(
                     cluster,
