@@ -1,0 +1,85 @@
+package holdfast.cli.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.Program;
+import holdfast.cli.token.TokenNodes;
+import holdfast.lab.embedded.SimulatedCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Every version must read what each release left on two genuine members: records, rollback data and locks. */
+@Tag("integration")
+final class StoredOnNodesTest {
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path directory;
+
+    private static SimulatedCluster start(String release) throws IOException, InterruptedException {
+        TokenNodes.assumePerl();
+        SimulatedCluster cluster = TokenNodes.start(2);
+        for (int node = 1; node <= 2; node++) {
+            Process tar = new ProcessBuilder(
+                            "tar",
+                            "-xzof",
+                            "src/test/resources/stored/%s-node%d.tgz".formatted(release, node),
+                            "-C",
+                            cluster.directory().resolve("pve" + node).toString())
+                    .start();
+            assertThat(tar.waitFor()).isZero();
+        }
+        return cluster;
+    }
+
+    private String run(SimulatedCluster cluster, int code, String line) {
+        List<String> words = new ArrayList<>(List.of(line.split(" ")));
+        words.addAll(TokenNodes.with(cluster));
+        Invocation run = Program.in(directory).answering(List.of("yes"), words.toArray(String[]::new));
+        assertThat(run.code()).as(run.out() + run.err()).isEqualTo(code);
+        return run.out();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.1.1058, 3", "0.1.1218, 4", "0.1.1449, 5"})
+    void everyRecordIsListed(String release, int runs) throws IOException, InterruptedException {
+        try (SimulatedCluster cluster = start(release)) {
+            assertThat(run(cluster, 0, "history --from-nodes").lines())
+                    .filteredOn(line -> line.matches(".*root@vm.*(applied|undone).*"))
+                    .hasSize(runs);
+        }
+    }
+
+    @Test
+    void fixIsUndoneFromItsRollbackData() throws IOException, InterruptedException {
+        String file = "/etc/ssh/sshd_config.d/00-holdfast-crypto.conf";
+        try (SimulatedCluster cluster = start("0.1.1449")) {
+            assertThat(cluster.node(1).has(file)).isTrue();
+            run(cluster, 0, "undo 20270101T000741Z-8911c1 --from-nodes");
+            assertThat(cluster.node(1).has(file)).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0.1.1058, 20261229T053357Z-c71bf0, stored no progress",
+        "0.1.1218, 20261230T124451Z-c54427, step +noout"
+    })
+    void unfinishedMaintenanceKeepsItsLock(String release, String run, String progress)
+            throws IOException, InterruptedException {
+        try (SimulatedCluster cluster = start(release)) {
+            assertThat(run(cluster, 1, "maintain --run true --check")).contains("--abort " + run);
+            // No simulated node has the name of the paused member.
+            assertThat(run(cluster, 1, "maintain --check --from-nodes --abort " + run))
+                    .containsPattern(progress);
+        }
+    }
+}
