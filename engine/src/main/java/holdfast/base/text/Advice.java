@@ -26,97 +26,24 @@ public record Advice(String instruction, String command) {
             Pattern.compile("IN (?:ACCEPT|DROP|\\w+\\(\\w+\\))(?: -[\\w-]+ [\\w.:/,+-]+)*+");
 
     /** The programs that advice refers to, as named on a Proxmox VE node, and one line of ssh_config. */
-    private static final Set<String> PROGRAMS = Set.of(
-            "ProxyCommand",
-            "apt",
-            "apt-cache",
-            "apt-get",
-            "apt-mark",
-            "btrfs",
-            "cat",
-            "ceph",
-            "chronyc",
-            "chronyd",
-            "corosync-cfgtool",
-            "corosync-cmapctl",
-            "corosync-keygen",
-            "corosync-qdevice-tool",
-            "corosync-qnetd-tool",
-            "corosync-quorumtool",
-            "cp",
-            "curl",
-            "df",
-            "diff",
-            "dpkg",
-            "du",
-            "echo",
-            "fail2ban-client",
-            "false",
-            "findmnt",
-            "grep",
-            "ha-manager",
-            "holdfast",
-            "install",
-            "ifreload",
-            "ip",
-            "ip6tables",
-            "ip6tables-legacy",
-            "ip6tables-nft",
-            "iptables",
-            "iptables-legacy",
-            "iptables-nft",
-            "journalctl",
-            "ls",
-            "lvs",
-            "mdadm",
-            "mv",
-            "nft",
-            "openssl",
-            "passwd",
-            "pct",
-            "postqueue",
-            "printf",
-            "proxmox-backup-client",
-            "proxmox-boot-tool",
-            "pve-firewall",
-            "pvecm",
-            "pvenode",
-            "pvesh",
-            "pvesm",
-            "pvesr",
-            "pveum",
-            "qm",
-            "readlink",
-            "rm",
-            "sed",
-            "sgdisk",
-            "sha256sum",
-            "smartctl",
-            "ss",
-            "ssh-copy-id",
-            "ssh-keygen",
-            "ssh-keyscan",
-            "sshd",
-            "su",
-            "sysctl",
-            "systemctl",
-            "test",
-            "timedatectl",
-            "timeout",
-            "ufw",
-            "update-ca-certificates",
-            "update-grub",
-            "update-initramfs",
-            "useradd",
-            "visudo",
-            "zfs",
-            "zpool");
+    private static final Set<String> PROGRAMS = Set.of("""
+            ProxyCommand ansible-inventory ansible-vault apt apt-cache apt-get apt-mark augenrules awk bash bridge btrfs cat
+            ceph chage chmod chown chronyc chronyd corosync-cfgtool corosync-cmapctl corosync-keygen
+            corosync-qdevice-tool corosync-qnetd-tool corosync-quorumtool cp curl cut df diff dpkg du echo
+            fail2ban-client false findmnt fuser getent git grep ha-manager holdfast hostnamectl ifreload install
+            ip ip6tables ip6tables-legacy ip6tables-nft iptables iptables-legacy iptables-nft iptables-save
+            journalctl loginctl ls lsblk lvconvert lvextend lvs mdadm mount multipath mv nft openssl
+            pam-auth-update passwd pct postqueue printf proxmox-backup-client proxmox-boot-tool pve-firewall
+            pve8to9 pveceph pvecm pvenode pvesh pvesm pvesr pvesubscription pveum qm readlink rm sed setfacl
+            setpriv sgdisk sh sha256sum smartctl ss ssh ssh-copy-id ssh-keygen ssh-keyscan sshd su sudo sysctl
+            systemctl systemd-analyze test timedatectl timeout typeset ufw update-ca-certificates update-grub
+            update-initramfs useradd visudo zfs zpool""".split("\\s"));
 
     private static final Pattern QUOTED = Pattern.compile("'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"");
 
     /** Common English words. Text that contains one of them is a sentence, not a command. */
     private static final Set<String> PROSE =
-            Set.of("on", "each", "it", "there", "and", "with", "which", "that", "them");
+            Set.of("on", "each", "it", "there", "and", "with", "which", "that", "them", "the");
 
     /** Splits a step into its two parts. */
     public static Advice of(String step) {

@@ -27,6 +27,9 @@ final class AdviceTest {
                 "on it: systemctl status x on each § on it: systemctl status x on each § ``",
                 "name it: pveum user modify a --comment 'runs on ci and it' § name it § pveum user modify a --comment 'runs on ci and it'",
                 "when done: ha-manager remove vm:1 § when done § ha-manager remove vm:1",
+                "then try again: git pull § then try again § git pull",
+                "extend the pool: lvextend -L +1G VG/POOL § extend the pool § lvextend -L +1G VG/POOL",
+                "mount the share § mount the share § ``",
                 "an open quote: cat 'a § an open quote: cat 'a § ``",
             })
     void commandFollowsColonOrIsEntireLine(String step, String prose, String copy) {
