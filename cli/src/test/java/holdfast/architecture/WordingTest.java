@@ -86,10 +86,10 @@ final class WordingTest {
         String java = """
                 // "mend" is in a comment
                 char quote = '"';
-                String answer = json.put("untold") + "see --ask-pass" + "it could not be told";
+                String answer = json.put("untold") + "see --mend-all" + "it could not be mended";
                 """;
         assertThat(prose("A.java", java).flatMap(text -> violations(text, glossary)))
-                .containsExactly("'told' (write: report, show, notify, determine; unknown)");
+                .containsExactly("'mended' (write: fix)");
         assertThat(prose("a.md", "The state `untold`.\nRun it anew.").flatMap(text -> violations(text, glossary)))
                 .containsExactly("'anew' (write: again)");
     }
