@@ -122,7 +122,7 @@ final class ReleaseTest {
                         "docker push registry.example.org/owner/holdfast:0.1.1\n",
                         "gh release create v0.1.1 ",
                         "/dist/site/apt/holdfast.sources")
-                .contains("dist/release/SHA256SUMS.asc", "dist/release/holdfast_0.1.1_all.deb");
+                .contains("dist/release/SHA256SUMS.asc", "dist/release/holdfast_0.1.1_all.deb", "/reference/changes/");
     }
 
     @ParameterizedTest
