@@ -149,8 +149,7 @@ public final class Retention implements Check.OfNode<Retention.Facts> {
         if (gaps.isEmpty()) {
             return failed.remedy(remedy(facts, days));
         }
-        // log2ram copies the logs to disk, so only a crash loses some.
-        boolean isCopied = faults.stream().allMatch(fault -> fault.text().endsWith(" log2ram mount"));
+        boolean isCopied = faults.size() == gaps.size() && gaps.stream().allMatch(Gap::isCopiedToDisk);
         List<String> advice =
                 new ArrayList<>(gaps.stream().map(Gap::advice).distinct().toList());
         if (faults.size() > gaps.size()) {

@@ -7,13 +7,12 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.discovery.KeyCheck;
 import holdfast.inventory.discovery.Roster;
-import holdfast.model.proxmox.Membership;
 import holdfast.remote.node.HostKey;
 import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.ScannedHostKeys;
 import holdfast.remote.node.Target;
-import holdfast.remote.probe.Reading;
 import holdfast.remote.session.Sessions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,17 +64,13 @@ final class ChangedHostKeys {
         this.sessions = sessions;
         this.inventory = inventory;
         this.changed = scan.seen().stream()
-                .filter(node -> failedWith(node, HostKeyScanner.CHANGED)
+                .filter(node -> node.failedWith(LoginFailure.HOST_KEY_CHANGED)
                         || (refusesLogin(node) && isOutdated(node.assignment().target())))
                 .toList();
     }
 
     static boolean refusesLogin(Scan.Seen node) {
-        return failedWith(node, ": permission denied (");
-    }
-
-    private static boolean failedWith(Scan.Seen node, String error) {
-        return node.membership() instanceof Reading.Unknown<Membership>(var why) && why.contains(error);
+        return node.failedWith(LoginFailure.DENIED);
     }
 
     /** Whether the shared file has only old keys. A login misses that once the user has accepted the new key in ssh. */
@@ -234,7 +229,7 @@ final class ChangedHostKeys {
     }
 
     private static boolean isChanged(ScannedHostKeys.Shown shown) {
-        return shown.status() instanceof ScannedHostKeys.Refused(var why) && why.startsWith(HostKeyScanner.CHANGED);
+        return shown.status() instanceof ScannedHostKeys.Refused refused && refused.isChanged();
     }
 
     private static boolean records(Roster roster, String name, HostKey key) {

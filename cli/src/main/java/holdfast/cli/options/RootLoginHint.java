@@ -10,14 +10,15 @@ import holdfast.operation.journal.RecordedRun;
 import holdfast.remote.node.Connection;
 import holdfast.remote.node.Connector;
 import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
+import holdfast.remote.node.ssh.LoginRefused;
 import holdfast.remote.probe.LoginTest;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -45,7 +46,7 @@ final class RootLoginHint implements Connector {
         try {
             return connector.open(target, progress);
         } catch (NodeException e) {
-            throw explained(target, e);
+            throw explained(target, e).causedBy(e.loginFailure());
         }
     }
 
@@ -70,20 +71,20 @@ final class RootLoginHint implements Connector {
     }
 
     private NodeException explained(Target target, NodeException e) {
-        String why = e.why();
-        int advice = why.indexOf("): ", why.indexOf("server accepts "));
-        String user = target.user().orElse("root");
-        if (advice >= 0 && e.phase() == Phase.AUTHENTICATE && !user.equals("root") && usesUserSetting.test(target)) {
-            return new NodeException(
-                    Objects.requireNonNullElse(e.getCause(), e),
-                    e.phase(),
-                    "%s): %s is your user setting. If the node is new and lacks that account, set ansible_user to root on its inventory entry and run the fix; otherwise %s",
-                    why.substring(0, advice),
-                    user,
-                    why.substring(advice + "): ".length()));
-        }
-        if (!why.startsWith("root@") || !why.contains(": permission denied (") || advice < 0) {
+        if (!e.loginFailure().equals(Optional.of(LoginFailure.DENIED))
+                || !(e.getCause() instanceof LoginRefused refused)) {
             return e;
+        }
+        if (!refused.user().equals("root")) {
+            return usesUserSetting.test(target)
+                    ? new NodeException(
+                            refused,
+                            e.phase(),
+                            "%s: %s is your user setting. If the node is new and lacks that account, set ansible_user to root on its inventory entry and run the fix; otherwise %s",
+                            refused.problem(),
+                            refused.user(),
+                            refused.advice())
+                    : e;
         }
         String run = runs().get(target.name());
         return run == null
@@ -91,8 +92,8 @@ final class RootLoginHint implements Connector {
                 : new NodeException(
                         e,
                         e.phase(),
-                        "%s): run %s disabled root's SSH login. In the inventory, set ansible_user to another user and ansible_become to true. If the node was reinstalled since: holdfast fix -k",
-                        why.substring(0, advice),
+                        "%s: run %s disabled root's SSH login. In the inventory, set ansible_user to another user and ansible_become to true. If the node was reinstalled since: holdfast fix -k",
+                        refused.problem(),
                         run);
     }
 

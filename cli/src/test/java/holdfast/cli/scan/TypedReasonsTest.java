@@ -176,7 +176,7 @@ final class TypedReasonsTest {
                 .edit(
                         "pve2",
                         "time.state",
-                        output -> output.replace("#: units\n", "#: units\nthe query of the units timed out\n"))
+                        output -> output.replace("#: units\n", "#: limit\n#= 124\n#: units\nhalf a line\n"))
                 .run("scan", "--format", "json")
                 .json();
         Run older = read(report, finding -> finding.remove(List.of("reason", "gap")));

@@ -46,7 +46,8 @@ final class DeferredProbes {
         try {
             ClusterLimit.Permit permit = limit.acquire();
             try (permit) {
-                return first.with(node.collect(deferred).outputs());
+                Readings second = node.collect(deferred);
+                return first.with(second.outputs()).withTimeouts(second.timedOut());
             }
         } catch (NodeException e) {
             Map<String, Reading<Output>> lost = new HashMap<>();

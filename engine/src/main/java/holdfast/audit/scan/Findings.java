@@ -34,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * Converts verdicts to findings: sanitizes them, applies waivers and notes the age and coverage of their data. Nodes
@@ -43,9 +42,6 @@ import java.util.regex.Pattern;
 final class Findings {
 
     private static final DateTimeFormatter AS_OF = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm");
-
-    private static final Pattern TIMEOUT = Pattern.compile(
-            "timed out|exit (status|code) 124|storage .*did not respond|no response within|took too long");
 
     private static final int EVIDENCE = 40;
     private static final int CACHE_SIZE = 2000;
@@ -88,7 +84,7 @@ final class Findings {
                         gap.isPartial()
                                 ? " (checked on %d of %d members)".formatted(gap.membersRead(), gap.membersTotal())
                                 : "")
-                .concat(timeAdvice(verdict, evaluated));
+                .concat(evaluated.stream().allMatch(ScannedNode::wasRead) ? timeAdvice(verdict, gap) : "");
         FindingKey key = new FindingKey(check, verdict, suffix, gap);
         return switch (verdict) {
             case Verdict.Pass pass -> plain(key, Finding.Status.PASS);
@@ -236,22 +232,14 @@ final class Findings {
         return Clean.line(key.verdict().because(), 1000).concat(key.suffix());
     }
 
-    /** For a limit inside a probe, which only its check reports. */
-    private static String timeAdvice(Verdict verdict, List<ScannedNode> evaluated) {
-        return verdict instanceof Verdict.Unknown unknown
-                        && TIMEOUT.matcher(unknown.because()).find()
-                        && !unknown.because().contains(TimeFactor.ADVICE)
-                        && evaluated.stream().allMatch(ScannedNode::wasRead)
-                ? "; " + TimeFactor.ADVICE
-                : "";
+    /** The error of an entire probe has the advice already. */
+    private static String timeAdvice(Verdict verdict, DataGap gap) {
+        return gap.timedOut() && !verdict.because().contains(TimeFactor.ADVICE) ? "; " + TimeFactor.ADVICE : "";
     }
 
-    /** A check passes on why it could not read something only as text, so that is classified here, once. */
     private static DataGap gap(Check<?> check, Verdict verdict, List<ScannedNode> evaluated) {
         boolean isUnknown = verdict instanceof Verdict.Unknown;
-        boolean timedOut = isUnknown
-                && (verdict.because().contains(TimeFactor.ADVICE)
-                        || !timeAdvice(verdict, evaluated).isEmpty());
+        boolean timedOut = isUnknown && evaluated.stream().anyMatch(node -> node.timedOut(check));
         DataGap ofTime = timedOut ? new DataGap(true, 0, 0, List.of()) : DataGap.NONE;
         if (!(check instanceof Check.OfCluster<?>) || verdict instanceof Verdict.Fail) {
             return ofTime;

@@ -8,8 +8,10 @@ import holdfast.remote.session.Readings;
 import java.io.File;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 
 /** Runs the commands of {@link Probe.Local} on the controller, and adds their exit statuses to a node's readings. */
@@ -30,12 +32,13 @@ final class LocalCommands {
                 Reading.known(new NodeData(readings, data.address(), data.hostKey(), data.asOf(), data.kept())),
                 reading.state(),
                 reading.failure(),
-                reading.loginHung(),
+                reading.loginFailure(),
                 reading.millis());
     }
 
     static Readings run(List<Probe.Local<?>> probes, Readings readings, String node) {
         Map<String, Reading<Output>> outputs = new HashMap<>();
+        Set<String> timedOut = new HashSet<>();
         for (Probe.Local<?> probe : probes) {
             probe.variables(readings).ifPresent(variables -> {
                 ProcessBuilder program = new ProcessBuilder(
@@ -43,18 +46,19 @@ final class LocalCommands {
                         .redirectInput(new File("/dev/null"));
                 program.environment().putAll(variables);
                 program.environment().put("HOLDFAST_NODE", node);
-                outputs.put(probe.command().name(), status(program, probe));
+                outputs.put(probe.command().name(), status(program, probe, timedOut));
             });
         }
-        return readings.with(outputs);
+        return readings.with(outputs).withTimeouts(timedOut);
     }
 
     /** The output is discarded: it can contain credentials and log lines. */
-    private static Reading<Output> status(ProcessBuilder program, Probe.Local<?> probe) {
+    private static Reading<Output> status(ProcessBuilder program, Probe.Local<?> probe, Set<String> timedOut) {
         try {
             Subprocess.Result result = Subprocess.run(program, probe.command().limit(), MAX_OUTPUT, MAX_OUTPUT);
             return Reading.known(new Output(result.exitStatus(), "", ""));
         } catch (TimeoutException e) {
+            timedOut.add(probe.command().name());
             return Reading.unknown(
                     "timed out after %d s", probe.command().limit().toSeconds());
         } catch (IOException e) {

@@ -3,6 +3,7 @@ package holdfast.audit.scan;
 import holdfast.audit.result.NodeResult;
 import holdfast.base.text.Clean;
 import holdfast.inventory.Assignment;
+import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -57,7 +57,7 @@ public final class NodeReader {
      * @param data the collected data, or why there is none
      * @param state the node's state
      * @param failure the error that stopped the collection
-     * @param loginHung whether sshd accepted the connection and presented its key, but authentication timed out
+     * @param loginFailure the cause, if the login failed
      * @param millis the total duration
      */
     public record NodeReading(
@@ -65,8 +65,12 @@ public final class NodeReader {
             Reading<NodeData> data,
             NodeResult.State state,
             Optional<NodeResult.NodeError> failure,
-            boolean loginHung,
+            Optional<LoginFailure> loginFailure,
             long millis) {
+
+        public boolean loginHung() {
+            return loginFailure.equals(Optional.of(LoginFailure.HUNG));
+        }
 
         /** The source to read probes from, or why there is none. */
         public Reading<Source> source() {
@@ -126,7 +130,7 @@ public final class NodeReader {
         Reading<NodeData> data;
         NodeResult.State state = NodeResult.State.OK;
         Optional<NodeResult.NodeError> failure = Optional.empty();
-        boolean loginHung = false;
+        Optional<LoginFailure> loginFailure = Optional.empty();
         Consumer<Phase> onPhase = phase -> {
             ticket.reached(phase);
             progress.reached(target.name(), phase);
@@ -138,7 +142,7 @@ public final class NodeReader {
             String why = Clean.line(e.why(), 1000);
             data = new Reading.Unknown<>(why);
             failure = Optional.of(new NodeResult.NodeError(e.phase(), why));
-            loginHung = e.phase() == Phase.AUTHENTICATE && e.getCause() instanceof TimeoutException;
+            loginFailure = e.loginFailure();
             state = switch (e.phase()) {
                 case BECOME, PROBE, DONE -> NodeResult.State.ERROR;
                 case WAIT, RESOLVE, CONNECT, HOST_KEY, AUTHENTICATE -> NodeResult.State.UNREACHABLE;
@@ -156,7 +160,7 @@ public final class NodeReader {
                 data,
                 state,
                 failure,
-                loginHung,
+                loginFailure,
                 Duration.ofNanos(System.nanoTime() - start).toMillis());
     }
 }

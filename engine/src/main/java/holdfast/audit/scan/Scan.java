@@ -13,6 +13,7 @@ import holdfast.model.access.ApiUse;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.remote.node.LoginFailure;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import holdfast.remote.session.Parallel;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -134,8 +136,18 @@ public final class Scan {
      * @param assignment the node and its policy
      * @param source the collected data, or why there is none; retained only if the scan was for a fix
      * @param membership the cluster it belongs to
+     * @param loginFailure the cause, if the login failed
      */
-    public record Seen(Assignment assignment, Reading<Source> source, Reading<Membership> membership) {}
+    public record Seen(
+            Assignment assignment,
+            Reading<Source> source,
+            Reading<Membership> membership,
+            Optional<LoginFailure> loginFailure) {
+
+        public boolean failedWith(LoginFailure failure) {
+            return loginFailure.equals(Optional.of(failure));
+        }
+    }
 
     /**
      * Collects from all nodes and evaluates the checks. A failing node never stops the others.
@@ -274,7 +286,8 @@ public final class Scan {
                         isForFix
                                 ? node.source(memory(home), members.computeIfAbsent(home, Datacenter::sources))
                                 : NOT_KEPT,
-                        node.membership));
+                        node.membership,
+                        node.loginFailure));
             }
             return compared(new Result(nodes, clusters, seen, ScannedNode.aliases(scanned), uses), datacenters);
         }

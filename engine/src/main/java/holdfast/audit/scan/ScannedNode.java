@@ -1,5 +1,6 @@
 package holdfast.audit.scan;
 
+import holdfast.audit.check.Check;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.inventory.Assignment;
@@ -8,10 +9,12 @@ import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
+import holdfast.remote.node.LoginFailure;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,9 @@ final class ScannedNode {
     /** When each reused output was collected, by probe name. */
     final Map<String, Instant> asOf;
 
+    final Optional<LoginFailure> loginFailure;
+
+    private final Set<String> timedOut;
     private final String address;
     private final NodeResult.State state;
     private final Optional<NodeResult.NodeError> failure;
@@ -49,6 +55,8 @@ final class ScannedNode {
         this.machine = Machine.of(assignment.target(), reading.data());
         this.cluster = interner.intern(ClusterKey.of(source));
         Optional<NodeData> collected = reading.data().toOptional();
+        this.loginFailure = reading.loginFailure();
+        this.timedOut = collected.map(data -> data.readings().timedOut()).orElse(Set.of());
         this.address =
                 collected.map(NodeData::address).orElse(assignment.target().host());
         this.asOf = collected.map(NodeData::asOf).orElse(Map.of());
@@ -84,6 +92,11 @@ final class ScannedNode {
 
     Optional<LoginUsed> login() {
         return outputs.toOptional().map(SpooledOutputs::login);
+    }
+
+    /** Whether one of the check's probes reached a time limit. */
+    boolean timedOut(Check<?> check) {
+        return !timedOut.isEmpty() && !Collections.disjoint(timedOut, probePlan.names(check));
     }
 
     boolean wasRead() {

@@ -68,7 +68,7 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
                 case ScannedHostKeys.Shown(var key, var status) -> {
                     List<HostKey> known = ofType(entry.known(), type);
                     List<HostKey> own = ofType(entry.own(), type);
-                    if (status instanceof ScannedHostKeys.Refused(var why)) {
+                    if (status instanceof ScannedHostKeys.Refused(var why, var isChanged)) {
                         wrong.add(Clean.line(why, 600));
                     } else if (!known.isEmpty() && !known.contains(key)) {
                         wrong.add(changed(entry, key, known));

@@ -28,8 +28,14 @@ public record LogPath(Map<String, List<String>> rows, String login, String acces
      *
      * @param key the kind of fault, for its fingerprint
      * @param subject the setting or mount, for its fingerprint
+     * @param isCopiedToDisk whether only a crash loses lines, as with log2ram
      */
-    public record Gap(String key, String subject, String text, String advice) {}
+    public record Gap(String key, String subject, String text, String advice, boolean isCopiedToDisk) {
+
+        Gap(String key, String subject, String text, String advice) {
+            this(key, subject, text, advice, false);
+        }
+    }
 
     public static final String ACCESS_LOG = "/var/log/pveproxy/access.log";
 
@@ -132,7 +138,8 @@ public record LogPath(Map<String, List<String>> rows, String login, String acces
                                                 key.startsWith("journal") ? "journal" : "API access log",
                                                 mount.get(0),
                                                 mount.get(1)),
-                                "move the logs from %s to a disk".formatted(mount.get(0)))))
+                                "move the logs from %s to a disk".formatted(mount.get(0)),
+                                mount.get(1).equals("log2ram"))))
                 .toList();
     }
 

@@ -240,11 +240,6 @@ public final class AddressSet {
         return high.length == 0;
     }
 
-    /** Whether the set contains every address. */
-    public boolean isAll() {
-        return equals(all(ipv6));
-    }
-
     public boolean contains(InetAddress address) {
         long[] wanted = halves(address.getAddress());
         int from = 0;

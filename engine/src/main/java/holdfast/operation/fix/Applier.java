@@ -365,17 +365,7 @@ final class Applier {
                     put(writes, i, file, file.beforeDigest(), file.staged());
                 }
             }
-            write(attempt, session, writes);
-        }
-    }
-
-    private static void write(Attempt attempt, RootSession session, NodeScript writes)
-            throws NodeException, StepFailedException {
-        try {
             attempt.call(session, writes, STEP_LIMIT);
-        } catch (StepFailedException e) {
-            attempt.concerns(change -> change.paths().anyMatch(path -> e.why().contains(path + " ")));
-            throw e;
         }
     }
 
@@ -452,7 +442,7 @@ final class Applier {
                     put(writes, i, file, PlannedFile.digest(file.staged()), file.after());
                 }
             }
-            write(attempt, session, writes);
+            attempt.call(session, writes, STEP_LIMIT);
         }
         perform(attempt, session, true);
         if (!plan.reloads().isEmpty()) {

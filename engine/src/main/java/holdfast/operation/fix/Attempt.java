@@ -110,6 +110,8 @@ final class Attempt {
         if (result.ok()) {
             return result;
         }
+        NodeScript.value(result.output(), "failed-file")
+                .ifPresent(path -> concerns(change -> change.paths().anyMatch(path::equals)));
         throw new StepFailedException(!begun, failureMessage(result.output()));
     }
 

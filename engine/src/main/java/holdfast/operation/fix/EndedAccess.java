@@ -108,7 +108,8 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
                             seen.assignment().target(),
                             seen.assignment().policy().holding(held.keySet())),
                     seen.source(),
-                    seen.membership());
+                    seen.membership(),
+                    seen.loginFailure());
             all.set(index, holding);
             nodes.set(
                     index,

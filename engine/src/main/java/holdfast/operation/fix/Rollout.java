@@ -346,9 +346,4 @@ public final class Rollout {
     public List<String> inProgress() {
         return List.copyOf(current.values());
     }
-
-    /** Whether the remaining targets were skipped. */
-    public boolean wasStopped() {
-        return stopped.get();
-    }
 }

@@ -7,6 +7,11 @@ fail() {
     printf '@failed %s %s\n' "$1" "$2"
     exit 1
 }
+# fail_file KIND TEXT: as fail, for an error that concerns only the file $path.
+fail_file() {
+    printf '@failed-file %s\n' "$path"
+    fail "$1" "$path $2"
+}
 log_step() { if command -v logger >/dev/null; then logger -t holdfast -- "run $R: $1"; fi; }
 under_systemd() { [ -d /run/systemd/system ] && command -v systemd-run >/dev/null; }
 
@@ -336,17 +341,17 @@ put() {
     dir=${dir:-/}
     tmp=$dir/.holdfast-$R.tmp
     case $path in /etc/pve/*) writable; pve_take "$5" ;; esac
-    now=$(digest "$path") || fail io "$path cannot be read"
-    [ "$now" = "$2" ] || fail changed "$path has been modified since the plan was created"
+    now=$(digest "$path") || fail_file io "cannot be read"
+    [ "$now" = "$2" ] || fail_file changed "has been modified since the plan was created"
     printf '%s\n' "$3" >"$S/files/$1/after" && sync "$S/files/$1/after" && true >"$S/files/$1/began" && sync "$S/files/$1" || fail space "$S cannot be written: is the disk full?"
     if [ "$3" = absent ]; then
-        if exposed "$path" >/dev/null; then remove_exposed "$path"; else rm -f -- "$path"; fi || fail io "$path cannot be removed"
+        if exposed "$path" >/dev/null; then remove_exposed "$path"; else rm -f -- "$path"; fi || fail_file io "cannot be removed"
         remove_created
     elif [ "$2" != absent ] && exposed "$path" >/dev/null; then
         new=$S/files/$1/new
-        copy_exposed "$path" "$new" && [ "$(digest "$new")" = "$2" ] || fail changed "$path has been modified since the plan was created"
+        copy_exposed "$path" "$new" && [ "$(digest "$new")" = "$2" ] || fail_file changed "has been modified since the plan was created"
         base64 -d >"$new" && [ "$(digest "$new")" = "$3" ] || fail space "$S cannot be written: is the disk full?"
-        replace_exposed "$path" "$new" || fail io "$path cannot be replaced: its path has a symbolic link, or the disk is full"
+        replace_exposed "$path" "$new" || fail_file io "cannot be replaced: its path has a symbolic link, or the disk is full"
         rm -f -- "$new"
     else
         if [ ! -d "$dir" ]; then
@@ -366,15 +371,15 @@ put() {
                 cp --attributes-only --preserve=all -- "$path" "$tmp" && touch -- "$tmp"
             else
                 chmod "$4" "$tmp"
-            fi || { rm -f -- "$tmp"; fail io "cannot preserve the owner and mode of $path"; }
+            fi || { rm -f -- "$tmp"; fail_file io "cannot keep its owner and mode"; }
             sync "$tmp" || { rm -f -- "$tmp"; fail space "$tmp cannot be synced to disk"; }
             ;;
         esac
-        timeout 15 mv -T -- "$tmp" "$path" || { rm -f -- "$tmp"; fail io "$path cannot be replaced"; }
+        timeout 15 mv -T -- "$tmp" "$path" || { rm -f -- "$tmp"; fail_file io "cannot be replaced"; }
         case $path in /etc/pve/*) ;; *) sync "$dir" ;; esac
     fi
     now=$(digest "$path")
-    [ "$now" = "$3" ] || fail io "$path does not match the written content"
+    [ "$now" = "$3" ] || fail_file io "does not match the written content"
     pve_unlock
     let_go
     log_step "wrote $path"

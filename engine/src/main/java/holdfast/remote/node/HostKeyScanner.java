@@ -9,9 +9,6 @@ import java.util.function.Consumer;
 /** Collects the host keys that a machine presents without logging in, like {@code ssh-keyscan}. */
 public interface HostKeyScanner {
 
-    /** How the error for a host key that differs from the known one begins. */
-    String CHANGED = "host key changed for ";
-
     /** Returns the user's own {@code known_hosts} files for a target. */
     default List<Path> knownHostsFiles(Target target) throws NodeException {
         return List.of();

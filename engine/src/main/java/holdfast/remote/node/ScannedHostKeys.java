@@ -54,6 +54,7 @@ public record ScannedHostKeys(String address, Map<String, HostKeyResult> keys) {
      * The key is revoked, or a different key of this type is listed.
      *
      * @param why the reason, as a sentence
+     * @param isChanged whether a different key is listed
      */
-    public record Refused(String why) implements KnownHostsStatus {}
+    public record Refused(String why, boolean isChanged) implements KnownHostsStatus {}
 }

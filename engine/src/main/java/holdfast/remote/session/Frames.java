@@ -7,9 +7,11 @@ import holdfast.remote.probe.Reading;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -20,18 +22,18 @@ import org.jspecify.annotations.Nullable;
  * @param uid the UID that the script ran as; empty if its first line never arrived
  * @param clock the node's printed time, in seconds since 1970
  * @param outputs the outputs by probe name
+ * @param timedOut the probes that reached their time limit, or a limit inside them
  * @param failure why outputs are missing, if they are
  */
 record Frames(
         Optional<Integer> uid,
         Optional<Double> clock,
         Map<String, Reading<Output>> outputs,
+        Set<String> timedOut,
         @Nullable String failure) {
 
     /** The exit statuses of timeout(1) after it sends TERM, and then KILL. */
-    private static final int TIMED_OUT = 124;
-
-    private static final int KILLED = 137;
+    private static final Set<String> TIMED_OUT = Set.of("124", "137");
 
     /** 128 + SIGXFSZ: the output hit {@code ulimit -f}. */
     private static final int TOO_LONG = 153;
@@ -40,6 +42,7 @@ record Frames(
 
     Frames {
         outputs = Map.copyOf(outputs);
+        timedOut = Set.copyOf(timedOut);
     }
 
     static Frames parse(CollectScript script, byte[] bytes) {
@@ -48,7 +51,8 @@ record Frames(
         String nonce = script.nonce();
         int hello = text.indexOf(nonce + " hello ");
         if (hello < 0) {
-            return new Frames(Optional.empty(), Optional.empty(), Map.of(), "the collection script did not start");
+            return new Frames(
+                    Optional.empty(), Optional.empty(), Map.of(), Set.of(), "the collection script did not start");
         }
         String[] words = lineAt(text, hello).split(" ");
         Optional<Integer> uid = words.length > 2 && NUMBER.matcher(words[2]).matches()
@@ -64,28 +68,32 @@ record Frames(
                     uid,
                     clock,
                     Map.of(),
+                    Set.of(),
                     "none of /run, /dev/shm and /tmp is writable: check whether the file system is full");
         }
         int data = index < 0 ? -1 : text.indexOf(nonce + " data\n", index);
         if (data < 0) {
-            return new Frames(uid, clock, Map.of(), "the output was truncated before the first probe result");
+            return new Frames(uid, clock, Map.of(), Set.of(), "the output was truncated before the first probe result");
         }
         Index listed = Index.parse(text.substring(index, data));
         Map<String, byte[]> files = listed.files(bytes, data + (nonce + " data\n").length());
         Map<String, Reading<Output>> outputs = new HashMap<>();
+        Set<String> timedOut = new HashSet<>();
         for (var command : script.commands()) {
             String name = command.name();
-            outputs.put(
-                    name,
-                    output(
-                            ProbeSubjects.of(command.name()),
-                            script.factor().scale(command.limit()),
-                            files.get(name + ".r"),
-                            files.get(name + ".o"),
-                            files.get(name + ".e"),
-                            listed.sizes().getOrDefault(name + ".r", 0) > 0));
+            Reading<Output> output = output(
+                    ProbeSubjects.of(command.name()),
+                    script.factor().scale(command.limit()),
+                    files.get(name + ".r"),
+                    files.get(name + ".o"),
+                    files.get(name + ".e"),
+                    listed.sizes().getOrDefault(name + ".r", 0) > 0);
+            outputs.put(name, output);
+            if (TIMED_OUT.contains(exit(files.get(name + ".r"))) || output.matches(Frames::reportsTimeout)) {
+                timedOut.add(name);
+            }
         }
-        return new Frames(uid, clock, outputs, null);
+        return new Frames(uid, clock, outputs, timedOut, null);
     }
 
     /**
@@ -130,7 +138,7 @@ record Frames(
             byte @Nullable [] out,
             byte @Nullable [] err,
             boolean ended) {
-        String exit = status == null ? "" : new String(status, ISO_8859_1).strip();
+        String exit = exit(status);
         if (ended && (out == null || err == null || status == null)) {
             return Reading.unknown("the probe's output was truncated");
         }
@@ -144,12 +152,23 @@ record Frames(
             return Reading.unknown("the probe returned an invalid exit status");
         }
         int code = Integer.parseInt(exit);
-        if (code == TIMED_OUT || code == KILLED) {
+        if (TIMED_OUT.contains(exit)) {
             return Reading.unknown(
                     "reading %s timed out after %s s; %s", subject, limit.toSeconds(), TimeFactor.ADVICE);
         }
         boolean truncated = code == TOO_LONG || out.length >= CollectScript.PROBE_OUTPUT_LIMIT;
         return Reading.known(Output.of(code, out, err, truncated));
+    }
+
+    private static String exit(byte @Nullable [] status) {
+        return status == null ? "" : new String(status, ISO_8859_1).strip();
+    }
+
+    /** Whether a section, or a command that the probe reports with a status line, ended with timeout(1)'s status. */
+    private static boolean reportsTimeout(Output output) {
+        return output.stderr().contains("\n#= 124\n")
+                || output.stdout().contains("\n#= 124\n")
+                || output.stdout().contains("status 124\n");
     }
 
     private static String lineAt(String text, int start) {

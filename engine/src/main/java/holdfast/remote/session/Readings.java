@@ -11,9 +11,11 @@ import holdfast.remote.probe.Source;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** The probe outputs collected from one node, and the results parsed from them so far. */
@@ -22,6 +24,7 @@ public final class Readings implements Source {
     private static final ParseCache PARSE_CACHE = new ParseCache();
 
     private final Map<String, Reading<Output>> outputs;
+    private final Set<String> timedOut;
     private final Reading<ClockOffset> clock;
     private final Instant now;
     private final LoginUsed login;
@@ -29,17 +32,19 @@ public final class Readings implements Source {
     private final Map<Probe<?>, Reading<?>> parsed = Collections.synchronizedMap(new IdentityHashMap<>());
 
     public Readings(Map<String, Reading<Output>> outputs, Reading<ClockOffset> clock, Instant now, LoginUsed login) {
-        this(outputs, clock, now, login, List.of());
+        this(outputs, Set.of(), clock, now, login, List.of());
     }
 
     private Readings(
             Map<String, Reading<Output>> outputs,
+            Set<String> timedOut,
             Reading<ClockOffset> clock,
             Instant now,
             LoginUsed login,
             List<Source> members) {
         this.members = members;
         this.outputs = Map.copyOf(outputs);
+        this.timedOut = Set.copyOf(timedOut);
         this.clock = clock;
         this.now = now;
         this.login = login;
@@ -52,12 +57,24 @@ public final class Readings implements Source {
         }
         Map<String, Reading<Output>> all = new HashMap<>(outputs);
         all.putAll(others);
-        return new Readings(all, clock, now, login, members);
+        return new Readings(all, timedOut, clock, now, login, members);
+    }
+
+    /** Returns a copy in which these probes have also reached a time limit. */
+    public Readings withTimeouts(Set<String> probes) {
+        Set<String> all = new HashSet<>(timedOut);
+        all.addAll(probes);
+        return new Readings(outputs, all, clock, now, login, members);
+    }
+
+    /** The names of the probes that reached their time limit, or a limit inside them. */
+    public Set<String> timedOut() {
+        return timedOut;
     }
 
     /** Returns a copy that has the data of the cluster's members. */
     public Readings among(List<Source> cluster) {
-        return new Readings(outputs, clock, now, login, cluster);
+        return new Readings(outputs, timedOut, clock, now, login, cluster);
     }
 
     @Override

@@ -223,7 +223,8 @@ public final class RootSession implements AutoCloseable {
                     execution.ended() == null ? "" : " (" + Clean.line(execution.ended(), 200) + ")");
         }
         Reading<ClockOffset> clock = NodeClock.offset(frames.clock(), execution, start, before);
-        return new Readings(frames.outputs(), NodeClock.refined(clock, connection, time), before, login());
+        return new Readings(frames.outputs(), NodeClock.refined(clock, connection, time), before, login())
+                .withTimeouts(frames.timedOut());
     }
 
     /** Like {@link #collect}, returning a source to read probes from. */

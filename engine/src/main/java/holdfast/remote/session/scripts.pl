@@ -6,6 +6,10 @@ sub common { eval "$_[0]\n1" or die $@ }
 my ($folder, $end, $common, @rest) = @ARGV;
 common($common);
 
+# A section on the script's standard error reports that a program reached its time limit.
+my $errors;
+sub note_timeout { my @result = @_; syswrite $errors, "\n#: limit\n#= 124\n" if $result[1] == 124; return @result[0, 1] }
+
 # Several scripts run the same sshd, systemctl or ss command. The first runs it, and the others wait for its output.
 my $output = \&output;
 local *output = sub {
@@ -13,7 +17,7 @@ local *output = sub {
     # A function that runs with a limit may call output again, and finds that limit already scaled.
     my $limit = $::time_limit && $::time_limit != ($::scaled // 0) ? $::time_limit * ($ENV{HOLDFAST_TIME_FACTOR} // 1) : $::time_limit;
     local ($::time_limit, $::scaled) = ($limit, $limit);
-    return $output->(@command) if $::time_limit || "@command" !~ /^(?:sshd -T|systemctl show|ss) /;
+    return note_timeout($output->(@command)) if $::time_limit || "@command" !~ /^(?:sshd -T|systemctl show|ss) /;
     my $name = join("\n", @command) =~ s{([/%])}{sprintf "%%%x", ord $1}ger;
     open(my $shared, "+>>", "$folder/$name.shared") or return $output->(@command);
     flock($shared, 2) or return $output->(@command);
@@ -34,7 +38,7 @@ while (@rest) {
     if (!$child) {
         open(STDOUT, ">&", $out) && open(STDERR, ">&", $err) or exit 1;
         close $out;
-        close $err;
+        $errors = $err;
         $ENV{before} = $before if $before ne "";
         @ARGV = @arguments;
         run($text);

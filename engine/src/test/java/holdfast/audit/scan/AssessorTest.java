@@ -134,7 +134,7 @@ final class AssessorTest {
                     Reading.known(new NodeData(readings, name, Optional.empty(), asOf, Map.of())),
                     NodeResult.State.OK,
                     Optional.empty(),
-                    false,
+                    Optional.empty(),
                     1);
             ProbePlan plan = plans.computeIfAbsent(policy, first -> new ProbePlan(checks, first, interner));
             try (Spool spool = new Spool()) {

@@ -68,7 +68,7 @@ class KeyCheckTest {
     void localKnownHostsOverridesCluster() {
         KeyCheck check = KeyCheck.of(
                 member(List.of(RSA), List.of()),
-                presents(RSA, new ScannedHostKeys.Refused("host key changed for 192.0.2.12")));
+                presents(RSA, new ScannedHostKeys.Refused("host key changed for 192.0.2.12", true)));
         assertThat(check.state()).isEqualTo(KeyCheck.State.MISMATCH);
         assertThat(check.remarks()).containsExactly("host key changed for 192.0.2.12");
     }

@@ -519,7 +519,7 @@ final class StepsTest {
         Files.writeString(file, "by hand\n");
         ShellResult put =
                 sh(script(OTHER).callWithBytes("b\n", "put", number(0), digest("a\n"), digest("b\n"), "0644", ""));
-        assertThat(put.output()).contains("@failed changed");
+        assertThat(put.output()).contains("@failed changed", "@failed-file " + file + "\n");
         assertThat(file).content().isEqualTo("by hand\n");
         assertThat(rollback(OTHER).output()).contains("@outcome undone");
         assertThat(file).content().isEqualTo("by hand\n");

@@ -10,6 +10,7 @@ import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
 import holdfast.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -83,6 +85,9 @@ final class CollectScriptTest {
                     1),
             command("s.flood", Perl.command("print 'x' x 3000000"), 5),
             command("t.own-variables", Perl.command("print defined $folder || @rest || %name ? 'seen' : 'none'"), 5),
+            command("x.inner-limit", Perl.command("$::time_limit = 1; output('sleep', 600); print 'went on'"), 20),
+            command("y.section-limit", Sections.SHELL + "section slow timeout 1 sleep 600", 20),
+            command("z.message", "echo 'it timed out'; echo 'it timed out' >&2; exit 1", 5),
             command("u.wrong", Perl.command("print (;"), 5),
             new ProbeCommand("v.before", "printf %s \"$before\"", Duration.ofSeconds(5), CacheMode.NOTHING, AWKWARD),
             new ProbeCommand(
@@ -147,7 +152,7 @@ final class CollectScriptTest {
     private final CollectScript script = script(COMMANDS);
     private Printed printed = new Printed(new byte[0], new byte[0], -1);
     private Instant started = Instant.EPOCH;
-    private Frames frames = new Frames(Optional.empty(), Optional.empty(), Map.of(), null);
+    private Frames frames = new Frames(Optional.empty(), Optional.empty(), Map.of(), Set.of(), null);
 
     @BeforeParameterizedClassInvocation
     void runOnce(Encoding given) {
@@ -228,6 +233,14 @@ final class CollectScriptTest {
         // Had the script waited for the sleep, its own time limit would have ended it.
         assertThat(script.limit()).isLessThan(Duration.ofMinutes(5));
         assertThat(printed.exit()).isZero();
+    }
+
+    @Test
+    void timeLimitsAreRecognizedByStatusAndNotByText() {
+        assertThat(frames.timedOut())
+                .contains("e.hanging", "r.hanging", "x.inner-limit", "y.section-limit")
+                .doesNotContain("a.plain", "q.dying", "z.message");
+        assertThat(known("x.inner-limit").stdout()).isEqualTo("went on");
     }
 
     @Test

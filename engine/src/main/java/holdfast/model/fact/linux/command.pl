@@ -17,6 +17,13 @@ sub print_results {
     return;
 }
 
+# Reports a time limit with the status of timeout(1), and returns the message.
+sub late {
+    my ($why) = @_;
+    print {*STDERR} "\n#: limit\n#= 124\n";
+    return $why;
+}
+
 sub start_command {
     my ($subject) = @_;
     my ($limit, $command) = split / /, $subject, 2;
@@ -54,13 +61,13 @@ sub advance {
     return end_command($pid, "the output exceeds 64 KiB") if grep { length > $most } @$texts;
     # The flag 1 is WNOHANG.
     return end_command($pid, "", $? & 127 ? 128 + ($? & 127) : $? >> 8) if !grep({ $_ } @$pipes) && waitpid($pid, 1);
-    return end_command($pid, "it timed out after $limit s") if time > $until;
+    return end_command($pid, late("it timed out after $limit s")) if time > $until;
     return;
 }
 
 while (@waiting || %running) {
     start_command(shift @waiting) while @waiting && keys %running < $parallel && time <= $last_start;
-    $ended{ shift @waiting } = sub { die "it was not started, because other commands took too long\n" } while @waiting && time > $last_start;
+    $ended{ shift @waiting } = sub { die late("it was not started, because other commands took too long") . "\n" } while @waiting && time > $last_start;
     my ($ready, $pause) = ("", 0.2);
     for my $job (values %running) {
         my @open = grep { $_ } @{ $job->{pipes} };

@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.base.text.Clean;
+import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.Secret;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ final class ConnectionContext {
     private @Nullable String serverMethods;
     private @Nullable String abortReason;
     private @Nullable String lost;
+    private boolean isHostKeyChanged;
     private boolean passwordTried;
     private boolean needsSecondFactor;
     private Optional<String> signedWith = Optional.empty();
@@ -121,6 +123,21 @@ final class ConnectionContext {
         if (abortReason == null) {
             abortReason = reason;
         }
+    }
+
+    synchronized void distrust(HostKeyVerifier.UntrustedKeyException problem) {
+        abortReason(problem.why());
+        isHostKeyChanged = problem.isChanged;
+    }
+
+    /** Returns the cause of a login that has ended without success. */
+    synchronized Optional<LoginFailure> loginFailure() {
+        if (isHostKeyChanged) {
+            return Optional.of(LoginFailure.HOST_KEY_CHANGED);
+        }
+        return abortReason == null && serverMethods != null && !needsSecondFactor()
+                ? Optional.of(LoginFailure.DENIED)
+                : Optional.empty();
     }
 
     synchronized @Nullable String abortReason() {

@@ -4,7 +4,6 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.Shell;
-import holdfast.remote.node.HostKeyScanner;
 import holdfast.remote.node.ScannedHostKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,8 +42,16 @@ final class HostKeyVerifier {
 
         private static final long serialVersionUID = 1L;
 
+        /** Whether another key is known for the host. */
+        final boolean isChanged;
+
         UntrustedKeyException(String message) {
+            this(false, message);
+        }
+
+        UntrustedKeyException(boolean isChanged, String message) {
             super(message);
+            this.isChanged = isChanged;
         }
 
         String why() {
@@ -144,7 +151,7 @@ final class HostKeyVerifier {
                     ? new ScannedHostKeys.Known()
                     : new ScannedHostKeys.NotKnown();
         } catch (UntrustedKeyException e) {
-            return new ScannedHostKeys.Refused(e.why());
+            return new ScannedHostKeys.Refused(e.why(), e.isChanged);
         }
     }
 
@@ -206,9 +213,9 @@ final class HostKeyVerifier {
                 .findFirst()
                 .orElse(plain.get(0));
         throw new UntrustedKeyException(
-                "%s%s: expected %s in known_hosts %s, got %s %s; for a reinstalled node in the inventory, run 'holdfast inventory sync'; for another host, verify the fingerprint on its console, then remove the old key: ssh-keygen -f %s -R '%s'"
+                /* isChanged= */ true,
+                "host key changed for %s: expected %s in known_hosts %s, got %s %s; for a reinstalled node in the inventory, run 'holdfast inventory sync'; for another host, verify the fingerprint on its console, then remove the old key: ssh-keygen -f %s -R '%s'"
                         .formatted(
-                                HostKeyScanner.CHANGED,
                                 host.alias(),
                                 Blobs.fingerprint(expected.blob()),
                                 expected.place(),

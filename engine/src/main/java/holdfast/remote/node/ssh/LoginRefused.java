@@ -1,15 +1,34 @@
 package holdfast.remote.node.ssh;
 
 /** The server rejected the credentials, or closed the connection during authentication. */
-final class LoginRefused extends Exception {
+public final class LoginRefused extends Exception {
 
     private static final long serialVersionUID = 1L;
 
     /** Whether the server accepted one credential, and requires another. */
     final boolean needsSecondFactor;
 
-    LoginRefused(Exception cause, boolean needsSecondFactor) {
+    private final String user;
+    private final String problem;
+    private final String advice;
+
+    LoginRefused(Exception cause, ConnectionContext context, String problem, String advice) {
         super(cause);
-        this.needsSecondFactor = needsSecondFactor;
+        this.needsSecondFactor = context.needsSecondFactor();
+        this.user = context.host.user();
+        this.problem = problem;
+        this.advice = advice;
+    }
+
+    public String user() {
+        return user;
+    }
+
+    public String problem() {
+        return problem;
+    }
+
+    public String advice() {
+        return advice;
     }
 }

@@ -6,6 +6,7 @@ import holdfast.remote.node.Connection;
 import holdfast.remote.node.Connector;
 import holdfast.remote.node.HostKey;
 import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.ScannedHostKeys;
@@ -532,7 +533,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
             }
             String abortReason = context.abortReason();
             if (abortReason != null) {
-                throw new NodeException(e, phase, "%s", abortReason);
+                throw new NodeException(e, phase, "%s", abortReason).causedBy(context.loginFailure());
             }
             throw new NodeException(
                     e, Phase.CONNECT, "%s: SSH connection failed: %s", host.alias(), Failures.reason(e));
@@ -568,41 +569,45 @@ public final class SshConnector implements Connector, HostKeyScanner {
             return secured;
         } catch (TimeoutException e) {
             throw new NodeException(
-                    e,
-                    Phase.AUTHENTICATE,
-                    "authentication as %s timed out after %s: on Proxmox VE, a hung /etc/pve (which contains root's authorized_keys) can cause this; check pve-cluster from the node's console",
-                    host.login(),
-                    seconds(limit));
+                            e,
+                            Phase.AUTHENTICATE,
+                            "authentication as %s timed out after %s: on Proxmox VE, a hung /etc/pve (which contains root's authorized_keys) can cause this; check pve-cluster from the node's console",
+                            host.login(),
+                            seconds(limit))
+                    .causedBy(Optional.of(LoginFailure.HUNG));
         } catch (ExecutionException | IOException e) {
-            throw new NodeException(
-                    secured.abortReason() == null ? new LoginRefused(e, secured.needsSecondFactor()) : e,
-                    Phase.AUTHENTICATE,
-                    "%s",
-                    refusal(host, secured, e));
+            String abortReason = secured.abortReason();
+            if (abortReason != null) {
+                throw new NodeException(e, Phase.AUTHENTICATE, "%s: %s", host.login(), abortReason);
+            }
+            LoginRefused refused = refusal(host, secured, e);
+            throw new NodeException(refused, Phase.AUTHENTICATE, "%s: %s", refused.problem(), refused.advice())
+                    .causedBy(secured.loginFailure());
         }
     }
 
-    private String refusal(HostSettings host, ConnectionContext context, Exception problem) {
-        String abortReason = context.abortReason();
-        if (abortReason != null) {
-            return host.login() + ": " + abortReason;
-        }
+    private LoginRefused refusal(HostSettings host, ConnectionContext context, Exception problem) {
         List<String> offered = context.offered();
         String methods = context.serverMethods();
         if (methods == null) {
-            return "%s: connection closed before authentication: %s; after several failed logins, PerSourcePenalties (Debian 13) blocks the source address for a few minutes"
-                    .formatted(host.login(), lostOr(context, problem));
+            return new LoginRefused(
+                    problem,
+                    context,
+                    host.login() + ": connection closed before authentication",
+                    lostOr(context, problem)
+                            + "; after several failed logins, PerSourcePenalties (Debian 13) blocks the source address for a few minutes");
         }
         String accepts = "server accepts " + methods;
         String advice;
         List<String> accepted = List.of(methods.split(","));
         if (context.needsSecondFactor()) {
-            return "%s: the server accepted the %s, but requires a second factor (%s): if that is a password, %s; holdfast cannot enter one-time codes, so for those set 'AuthenticationMethods publickey' in a Match block for this account and address"
-                    .formatted(
-                            host.login(),
-                            context.signedWith().isPresent() ? "key" : "password",
-                            methods,
-                            context.password.isPresent() ? "check it" : "use -k");
+            return new LoginRefused(
+                    problem,
+                    context,
+                    "%s: the server accepted the %s, but requires a second factor (%s)"
+                            .formatted(host.login(), context.signedWith().isPresent() ? "key" : "password", methods),
+                    "if that is a password, %s; holdfast cannot enter one-time codes, so for those set 'AuthenticationMethods publickey' in a Match block for this account and address"
+                            .formatted(context.password.isPresent() ? "check it" : "use -k"));
         }
         if (offered.isEmpty()) {
             advice = context.identities.isEmpty()
@@ -633,13 +638,16 @@ public final class SshConnector implements Connector, HostKeyScanner {
         }
         String what = offered.isEmpty() ? "no credentials offered" : "offered: " + String.join(", ", offered);
         String ended = context.lost();
-        return "%s: permission denied (%s; %s%s): %s"
-                .formatted(
-                        host.login(),
-                        what,
-                        accepts,
-                        ended == null || ended.contains("No more authentication methods") ? "" : "; " + ended,
-                        advice);
+        return new LoginRefused(
+                problem,
+                context,
+                "%s: permission denied (%s; %s%s)"
+                        .formatted(
+                                host.login(),
+                                what,
+                                accepts,
+                                ended == null || ended.contains("No more authentication methods") ? "" : "; " + ended),
+                advice);
     }
 
     private String nothingToOffer(HostSettings host) {

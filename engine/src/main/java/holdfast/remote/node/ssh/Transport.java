@@ -175,7 +175,7 @@ final class Transport extends SshClient {
             trust.verify(context.host, key);
             return true;
         } catch (HostKeyVerifier.UntrustedKeyException e) {
-            context.abortReason(e.why());
+            context.distrust(e);
             return false;
         }
     }

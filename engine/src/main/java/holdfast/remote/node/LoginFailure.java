@@ -1,0 +1,11 @@
+package holdfast.remote.node;
+
+/** Why a login failed, as far as callers react to it. */
+public enum LoginFailure {
+    /** The host presented another key than the known one. */
+    HOST_KEY_CHANGED,
+    /** The server rejected every credential. */
+    DENIED,
+    /** The server presented its key, but authentication timed out. */
+    HUNG
+}
