@@ -85,6 +85,7 @@ final class CustomCheckTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void redoRecreatesAFileWithItsMode() throws IOException {
         Files.writeString(file, CHECK + "  - {write: /etc/site-private, template: private, mode: '0640'}\n");
         text(run("fix --yes -t site --checks-dir CHECKS"), 0);

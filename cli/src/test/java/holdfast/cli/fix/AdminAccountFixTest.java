@@ -183,6 +183,7 @@ final class AdminAccountFixTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void everyAdministratorGetsAnAccountWhoseKeysFollowThePolicy() throws IOException, JournalException {
         String keys = "/home/bob/.ssh/authorized_keys";
         String newKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";

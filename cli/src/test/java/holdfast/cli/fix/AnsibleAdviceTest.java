@@ -133,6 +133,7 @@ final class AnsibleAdviceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"root_login: prohibit-password", "root_login_from: [127.0.0.1]"})
+    @Tag("exhaustive")
     void keptRootLoginLeavesInventoryUnchanged(String sshd) throws IOException {
         given("ansible_user=root", "", sshd);
 
@@ -168,6 +169,7 @@ final class AnsibleAdviceTest {
 
     @Test
     @Tag("ansible")
+    @Tag("exhaustive")
     void userSettingDoesNotCountForAnsible() throws IOException, InterruptedException {
         String setting = "export HOLDFAST_USER=alice; ";
         String advice = "export ANSIBLE_REMOTE_USER=alice";

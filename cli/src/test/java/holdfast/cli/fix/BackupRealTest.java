@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * restored.
  */
 @Tag("containers")
+@Tag("exhaustive")
 final class BackupRealTest {
 
     private static final String CHECK = "backup.cluster-config";
@@ -75,7 +76,6 @@ final class BackupRealTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void oldBackupsArePrunedAndSurviveFailures() {
         fixCreatesFirstBackup(node, fix);
         oldestBackupIsPruned(node);
@@ -83,7 +83,6 @@ final class BackupRealTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void backupIsSentToAnotherMachine() {
         backupReachesAnotherMachine(cluster, fix);
     }

@@ -51,6 +51,7 @@ final class EndedAccessTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void removalCountsOnEveryNodeOfTheRunAndARestoreOnlyWhereItWasMade() throws IOException {
         try (Team team = new Team(SimulatedCluster.fleet(1, 1))) {
             team.first.lists("bob", 1, 2).fix("-l c1n1").exits(0);
@@ -67,6 +68,7 @@ final class EndedAccessTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void undoneRunsDoNotCountAsLaterRuns() throws IOException {
         try (Team team = new Team(1)) {
             Operator operator = team.first;
@@ -89,6 +91,7 @@ final class EndedAccessTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void undoRefusesAnAccountThatWasChangedByHandOrByAnOlderVersion() throws IOException {
         try (Team team = new Team(1)) {
             String created = team.first.lists("bob", 1).fix().exits(0).id();
@@ -107,6 +110,7 @@ final class EndedAccessTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void offboardedAccountReturnsOnNoMember() throws IOException {
         try (Team team = new Team(2)) {
             String created = team.first
@@ -154,6 +158,7 @@ final class EndedAccessTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void undoDoesNotRevokeANewTokenWithTheSameName() throws IOException {
         try (Team team = new Team(1)) {
             String create =

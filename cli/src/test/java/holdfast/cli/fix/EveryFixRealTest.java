@@ -187,9 +187,16 @@ final class EveryFixRealTest {
                 """;
     }
 
-    @ParameterizedTest
-    @EnumSource(Scenario.class)
+    @Test
     @Tag("containers")
+    void undoRestoresSshdAndHost() throws JournalException {
+        fixAndUndo(Scenario.HOST, Scenario.HOST.release);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "HOST", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("containers")
+    @Tag("exhaustive")
     void undoRestoresNodes(Scenario scenario) throws JournalException {
         fixAndUndo(scenario, scenario.release);
     }
@@ -217,6 +224,7 @@ final class EveryFixRealTest {
 
     @Test
     @Tag("containers")
+    @Tag("exhaustive")
     void irreversibleFixesAreApplied() throws JournalException {
         RealCluster cluster = SharedCluster.fresh(Release.TRIXIE);
         RealNode node = cluster.node("pve1");
@@ -249,7 +257,7 @@ final class EveryFixRealTest {
                 .flatMap(test -> List.<AnnotatedElement>of(test, test.getDeclaringClass()))
                 .flatMap(element -> AnnotationSupport.findRepeatableAnnotations(element, Tag.class))
                 .extracting(Tag::value)
-                .containsOnly("containers");
+                .containsOnly("containers", "exhaustive");
     }
 
     private static Method method(Class<?> test, String name) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The fix of host.brute-force with Debian's fail2ban. */
 @Tag("containers")
+@Tag("exhaustive")
 final class Fail2banRealTest {
 
     private static final String CHECK = "host.brute-force";
@@ -55,7 +56,6 @@ final class Fail2banRealTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    @Tag("exhaustive")
     void fixUndoAndUpgradeWorkOnEveryRelease(Release release) {
         try (RealCluster lab = RealCluster.standalone(1, release)) {
             RealNode node = lab.node("pve1");

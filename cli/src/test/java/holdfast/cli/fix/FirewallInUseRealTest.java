@@ -95,7 +95,6 @@ final class FirewallInUseRealTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void blockedCephTriggersRollback() {
         String drop = "INPUT ! -i lo -p tcp --syn -m multiport --dports 3300,6789 -j DROP";
         Outcome outcome = fix.run()

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * and Docker, and those that the genuine pve-firewall compiled and loaded for the same hosts.
  */
 @Tag("containers")
+@Tag("exhaustive")
 final class FirewallMatrixRealTest {
 
     /** The start of the addresses in the subnet of the recorded nodes. */
@@ -36,7 +37,6 @@ final class FirewallMatrixRealTest {
     }
 
     @ParameterizedTest
-    @Tag("exhaustive")
     @CsvSource({"fresh, 0", "ufw, 2", "docker, 1", "sdn, 2", "routed, 1"})
     void planNamesWhatEndsOnPve8(String setup, int advice) {
         compare(Release.BOOKWORM, "pve8-" + setup, setup, advice);

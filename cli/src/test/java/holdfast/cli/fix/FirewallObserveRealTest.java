@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code firewall observe} counts real packets. */
 @Tag("containers")
+@Tag("exhaustive")
 final class FirewallObserveRealTest {
 
     private static final String COUNTS = "/run/holdfast-observe-*/counts";

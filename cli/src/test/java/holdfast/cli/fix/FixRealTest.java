@@ -268,6 +268,7 @@ class FixRealTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void sshdFixIsRefusedWithoutBreakGlassLogin() {
         RealNode node = node(1);
         NodeState before = NodeState.of(node);
@@ -314,6 +315,7 @@ class FixRealTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void otherProgramOnApiPortIsNotStopped() {
         RealNode node = node(3);
         node.squatOnProxyPort();

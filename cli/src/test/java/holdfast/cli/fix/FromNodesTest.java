@@ -220,6 +220,7 @@ final class FromNodesTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void stoppedMaintenanceIsAbortedAfterAPromptAndCannotBeResumed() throws IOException {
         SimulatedNode node = start(1);
         Path log = directory.resolve("log");

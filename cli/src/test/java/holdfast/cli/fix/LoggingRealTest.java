@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The fixes of the logging checks with Debian's rsyslog, journald and logrotate. A second node is the collector. */
 @Tag("containers")
+@Tag("exhaustive")
 final class LoggingRealTest {
 
     private static final String INSTALL = "export DEBIAN_FRONTEND=noninteractive; apt-get -qq update &&"
@@ -68,7 +69,6 @@ final class LoggingRealTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    @Tag("exhaustive")
     void linesWaitForATrustedCollector(Release release) throws IOException, JournalException {
         try (RealCluster cluster = RealCluster.standalone(2, release)) {
             RealNode node = cluster.node("pve1");

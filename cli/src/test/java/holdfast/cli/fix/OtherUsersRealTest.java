@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Fixes from check files on a node that others use. Each test verifies the effect on those users. */
 @Tag("containers")
+@Tag("exhaustive")
 final class OtherUsersRealTest {
 
     @TempDir
@@ -101,7 +102,6 @@ final class OtherUsersRealTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void ownerOfACrontabIsNamedAndTheSummaryNamesWhoLosesAnAccess() throws JournalException {
         node.install("cron");
         node.sh("echo '0 3 * * * true' | runuser -u carl -- crontab -; echo 'declare -irx TMOUT=900' >>/etc/profile");
@@ -114,7 +114,6 @@ final class OtherUsersRealTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void suStaysIfNoAccountHasSudo() {
         node.sh("echo root:correct-horse | chpasswd; echo 'root ALL=(ALL) ALL' >/etc/sudoers");
 
@@ -123,7 +122,6 @@ final class OtherUsersRealTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void lockoutKeepsTheDefaultLimitAndOnlyAKeyLoginLiftsIt() throws JournalException {
         node.sh("echo carl:correct-horse | chpasswd");
         Invocation fixed = fix("cis.pam-faillock,cis.pam-pwhistory,cis.lockout-*");
@@ -145,7 +143,6 @@ final class OtherUsersRealTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void packageAndUnitThatAreInUseAreRefused() throws IOException {
         node.install("ldap-utils");
         node.sh("""

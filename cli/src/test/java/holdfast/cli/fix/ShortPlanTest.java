@@ -76,6 +76,7 @@ final class ShortPlanTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void firstPlanIsShortAndDetailsAreOnRequest() throws IOException {
         try (SimulatedCluster cluster = fresh()) {
             assertShort(cluster, "fix", "--check");

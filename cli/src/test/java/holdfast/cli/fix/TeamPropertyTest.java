@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two operators with current or outdated policies run fix, undo and offboard in random order. */
 @Tag("integration")
+@Tag("exhaustive")
 final class TeamPropertyTest {
 
     private static final List<String> PEOPLE = List.of("bob", "cid");
@@ -28,7 +29,6 @@ final class TeamPropertyTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void noAccessReturnsOrEndsUnannouncedInLongerSequences() {
         Property.tries(8).<Integer>forAll(Random::nextInt, seed -> play(seed, 20));
     }

@@ -48,6 +48,7 @@ final class UndoMembersTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void keyOfAFormerMemberIsNotRestored() throws IOException, JournalException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             String file = "/root/.ssh/authorized_keys";

@@ -240,6 +240,7 @@ final class MaintenanceHistoryTest {
 
     @Test
     @Tag("integration")
+    @Tag("exhaustive")
     void storedPartsOfARealMaintenanceAreOneRun() throws IOException {
         TokenNodes.assumePerl();
         try (SimulatedCluster nodes = TokenNodes.start(1)) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Discovery of a cluster with real sshd and RSA keys that are pinned as Proxmox VE pins them. */
 @Tag("containers")
+@Tag("exhaustive")
 class DiscoverRealTest {
 
     private RealCluster cluster;
@@ -185,7 +186,6 @@ class DiscoverRealTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void hungClusterFileSystemLeavesOtherMembersUnverified(@TempDir Path directory) throws Exception {
         try {
             // The keys of ops are in its home directory; root's keys are on the hung file system.

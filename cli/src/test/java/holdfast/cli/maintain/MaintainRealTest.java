@@ -121,6 +121,7 @@ class MaintainRealTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void printedCommandsEndRunWithDeadOsdAndRebootAfterUpgradeInPlace() throws IOException {
         try (RealCluster cluster = RealCluster.standalone(1, Release.TRIXIE)) {
             RealNode node = cluster.nodes().getFirst();
@@ -155,6 +156,7 @@ class MaintainRealTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void pausedNodeMustHaveItsBridgePortAgain() throws IOException {
         try (RealCluster cluster = RealCluster.standalone(1, Release.TRIXIE)) {
             RealNode node = cluster.nodes().getFirst();

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("containers")
+@Tag("exhaustive")
 final class FreshClusterRealTest {
 
     private static final List<String> FAILING = List.of(

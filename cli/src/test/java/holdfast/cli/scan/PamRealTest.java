@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares the facts "pam" and "session" with what su, chpasswd and bash do. Each case has working and broken states. */
 @Tag("containers")
+@Tag("exhaustive")
 final class PamRealTest {
 
     private static final String UNIX = "pam_unix.so nodelay";

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The program against Debian 13 with OpenSSH 10, chrony 4.6 and systemd 257, as PVE 9. */
 @Tag("containers")
+@Tag("exhaustive")
 class RealPve9Test {
 
     @TempDir
@@ -28,7 +29,6 @@ class RealPve9Test {
     }
 
     @Test
-    @Tag("exhaustive")
     void twoNodeClusterFailsOnlyMarginCheck() {
         try (RealCluster cluster = RealCluster.start(2, Release.TRIXIE)) {
             cluster.harden();
@@ -57,7 +57,6 @@ class RealPve9Test {
     }
 
     @Test
-    @Tag("exhaustive")
     void freshStandaloneNodeHasInstallerDefaults() {
         try (RealCluster cluster = RealCluster.standalone(1, Release.TRIXIE)) {
             RealNode node = cluster.nodes().get(0);

@@ -30,6 +30,7 @@ final class ProjectInstallTest {
             "export JAVA_TOOL_OPTIONS=\"-Dholdfast.systemctl=$HOME/systemctl -Dholdfast.units=$HOME/units\"; ";
 
     @Test
+    @Tag("exhaustive")
     void timerUsesProjectFilesInPlaceAndFailedFirstRunIsReported() throws IOException, InterruptedException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             Path home = cluster.directory();

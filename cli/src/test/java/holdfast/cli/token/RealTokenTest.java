@@ -27,6 +27,7 @@ import tools.jackson.databind.JsonNode;
 
 /** {@code holdfast token} on container nodes: what it reports about a token matches the API's behavior. */
 @Tag("containers")
+@Tag("exhaustive")
 final class RealTokenTest extends OwnState {
 
     /** One user per test. All except {@code ci@pve} and {@code bare@pve} have a permission that a token can share. */
@@ -205,7 +206,6 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
-    @Tag("exhaustive")
     void failedSecretDeliveryRemovesToken() throws IOException, InterruptedException {
         Path vault = directory.resolve("vault");
         output(
@@ -248,7 +248,6 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
-    @Tag("exhaustive")
     void memberWithStoppedApiIsReportedAndDoesNotBlockCreation() {
         RealNode down = cluster.node("pve2");
         down.stopProxy();
@@ -262,7 +261,6 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
-    @Tag("exhaustive")
     void nothingIsChangedWithoutQuorum() {
         createToken("rev@pve", "stays", in(30));
         cluster.node("pve3").stopCorosync();
@@ -285,7 +283,6 @@ final class RealTokenTest extends OwnState {
     // ------------------------------------------------------------------ rotate
 
     @Test
-    @Tag("exhaustive")
     void rotationFinishesWhenClientsUseNewToken() throws IOException {
         String old = createToken("rot@pve", "ci", in(30));
         assertThat(version(first(), "rot@pve!ci", old)).isEqualTo(200);
@@ -316,7 +313,6 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
-    @Tag("exhaustive")
     void tokenStillInUseIsRevokedOnlyWithFinish() throws IOException {
         String old = createToken("rot@pve", "busy", in(30));
         Path file = directory.resolve("busy.secret");
@@ -334,7 +330,6 @@ final class RealTokenTest extends OwnState {
     // ------------------------------------------------------------------ revoke, trace, drill
 
     @Test
-    @Tag("exhaustive")
     void clientStillUsingRevokedTokenIsReported() throws InterruptedException {
         String secret = createToken("rev@pve", "leaked", in(30));
         assertThat(version(first(), "rev@pve!leaked", secret)).isEqualTo(200);
@@ -380,7 +375,6 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
-    @Tag("exhaustive")
     void drillTimesEveryMemberAndLeavesNothingBehind() {
         // pveum rewrites the file in its own format.
         first().sh("pveum user modify root@pam --comment drill");
@@ -407,7 +401,6 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
-    @Tag("exhaustive")
     void diagnoseConfirmsWorkingToken() throws IOException {
         String secret = createToken("diag@pve", "works", in(30));
         Map<String, String> steps = diagnosed(
@@ -443,7 +436,6 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
-    @Tag("exhaustive")
     void diagnoseExplainsWhyTokenIsRejected() {
         createToken("diag@pve", "over", in(-3));
         assertThat(diagnosed(1, "diag@pve!over"))
@@ -486,7 +478,6 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
-    @Tag("exhaustive")
     void diagnoseReportsStoppedProxy() throws IOException {
         String secret = createToken("diag@pve", "proxy", in(30));
         RealNode down = cluster.node("pve2");
@@ -504,7 +495,6 @@ final class RealTokenTest extends OwnState {
     // ------------------------------------------------------------------ Proxmox VE 9
 
     @Test
-    @Tag("exhaustive")
     void tokenCommandsWorkOnProxmoxVe9() throws IOException {
         RealCluster members = cluster;
         try (RealCluster nine = RealCluster.standalone(1, Release.TRIXIE)) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The real dpkg and apt, with a local repository that claims to be Debian's. */
 @Tag("containers")
+@Tag("exhaustive")
 final class VulnerabilitiesRealTest extends OwnState {
 
     private static final String SETUP = """

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -57,6 +58,7 @@ class InPlaceTest extends SimulatedRuns {
 
     @ParameterizedTest
     @EnumSource(SimulatedFleet.Fault.class)
+    @Tag("exhaustive")
     void guestsAreUntouchedWithThisFaultAtEveryOperation(SimulatedFleet.Fault fault) throws InterruptedException {
         isWatched = false;
         start(IN_PLACE);

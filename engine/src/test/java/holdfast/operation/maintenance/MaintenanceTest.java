@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -56,6 +57,7 @@ class MaintenanceTest extends SimulatedRuns {
 
     @ParameterizedTest
     @EnumSource(SimulatedFleet.Fault.class)
+    @Tag("exhaustive")
     void invariantsHoldWithThisFaultAtEveryOperation(SimulatedFleet.Fault fault) throws InterruptedException {
         Random random = new Random(fault.name().hashCode());
         for (int operation = operationsOfOneRun(); operation >= 0; operation--) {
