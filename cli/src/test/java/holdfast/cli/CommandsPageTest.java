@@ -6,31 +6,73 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** The manual's page of commands is their help; {@code -Dgolden.write=true} regenerates it. */
 final class CommandsPageTest {
 
-    private static final Path PAGE = Path.of("../docs/reference/commands.md");
+    private static final Path FILE = Path.of("../docs/reference/commands.md");
+    private static final Map<String, String> HELPS = helps();
+    private static final String PAGE = CommandsPage.render(HELPS);
 
-    private static String section(String command) {
-        String[] arguments =
-                (command + " " + HelpPages.ALL).replaceFirst("^holdfast ", "").split(" ");
-        return "\n## %s\n\n```\n%s\n```\n"
-                .formatted(command, Invocation.of(arguments).out().strip());
+    private static Map<String, String> helps() {
+        Map<String, String> helps = new LinkedHashMap<>();
+        HelpTest.verbs().forEach(command -> {
+            String[] arguments = (command + " " + HelpPages.ALL)
+                    .replaceFirst("^holdfast ", "")
+                    .split(" ");
+            helps.put(command, Invocation.of(arguments).out());
+        });
+        return helps;
+    }
+
+    /** Returns the code block below a heading, and the text between it and the next one. */
+    private static List<String> below(String heading) {
+        String line = "\n" + heading + "\n";
+        assertThat(PAGE).containsOnlyOnce(line);
+        return List.of(PAGE.substring(PAGE.indexOf(line)).split("```", 4)).subList(1, 3);
+    }
+
+    /** Returns each line with its continuations and without white space, except for the headings of options. */
+    private static List<String> entries(String help) {
+        return help.replaceAll("(?m)^[A-Z][a-z ]+:\n(?= +-)", "")
+                .replaceAll("\n {8}", "")
+                .replace(" ", "")
+                .lines()
+                .filter(line -> !line.isEmpty())
+                .toList();
+    }
+
+    /** Options and exit codes are promises, so each change to them must show in a diff. */
+    @Test
+    void pageMatchesCommandHelp() throws IOException {
+        if (Boolean.getBoolean("golden.write")) {
+            Files.writeString(FILE, PAGE);
+        }
+        assertThat(FILE).as("rewrite it with -Dgolden.write=true").content().isEqualTo(PAGE);
     }
 
     @Test
-    void pageMatchesCommandHelp() throws IOException {
-        String page = """
-                <!-- Generated from the commands' help: edit that, then run the tests with -Dgolden.write=true. -->
-                # Commands
+    void sectionWithItsLinkedGroupsHasExactlyTheHelp() {
+        HELPS.forEach((command, help) -> {
+            List<String> section = below("## " + command);
+            String shared = Pattern.compile("\\[(.+?)]\\(#")
+                    .matcher(section.getLast())
+                    .results()
+                    .map(link -> below("### " + link.group(1)).getFirst())
+                    .collect(joining());
+            assertThat(entries(section.getFirst() + shared))
+                    .as(command)
+                    .containsExactlyInAnyOrderElementsOf(entries(help));
+        });
+    }
 
-                `holdfast COMMAND --help-all` prints the same text. The packages also have a man page for each command.
-                """ + HelpTest.verbs().map(CommandsPageTest::section).collect(joining());
-        if (Boolean.getBoolean("golden.write")) {
-            Files.writeString(PAGE, page);
-        }
-        assertThat(PAGE).as("rewrite it with -Dgolden.write=true").content().isEqualTo(page);
+    @Test
+    void sharedOptionIsDescribedOnce() {
+        assertThat(PAGE).containsOnlyOnce("--ansible-config=FILE").containsOnlyOnce("-V, --version");
     }
 }
