@@ -8,6 +8,7 @@ import holdfast.model.fact.FactSchema;
 import holdfast.model.fact.Matcher;
 import holdfast.model.fact.ValueType;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -108,7 +109,7 @@ public final class CheckSchema {
         list(key(keys, "tests", "Cases for holdfast checks test"), "test");
     }
 
-    private static void item(ObjectNode keys, FactSchema kind) {
+    private void item(ObjectNode keys, FactSchema kind) {
         subject(keys, kind);
         conditions(keys, kind);
         flag(keys, Deviation.EXISTS, "Whether it must exist, or must not");
@@ -133,13 +134,10 @@ public final class CheckSchema {
         kind.options().forEach(option -> key(keys, option.name(), VALUE, option.description()));
     }
 
-    private static void conditions(ObjectNode keys, FactSchema kind) {
-        matchers(keys, kind.main());
+    private void conditions(ObjectNode keys, FactSchema kind) {
+        matchers(keys, kind.main().type());
         for (Attribute attribute : kind.attributes()) {
-            ArrayNode forms =
-                    key(keys, attribute.name(), attribute.description()).putArray("anyOf");
-            refer(forms.addObject(), attribute.type() == ValueType.WORDS ? VALUES : VALUE);
-            matchers(object(forms.addObject()), attribute);
+            key(keys, attribute.name(), condition(attribute.type()), attribute.description());
         }
         for (Attribute attribute : kind.attributes()) {
             for (String bound : attribute.type().isOrdered() ? List.of("min", "max") : List.<String>of()) {
@@ -154,11 +152,21 @@ public final class CheckSchema {
         }
     }
 
-    private static void matchers(ObjectNode keys, Attribute attribute) {
+    /** Defines the condition on a value of this type once, and returns the name of that definition. */
+    private String condition(ValueType type) {
+        String name = type.name().toLowerCase(Locale.ROOT) + "_condition";
+        if (!definitions.has(name)) {
+            ArrayNode forms = definitions.putObject(name).putArray("anyOf");
+            refer(forms.addObject(), type == ValueType.WORDS ? VALUES : VALUE);
+            matchers(object(forms.addObject()), type);
+        }
+        return name;
+    }
+
+    private static void matchers(ObjectNode keys, ValueType type) {
         for (Matcher matcher : Matcher.values()) {
-            if (matcher.appliesTo(attribute.type())) {
-                boolean takesList =
-                        matcher.takesList() || (attribute.type() == ValueType.WORDS && !matcher.takesPattern());
+            if (matcher.appliesTo(type)) {
+                boolean takesList = matcher.takesList() || (type == ValueType.WORDS && !matcher.takesPattern());
                 refer(keys.putObject(matcher.key()), matcher.takesPattern() ? "pattern" : takesList ? VALUES : VALUE);
             }
         }
