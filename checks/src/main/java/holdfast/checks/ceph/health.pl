@@ -20,6 +20,8 @@ try:
         if pool["type"] == 3:
             pools[-1]["k"] = int(json.loads(query(prefix="osd erasure-code-profile get", name=pool["erasure_code_profile"]))["k"])
     print("=" + json.dumps(pools, separators=(",", ":")), flush=True)
+except rados.TimedOut:
+    sys.exit(124)
 except rados.Error as error:
     sys.exit(str(error))
 END

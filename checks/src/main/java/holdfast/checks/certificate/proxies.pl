@@ -29,6 +29,8 @@ sub server_names {
 sub handshakes {
     my ($endpoint, $expects_tls, @names) = @_;
     my ($served, $rejected) = ("", 0);
+    # The caller decides whether a timeout counts.
+    local $ENV{HOLDFAST_EXPECTS_TIMEOUT} = 1;
     for my $name ("-", @names) {
         my ($text, $status) = output(qw(openssl s_client -showcerts -no-CAfile -no-CApath -connect), $endpoint,
             $name eq "-" ? "-noservername" : ("-servername", $name));

@@ -101,6 +101,7 @@ sub missing_users {
     my $missing_users = "";
     for (sort keys %names) {
         my $status = (output("getent", "passwd", "--", $_))[1];
+        print {*STDERR} "\n#: limit\n#= 124\n" if time > $until;
         die "the lookup of system users timed out\n" if $status == 124 || time > $until;
         $missing_users .= "$_\n" if $status == 2;
     }

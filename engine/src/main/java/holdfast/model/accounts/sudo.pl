@@ -27,6 +27,7 @@ for my $user (grep { !$seen{$_}++ && (!$accounts{$_} || $accounts{$_}[2] ne "0")
         push @rules, map { join "\t", $user, @$_ } rules($user, "$1", "$2");
     } elsif (installed_sudo() && $listing !~ /^User .* is not allowed to run sudo|^sudo: unknown user/m) {
         push @failed, $user;
+        print {*STDERR} "\n#: limit\n#= 124\n" if $status == 124;
         next;
     }
     push @listed_users, $user;
