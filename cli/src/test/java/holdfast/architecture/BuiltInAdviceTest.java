@@ -20,6 +20,8 @@ final class BuiltInAdviceTest {
     private static final Pattern COMMAND =
             Pattern.compile("[a-z]: ([a-z][\\w-]*)(?: [\\w+]+){0,2} (?:--?[a-zA-Z]|/[a-z])[^,;\"\n]*\"");
 
+    private static final Pattern NEXT_PROGRAM = Pattern.compile("(?:&&|\\|) ([a-z][\\w-]*)");
+
     /** Words that start a sentence of that form. */
     private static final Set<String> SENTENCES = Set.of("use");
 
@@ -30,12 +32,15 @@ final class BuiltInAdviceTest {
             try (Stream<Path> files = Files.walk(Path.of(sources))) {
                 for (Path file : files.filter(path -> path.toString().matches(".*\\.(java|yml)"))
                         .toList()) {
-                    COMMAND.matcher(Files.readString(file)).results().forEach(match -> programs.add(match.group(1)));
+                    COMMAND.matcher(Files.readString(file)).results().forEach(match -> {
+                        programs.add(match.group(1));
+                        NEXT_PROGRAM.matcher(match.group()).results().forEach(next -> programs.add(next.group(1)));
+                    });
                 }
             }
         }
         programs.removeAll(SENTENCES);
-        assertThat(programs).contains("chmod", "chage", "pve8to9", "pam-auth-update");
+        assertThat(programs).contains("chmod", "chage", "pve8to9", "pam-auth-update", "sort");
         assertThat(programs)
                 .filteredOn(program ->
                         Advice.of("run: " + program + " -x").command().isEmpty())

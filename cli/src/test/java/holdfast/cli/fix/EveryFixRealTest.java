@@ -253,11 +253,12 @@ final class EveryFixRealTest {
         Stream.of(Scenario.values()).forEach(scenario -> listed.addAll(List.of(scenario.checks.split(","))));
 
         assertThat(listed).containsAll(UndoTest.checksWithAFix());
-        assertThat(IN_REGRESSION_TESTS.values())
+        assertThat(List.of(IN_REGRESSION_TESTS.get("firewall.enabled")))
+                .as("the firewall fix is in the default run")
                 .flatMap(test -> List.<AnnotatedElement>of(test, test.getDeclaringClass()))
                 .flatMap(element -> AnnotationSupport.findRepeatableAnnotations(element, Tag.class))
                 .extracting(Tag::value)
-                .containsOnly("containers", "exhaustive");
+                .containsOnly("containers");
     }
 
     private static Method method(Class<?> test, String name) {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** The probes that the selected checks need from the nodes of one policy. */
 final class ProbePlan {
@@ -62,11 +63,15 @@ final class ProbePlan {
         return first == both.first() && second == both.second() ? both : Probe.both(first, second, both.combine());
     }
 
-    /** Adds a probe and returns the names of its commands. */
+    /** Adds a probe and returns the names of its commands, including those for the controller. */
     private List<String> add(Probe<?> probe) {
         List<ProbeCommand> own = probe.commands().toList();
         commands.addAll(own);
-        return own.stream().map(ProbeCommand::name).distinct().sorted().toList();
+        return Stream.concat(own.stream(), probe.locals().map(Probe.Local::command))
+                .map(ProbeCommand::name)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     Policy policy() {

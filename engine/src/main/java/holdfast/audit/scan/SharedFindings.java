@@ -98,6 +98,8 @@ final class SharedFindings {
             }
             boolean isSame = !seen.isEmpty()
                     && previous.isPresent()
+                    // The timeout may have been that of another subject.
+                    && !previous.get().findings().get(i).gap().timedOut()
                     && previous.get().subsets().get(i).equals(seen);
             findings.add(isSame ? previous.get().findings().get(i) : evaluate.apply(entry.check()));
             subsets.add(seen);

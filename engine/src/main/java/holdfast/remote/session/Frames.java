@@ -168,7 +168,8 @@ record Frames(
     private static boolean reportsTimeout(Output output) {
         return output.stderr().contains("\n#= 124\n")
                 || output.stdout().contains("\n#= 124\n")
-                || output.stdout().contains("status 124\n");
+                || output.stdout().contains("\nstatus 124\n")
+                || output.stdout().contains("\nstatus 137\n");
     }
 
     private static String lineAt(String text, int start) {

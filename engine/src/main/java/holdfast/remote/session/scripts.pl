@@ -6,9 +6,13 @@ sub common { eval "$_[0]\n1" or die $@ }
 my ($folder, $end, $common, @rest) = @ARGV;
 common($common);
 
-# A section on the script's standard error reports that a program reached its time limit.
+# A section on the script's standard error reports that a program reached its time limit, unless that is expected.
 my $errors;
-sub note_timeout { my @result = @_; syswrite $errors, "\n#: limit\n#= 124\n" if $result[1] == 124; return @result[0, 1] }
+sub note_timeout {
+    my @result = @_;
+    syswrite $errors, "\n#: limit\n#= 124\n" if $result[1] == 124 && !$ENV{HOLDFAST_EXPECTS_TIMEOUT};
+    return @result[0, 1];
+}
 
 # Several scripts run the same sshd, systemctl or ss command. The first runs it, and the others wait for its output.
 my $output = \&output;

@@ -86,6 +86,10 @@ final class CollectScriptTest {
             command("s.flood", Perl.command("print 'x' x 3000000"), 5),
             command("t.own-variables", Perl.command("print defined $folder || @rest || %name ? 'seen' : 'none'"), 5),
             command("x.inner-limit", Perl.command("$::time_limit = 1; output('sleep', 600); print 'went on'"), 20),
+            command(
+                    "x.expected",
+                    Perl.command("$::time_limit = $ENV{HOLDFAST_EXPECTS_TIMEOUT} = 1; output('sleep', 600)"),
+                    20),
             command("y.section-limit", Sections.SHELL + "section slow timeout 1 sleep 600", 20),
             command("z.message", "echo 'it timed out'; echo 'it timed out' >&2; exit 1", 5),
             command("u.wrong", Perl.command("print (;"), 5),
@@ -239,7 +243,7 @@ final class CollectScriptTest {
     void timeLimitsAreRecognizedByStatusAndNotByText() {
         assertThat(frames.timedOut())
                 .contains("e.hanging", "r.hanging", "x.inner-limit", "y.section-limit")
-                .doesNotContain("a.plain", "q.dying", "z.message");
+                .doesNotContain("a.plain", "q.dying", "x.expected", "z.message");
         assertThat(known("x.inner-limit").stdout()).isEqualTo("went on");
     }
 
