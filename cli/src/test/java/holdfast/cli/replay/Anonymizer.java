@@ -1,5 +1,6 @@
 package holdfast.cli.replay;
 
+import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.text.Digests;
@@ -82,6 +83,8 @@ final class Anonymizer {
         rules.put("\\b\\p{XDigit}{2}(?::\\p{XDigit}{2}){5,}\\b", Anonymizer::digits);
         rules.put("\\b(?:[23]\\p{XDigit}{3}|f[cde]\\p{XDigit}{2}):[\\p{XDigit}]{0,4}:[\\p{XDigit}:]*", this::ipv6);
         rules.put(IPV4, this::ipv4);
+        // These keys of corosync look like the domain name of a host called node1.
+        rules.put("stats\\.knet\\.node\\d+\\.link\\d\\.", key -> key);
         rules.put(
                 "(?<![A-Za-z0-9])(?:%s)(?![A-Za-z0-9])"
                         .formatted(names.keySet().stream()
@@ -99,6 +102,11 @@ final class Anonymizer {
     static Recording anonymize(Recording recording) {
         Anonymizer anonymizer = new Anonymizer(recording);
         return recording.edited(anonymizer.inventory, anonymizer::replace);
+    }
+
+    /** The IPv4 addresses that identify a host or network. */
+    static Set<String> addresses(Recording recording) {
+        return found("(" + IPV4 + ")", recording.text()).filter(GENERIC.asMatchPredicate().negate()).collect(Collectors.toSet());
     }
 
     private String replace(String text) {

@@ -31,6 +31,11 @@ final class AnonymizerTest {
                 .strip();
     }
 
+    @Test
+    void corosyncKeyIsNoHostName() {
+        assertThat(anonymized("node1", "node1 stats.knet.node1.link0.connected")).isEqualTo("pve1 stats.knet.node1.link0.connected");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

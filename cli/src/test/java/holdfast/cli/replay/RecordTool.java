@@ -1,5 +1,12 @@
 package holdfast.cli.replay;
 
+import holdfast.checks.Catalogue;
+import holdfast.audit.check.Check;
+import java.util.stream.Collectors;
+import java.util.function.Function;
+import java.util.HashSet;
+import holdfast.model.policy.Policies;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
@@ -39,9 +46,60 @@ final class RecordTool {
         if (words.isEmpty()) {
             recordLab(Release.BOOKWORM, Replay.PVE8, Replay.PVE8_FAULTY, directory);
             recordLab(Release.TRIXIE, Replay.PVE9, Replay.PVE9_FAULTY, directory);
+        } else if (words.equals(List.of("--carry-over"))) {
+            for (String name : List.of(Replay.PVE8, Replay.PVE8_FAULTY, Replay.PVE9, Replay.PVE9_FAULTY)) {
+                carryOver(name, Recording.named(name), directory).write(file(name));
+            }
+        } else if (words.get(2).equals("--probes")) {
+            String name = words.get(0);
+            Recording source = read(name, words.get(1), words.subList(4, words.size()));
+            merge(name, Recording.named(name), source, List.of(words.get(3).split(",")), directory).write(file(name));
         } else {
             record(words.get(0), words.get(1), words.subList(2, words.size()));
         }
+    }
+
+    /** Gives each changed probe its old output. Commands are repeated, because one probe's output can lead to another probe. */
+    static Recording carryOver(String name, Recording old, Path directory) {
+        Recording recording = old;
+        Set<String> carried = new HashSet<>();
+        for (String command : COMMANDS) {
+            Set<String> missing;
+            do {
+                missing = new Replay(name, recording, directory).missingFor(command.split(" "));
+                for (String key : missing) {
+                    assertThat(carried.add(key)).as("every node needs old output for %s", key).isTrue();
+                    recording = recording.carriedOver(key);
+                }
+            } while (!missing.isEmpty());
+        }
+        return recording;
+    }
+
+    /** Takes probes from the source, unless their output conflicts with the old recording's addresses, clock or other output. */
+    static Recording merge(String name, Recording old, Recording source, List<String> probes, Path directory) {
+        Recording merged = old;
+        for (String probe : probes) {
+            merged = merged.withProbe(probe, source);
+        }
+        assertThat(Anonymizer.addresses(merged))
+                .as("the output has addresses that %s lacks; record all probes", name)
+                .isSubsetOf(Anonymizer.addresses(old));
+        Set<String> readers = Catalogue.ALL.stream()
+                .filter(check -> check.probe(Policies.builtIn().base()).commands().anyMatch(command -> probes.contains(command.name())))
+                .map(Check::id)
+                .collect(Collectors.toSet());
+        Function<Recording, List<String>> affected = recording -> results(new Replay(name, recording, directory)).stream()
+                .filter(result -> readers.contains(result.substring(result.indexOf(' ') + 1)))
+                .toList();
+        assertThat(affected.apply(merged))
+                .as("the clock or the other output of %s changes the results; record more probes", name)
+                .containsExactlyInAnyOrderElementsOf(affected.apply(source));
+        return merged;
+    }
+
+    private static Path file(String name) {
+        return Recording.DIRECTORY.resolve(name + ".json");
     }
 
     private static void recordLab(Release release, String healthy, String faulty, Path directory) throws IOException {
@@ -63,6 +121,11 @@ final class RecordTool {
     }
 
     private static void record(String name, String origin, List<String> options) {
+        read(name, origin, options).write(file(name));
+    }
+
+    /** Always runs every probe, because the anonymizer learns the names from their output. */
+    private static Recording read(String name, String origin, List<String> options) {
         NavigableMap<String, Recording.Node> nodes = new ConcurrentSkipListMap<>();
         try (TemporaryDirectory directory = TemporaryDirectory.create()) {
             Program program = new Program(directory.path(), ssh -> new Recorder(ssh.get(), nodes), Clock.systemUTC());
@@ -80,7 +143,7 @@ final class RecordTool {
             assertThat(results(new Replay(name, recording, directory.path())))
                     .as("the results after names, addresses and keys were replaced")
                     .containsExactlyInAnyOrderElementsOf(results(new Replay(name, original, directory.path())));
-            recording.write(Recording.DIRECTORY.resolve(name + ".json"));
+            return recording;
         }
     }
 

@@ -9,6 +9,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
@@ -21,8 +24,12 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param origin what the nodes were: genuine Proxmox VE with its version, or the container lab
  * @param recordedAt where a replay's clock starts, so that certificates and tokens never expire
+ * @param probeOrigins by name, for the probes that were recorded later or carried over
  */
-public record Recording(String origin, Instant recordedAt, NavigableMap<String, Node> nodes) {
+public record Recording(String origin, Instant recordedAt, NavigableMap<String, String> probeOrigins, NavigableMap<String, Node> nodes) {
+
+    /** Starts the origin of output that an earlier script printed. {@code verify} searches the files for it. */
+    private static final String CARRIED_OVER = "carried over";
 
     /** Relative to the module, which is the working directory of its tests. */
     static final Path DIRECTORY = Path.of("src/test/resources/recordings");
@@ -30,13 +37,23 @@ public record Recording(String origin, Instant recordedAt, NavigableMap<String, 
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final Map<String, Recording> LOADED = new ConcurrentHashMap<>();
 
+    Recording(String origin, Instant recordedAt, NavigableMap<String, Node> nodes) {
+        this(origin, recordedAt, new TreeMap<>(), nodes);
+    }
+
     /**
      * One node.
      *
      * @param key the fingerprint of the key that logged in
      * @param probes by {@link CollectProtocol#key}
      */
-    record Node(String user, String key, OfferedAlgorithms offered, NavigableMap<String, Output> probes) {}
+    record Node(String user, String key, OfferedAlgorithms offered, NavigableMap<String, Output> probes) {
+
+        /** A view of one probe's output, whatever its digest. */
+        Map<String, Output> outputs(String probe) {
+            return probes.subMap(probe + " ", probe + "!");
+        }
+    }
 
     /** The streams are lists of lines, so that a new recording gives a readable diff. */
     record Output(int status, List<String> stdout, List<String> stderr) {
@@ -76,7 +93,36 @@ public record Recording(String origin, Instant recordedAt, NavigableMap<String, 
                     names.getOrDefault(name, name),
                     new Node(node.user(), edit.apply(node.key()), node.offered(), probes));
         });
-        return new Recording(origin, recordedAt, edited);
+        return new Recording(origin, recordedAt, probeOrigins, edited);
+    }
+
+    /** With one probe's output from another recording of nodes with the same names. The clock stays. */
+    Recording withProbe(String probe, Recording source) {
+        return with(probe, "%s, at %s".formatted(source.origin, source.recordedAt),
+                node -> Objects.requireNonNull(source.nodes.get(node), node).outputs(probe));
+    }
+
+    /** With a probe's old output under its new key, marked as carried over. */
+    Recording carriedOver(String key) {
+        String probe = key.substring(0, key.indexOf(' '));
+        String from = probeOrigins.getOrDefault(probe, origin);
+        return with(probe, from.startsWith(CARRIED_OVER) ? from : CARRIED_OVER + " from an earlier script on " + from,
+                node -> Objects.requireNonNull(nodes.get(node)).outputs(probe).values().stream()
+                        .collect(Collectors.toMap(output -> key, output -> output)));
+    }
+
+    private Recording with(String probe, String from, Function<String, Map<String, Output>> outputsByNode) {
+        if (nodes.keySet().stream().map(outputsByNode).allMatch(Map::isEmpty)) {
+            throw new AssertionError("no node has output for the probe " + probe);
+        }
+        NavigableMap<String, Node> copies = edited(Map.of(), text -> text).nodes;
+        copies.forEach((name, node) -> {
+            node.outputs(probe).clear();
+            node.probes().putAll(outputsByNode.apply(name));
+        });
+        NavigableMap<String, String> origins = new TreeMap<>(probeOrigins);
+        origins.put(probe, from);
+        return new Recording(origin, recordedAt, origins, copies);
     }
 
     /** All recorded output. */

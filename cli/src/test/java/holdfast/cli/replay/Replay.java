@@ -188,6 +188,18 @@ public final class Replay implements Connector {
         return used;
     }
 
+    /** Runs a command, and returns the keys of the probes that the recording lacks. */
+    Set<String> missingFor(String... words) {
+        try {
+            run(words);
+        } catch (AssertionError e) {
+            if (missing.isEmpty()) {
+                throw e;
+            }
+        }
+        return missing;
+    }
+
     private Map<String, Output> outputs(String node) {
         return Objects.requireNonNull(outputs.get(node), node);
     }
@@ -209,9 +221,9 @@ public final class Replay implements Connector {
             throw new AssertionError("""
                     The recording %s has no output for %s.
                     A probe was added or changed. Record again from a test cluster, as lab/README.md explains:
-                        lab/record NAME ORIGIN -i INVENTORY
-                    Without Proxmox VE, replace all recordings with the container lab's:
-                        lab/record""".formatted(name, missing));
+                        lab/record NAME ORIGIN --probes PROBE,… -i INVENTORY
+                    Without Proxmox VE, reuse the old output of a changed probe:
+                        lab/record --carry-over""".formatted(name, missing));
         }
     }
 
