@@ -42,7 +42,7 @@ final class PartialRecordingTest {
 
     @Test
     void outputThatNeedsAnotherClockIsRefused() {
-        Recording old = copy(Replay.PVE9, Duration.ofDays(-30));
+        Recording old = copy(Replay.PVE9, Duration.ofDays(3000));
 
         assertThatThrownBy(() -> merge(old, healthy, "proxmox.certificates")).hasMessageContaining("changes the results");
     }
