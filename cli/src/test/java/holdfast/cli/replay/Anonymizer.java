@@ -1,6 +1,5 @@
 package holdfast.cli.replay;
 
-import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.text.Digests;
@@ -13,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -106,7 +106,9 @@ final class Anonymizer {
 
     /** The IPv4 addresses that identify a host or network. */
     static Set<String> addresses(Recording recording) {
-        return found("(" + IPV4 + ")", recording.text()).filter(GENERIC.asMatchPredicate().negate()).collect(Collectors.toSet());
+        return found("(" + IPV4 + ")", recording.text())
+                .filter(GENERIC.asMatchPredicate().negate())
+                .collect(Collectors.toSet());
     }
 
     private String replace(String text) {

@@ -33,7 +33,8 @@ final class AnonymizerTest {
 
     @Test
     void corosyncKeyIsNoHostName() {
-        assertThat(anonymized("node1", "node1 stats.knet.node1.link0.connected")).isEqualTo("pve1 stats.knet.node1.link0.connected");
+        assertThat(anonymized("node1", "node1 stats.knet.node1.link0.connected"))
+                .isEqualTo("pve1 stats.knet.node1.link0.connected");
     }
 
     @ParameterizedTest

@@ -1,12 +1,12 @@
 package holdfast.cli.replay;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +29,9 @@ final class PartialRecordingTest {
         assertThat(merged.probeOrigins()).isEqualTo(Map.of(PROBE, "pve9-faulty, at " + source.recordedAt()));
         assertThat(merged.recordedAt()).isEqualTo(healthy.recordedAt());
         assertThat(merged.nodes().values()).allMatch(node -> node.outputs(PROBE).size() == 1);
-        assertThat(new Replay(Replay.PVE9, merged, directory).run("scan", "--format", "json").with("fail"))
+        assertThat(new Replay(Replay.PVE9, merged, directory)
+                        .run("scan", "--format", "json")
+                        .with("fail"))
                 .containsExactly("pve1 time.synchronized", "pve2 time.synchronized", "pve3 time.synchronized");
     }
 
@@ -37,14 +39,16 @@ final class PartialRecordingTest {
     void outputWithOtherAddressesIsRefused() {
         Recording source = healthy.edited(Map.of(), text -> text.replace("10.200.0.", "10.200.7."));
 
-        assertThatThrownBy(() -> merge(healthy, source, "network.addresses")).hasMessageContaining("addresses that pve9-healthy lacks");
+        assertThatThrownBy(() -> merge(healthy, source, "network.addresses"))
+                .hasMessageContaining("addresses that pve9-healthy lacks");
     }
 
     @Test
     void outputThatNeedsAnotherClockIsRefused() {
         Recording old = copy(Replay.PVE9, Duration.ofDays(3000));
 
-        assertThatThrownBy(() -> merge(old, healthy, "proxmox.certificates")).hasMessageContaining("changes the results");
+        assertThatThrownBy(() -> merge(old, healthy, "proxmox.certificates"))
+                .hasMessageContaining("changes the results");
     }
 
     @Test
@@ -62,7 +66,9 @@ final class PartialRecordingTest {
 
         assertThat(carried.nodes()).isEqualTo(healthy.nodes());
         assertThat(carried.probeOrigins()).containsOnlyKeys(PROBE);
-        assertThat(file).content().contains("\n  \"time.state\" : \"carried over from an earlier script on pve9-healthy\"");
+        assertThat(file)
+                .content()
+                .contains("\n  \"time.state\" : \"carried over from an earlier script on pve9-healthy\"");
     }
 
     private Recording merge(Recording old, Recording source, String probe) {
@@ -70,7 +76,10 @@ final class PartialRecordingTest {
     }
 
     private Recording outdated() {
-        return new Recording(healthy.origin(), healthy.recordedAt(), healthy.carriedOver(PROBE + " 0").nodes());
+        return new Recording(
+                healthy.origin(),
+                healthy.recordedAt(),
+                healthy.carriedOver(PROBE + " 0").nodes());
     }
 
     private static Recording copy(String name, Duration shift) {

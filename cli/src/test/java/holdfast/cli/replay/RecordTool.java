@@ -1,28 +1,28 @@
 package holdfast.cli.replay;
 
-import holdfast.checks.Catalogue;
-import holdfast.audit.check.Check;
-import java.util.stream.Collectors;
-import java.util.function.Function;
-import java.util.HashSet;
-import holdfast.model.policy.Policies;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.Check;
+import holdfast.checks.Catalogue;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
 import holdfast.cli.TemporaryDirectory;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.Release;
+import holdfast.model.policy.Policies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +53,8 @@ final class RecordTool {
         } else if (words.get(2).equals("--probes")) {
             String name = words.get(0);
             Recording source = read(name, words.get(1), words.subList(4, words.size()));
-            merge(name, Recording.named(name), source, List.of(words.get(3).split(",")), directory).write(file(name));
+            merge(name, Recording.named(name), source, List.of(words.get(3).split(",")), directory)
+                    .write(file(name));
         } else {
             record(words.get(0), words.get(1), words.subList(2, words.size()));
         }
@@ -68,7 +69,9 @@ final class RecordTool {
             do {
                 missing = new Replay(name, recording, directory).missingFor(command.split(" "));
                 for (String key : missing) {
-                    assertThat(carried.add(key)).as("every node needs old output for %s", key).isTrue();
+                    assertThat(carried.add(key))
+                            .as("every node needs old output for %s", key)
+                            .isTrue();
                     recording = recording.carriedOver(key);
                 }
             } while (!missing.isEmpty());
@@ -86,12 +89,15 @@ final class RecordTool {
                 .as("the output has addresses that %s lacks; record all probes", name)
                 .isSubsetOf(Anonymizer.addresses(old));
         Set<String> readers = Catalogue.ALL.stream()
-                .filter(check -> check.probe(Policies.builtIn().base()).commands().anyMatch(command -> probes.contains(command.name())))
+                .filter(check -> check.probe(Policies.builtIn().base())
+                        .commands()
+                        .anyMatch(command -> probes.contains(command.name())))
                 .map(Check::id)
                 .collect(Collectors.toSet());
-        Function<Recording, List<String>> affected = recording -> results(new Replay(name, recording, directory)).stream()
-                .filter(result -> readers.contains(result.substring(result.indexOf(' ') + 1)))
-                .toList();
+        Function<Recording, List<String>> affected =
+                recording -> results(new Replay(name, recording, directory)).stream()
+                        .filter(result -> readers.contains(result.substring(result.indexOf(' ') + 1)))
+                        .toList();
         assertThat(affected.apply(merged))
                 .as("the clock or the other output of %s changes the results; record more probes", name)
                 .containsExactlyInAnyOrderElementsOf(affected.apply(source));

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import tools.jackson.core.util.DefaultIndenter;
 import tools.jackson.core.util.DefaultPrettyPrinter;
 import tools.jackson.databind.json.JsonMapper;
@@ -26,7 +26,11 @@ import tools.jackson.databind.json.JsonMapper;
  * @param recordedAt where a replay's clock starts, so that certificates and tokens never expire
  * @param probeOrigins by name, for the probes that were recorded later or carried over
  */
-public record Recording(String origin, Instant recordedAt, NavigableMap<String, String> probeOrigins, NavigableMap<String, Node> nodes) {
+public record Recording(
+        String origin,
+        Instant recordedAt,
+        NavigableMap<String, String> probeOrigins,
+        NavigableMap<String, Node> nodes) {
 
     /** Starts the origin of output that an earlier script printed. {@code verify} searches the files for it. */
     private static final String CARRIED_OVER = "carried over";
@@ -98,7 +102,9 @@ public record Recording(String origin, Instant recordedAt, NavigableMap<String, 
 
     /** With one probe's output from another recording of nodes with the same names. The clock stays. */
     Recording withProbe(String probe, Recording source) {
-        return with(probe, "%s, at %s".formatted(source.origin, source.recordedAt),
+        return with(
+                probe,
+                "%s, at %s".formatted(source.origin, source.recordedAt),
                 node -> Objects.requireNonNull(source.nodes.get(node), node).outputs(probe));
     }
 
@@ -106,7 +112,9 @@ public record Recording(String origin, Instant recordedAt, NavigableMap<String, 
     Recording carriedOver(String key) {
         String probe = key.substring(0, key.indexOf(' '));
         String from = probeOrigins.getOrDefault(probe, origin);
-        return with(probe, from.startsWith(CARRIED_OVER) ? from : CARRIED_OVER + " from an earlier script on " + from,
+        return with(
+                probe,
+                from.startsWith(CARRIED_OVER) ? from : CARRIED_OVER + " from an earlier script on " + from,
                 node -> Objects.requireNonNull(nodes.get(node)).outputs(probe).values().stream()
                         .collect(Collectors.toMap(output -> key, output -> output)));
     }

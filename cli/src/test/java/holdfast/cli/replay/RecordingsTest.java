@@ -77,7 +77,12 @@ final class RecordingsTest {
     @Test
     void slowLinkIsOnlyANoteInQuorum() throws IOException {
         Path policy = Files.writeString(directory.resolve("latency.yml"), "cluster: { max_latency_ms: 1 }\n");
-        Invocation quorum = Replay.of(Replay.PVE9, directory).edit("pve1", "cluster.link-statistics", text -> text.replaceAll("(latency_ave \\S+ =) [1-9]\\d*", "$1 2500")).run("quorum", "--policy", policy.toString());
+        Invocation quorum = Replay.of(Replay.PVE9, directory)
+                .edit(
+                        "pve1",
+                        "cluster.link-statistics",
+                        text -> text.replaceAll("(latency_ave \\S+ =) [1-9]\\d*", "$1 2500"))
+                .run("quorum", "--policy", policy.toString());
 
         assertThat(quorum.code()).isZero();
         assertThat(quorum.out()).contains("link 0 has an average latency above 1 ms");
