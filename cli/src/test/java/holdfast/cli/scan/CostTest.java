@@ -50,11 +50,13 @@ final class CostTest {
                         "more than cost.properties allows; counted: %s; most memory for a node: %s",
                         counted, perNode.largest())
                 .isEmpty();
+        assertThat(limits().keySet()).isEqualTo(counted.keySet());
+        // A busy relay reads several messages at once, and counts fewer round trips.
+        assertThat(counted.remove("round-trips")).isPositive();
         assertThat(counted)
                 .as("a limit far above the count is ineffective, and a failed scan costs little")
                 .allSatisfy(
                         (what, count) -> assertThat(2 * count).isGreaterThanOrEqualTo(limits().getOrDefault(what, 0L)));
-        assertThat(limits().keySet()).isEqualTo(counted.keySet());
     }
 
     private static void overTheWire(SimulatedCluster cluster, Path directory, Map<String, Long> counted)
