@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import holdfast.base.text.PublicKeyLine;
 import holdfast.remote.node.Connection;
-import holdfast.remote.node.HostKeyScanner;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Secret;
@@ -180,7 +179,7 @@ class EmbeddedServerTest {
         Files.writeString(file, known);
         server.setKeyPairProvider(
                 KeyPairProvider.wrap(KeyPairGenerator.getInstance("EC").generateKeyPair()));
-        assertThat(failure(confirming(true), server.getPort()).why()).contains(HostKeyScanner.CHANGED);
+        assertThat(failure(confirming(true), server.getPort()).why()).contains("host key changed for ");
         assertThat(shownKeys).isEmpty();
     }
 
