@@ -338,7 +338,10 @@
               <XDG_STATE_HOME>${project.build.directory}/state-${surefire.forkNumber}</XDG_STATE_HOME>
               <!-- Ignore the developer's settings. -->
               <XDG_CONFIG_HOME>${project.build.directory}/config-${surefire.forkNumber}</XDG_CONFIG_HOME>
+              <!-- Java encodes file names and the arguments of programs in the locale's character set. -->
+              <LANG>C.UTF-8</LANG>
             </environmentVariables>
+            <excludedEnvironmentVariables>LC_ALL,LC_CTYPE</excludedEnvironmentVariables>
           </configuration>
         </plugin>
         <plugin>
