@@ -6,6 +6,7 @@ import holdfast.inventory.Assignment;
 import holdfast.inventory.Inventory;
 import holdfast.remote.node.Connection;
 import holdfast.remote.node.Connector;
+import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Secret;
@@ -18,7 +19,6 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -104,7 +104,7 @@ final class QuorumPollTest {
     /** The password was not rejected: the login can succeed once /etc/pve responds again. */
     @Test
     void hungLoginIsRetriedEvenWithPassword() throws InterruptedException {
-        NodeException hung = new NodeException(new TimeoutException(), Phase.AUTHENTICATE, "no end");
+        NodeException hung = new NodeException(Phase.AUTHENTICATE, "no end").causedBy(Optional.of(LoginFailure.HUNG));
         assertThat(attempts(hung, true, false)).isBetween(10, 20);
     }
 
