@@ -304,6 +304,8 @@ final class LoginExceptionsTest {
     @Test
     void planNamesLoginsInUseAndEvidenceNamesRefusedOnes() {
         policy("root_login_from: [10.5.0.41]");
+        // Root's key file belongs to the user who runs the test.
+        node.file(OWN, "StrictModes no\n");
         node.program("journalctl", """
                 key=$(ssh-keygen -lf @ROOT@/key.pub | cut -d ' ' -f 2)
                 case $* in *-r*) ;; *) echo '1795000000.0 pve1 kernel: first'; exit ;; esac
