@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -306,7 +305,7 @@ public final class FarNodes {
         // The server runs no commands and only replays output, so it accepts any key.
         server.setPublickeyAuthenticator((user, any, session) -> true);
         server.setKeyExchangeFactories(List.of(ServerBuilder.DH2KEX.apply(BuiltinDHFactories.curve25519)));
-        server.setCommandFactory((channel, line) -> new ReplayCommand(line, connected, later));
+        server.setCommandFactory((channel, line) -> new ReplayCommand(connected, later));
         server.start();
         Files.writeString(directory.resolve("host.pub"), PublicKeyEntry.toString(key.getPublic()) + "\n");
         return server.getPort();
@@ -316,15 +315,13 @@ public final class FarNodes {
     private static final class ReplayCommand implements Command {
         private static final Pattern NONCE = Pattern.compile("holdfast-[0-9a-f]+");
 
-        private final String line;
         private final Map<Integer, Node> connected;
         private final ScheduledExecutorService later;
         private InputStream in;
         private OutputStream out;
         private ExitCallback exit;
 
-        ReplayCommand(String line, Map<Integer, Node> connected, ScheduledExecutorService later) {
-            this.line = line;
+        ReplayCommand(Map<Integer, Node> connected, ScheduledExecutorService later) {
             this.connected = connected;
             this.later = later;
         }
@@ -353,11 +350,7 @@ public final class FarNodes {
                     ((InetSocketAddress) channel.getServerSession().getClientAddress()).getPort());
             Thread.ofVirtual().start(() -> {
                 try {
-                    // Ansible passes the script in the command line.
-                    byte[] sent = line.startsWith("echo ")
-                            ? Base64.getDecoder().decode(line.split(" ")[1])
-                            : in.readAllBytes();
-                    String input = new CommandInput(sent).text();
+                    String input = new CommandInput(in.readAllBytes()).text();
                     Matcher nonce = NONCE.matcher(input);
                     String word = nonce.find() ? nonce.group() : "?";
                     String clock = "%.6f".formatted(System.currentTimeMillis() / 1e3);
