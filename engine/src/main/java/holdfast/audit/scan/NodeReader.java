@@ -13,6 +13,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.Sessions;
+import holdfast.remote.session.TimeFactor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,10 @@ public final class NodeReader {
         this.forks = forks;
         this.progress = progress;
         this.past = past;
+    }
+
+    TimeFactor factor() {
+        return sessions.factor();
     }
 
     /** Returns a copy that reuses outputs cached by earlier scans. */

@@ -239,7 +239,7 @@ public final class Scan {
                     assignment -> probePlans(assignment).commands(),
                     assignment -> probePlans(assignment).logins(),
                     reading -> startEvaluation(
-                            LocalCommands.run(probePlans(reading.assignment()).locals(), reading)));
+                            LocalCommands.run(probePlans(reading.assignment()).locals(), reading, reader.factor())));
             List<ScannedNode> scanned = all.stream().map(Evaluated::node).toList();
             List<Datacenter> datacenters = Datacenter.among(scanned);
             datacenters.forEach(this::assess);
