@@ -44,6 +44,12 @@ final class Reissue {
                     "check the link: readlink /etc/pve/local",
                     "scan again");
         }
+        if (!(certificates.authority() instanceof Reading.Known<Certificate>(var authority))) {
+            return Remedy.refused(
+                    "the cluster CA cannot be read, and clients that trust it would reject a new one",
+                    "restore /etc/pve/pve-root-ca.pem from a backup",
+                    "or move that file away if it exists, and create a new CA by running on each member in turn: pvecm updatecerts --force; systemctl reload pveproxy");
+        }
         if (files.contains("pve-root-ca.pem")) {
             return Remedy.refused(
                     "the cluster CA cannot be renewed and must be replaced manually: all node certificates and client trust depend on it",
@@ -54,7 +60,7 @@ final class Reissue {
         List<Change> changes = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         if (files.contains("pve-ssl.pem")) {
-            Optional<Remedy> refused = nodeRefused(certificates, now);
+            Optional<Remedy> refused = nodeRefused(certificates, authority, now);
             if (refused.isPresent()) {
                 return refused.get();
             }
@@ -92,12 +98,7 @@ final class Reissue {
         return steps;
     }
 
-    private static Optional<Remedy> nodeRefused(Certificates certificates, Instant now) {
-        if (!(certificates.authority() instanceof Reading.Known<Certificate>(var authority))) {
-            return Optional.of(Remedy.refused(
-                    "the cluster CA cannot be read, so no certificate can be signed",
-                    "check /etc/pve/pve-root-ca.pem on the other members, which share this file"));
-        }
+    private static Optional<Remedy> nodeRefused(Certificates certificates, Certificate authority, Instant now) {
         if (authority.daysLeft(now) <= AUTHORITY_DAYS) {
             return Optional.of(Remedy.refused(
                     "the cluster CA expires in %s, and a certificate signed now would expire with it"

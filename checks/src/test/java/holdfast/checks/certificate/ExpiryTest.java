@@ -114,6 +114,14 @@ final class ExpiryTest {
     }
 
     @Test
+    void unreadableCaIsRestoredOrCreated() {
+        on(node().authority(GARBAGE))
+                .fails("pve-root-ca.pem cannot be used")
+                .advising("restore /etc/pve/pve-root-ca.pem from a backup")
+                .advising("pvecm updatecerts --force");
+    }
+
+    @Test
     void invalidFileContentFails() {
         on(node().node(GARBAGE)).fails("pve-ssl.pem cannot be used: pve-ssl.pem contains no readable certificate");
         on(node().custom(GARBAGE)).fails("pveproxy-ssl.pem cannot be used");
