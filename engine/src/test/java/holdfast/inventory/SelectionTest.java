@@ -451,7 +451,7 @@ final class SelectionTest {
 
         assertThat(closed.unusable().orElse(""))
                 .endsWith(
-                        "ansible_host is encrypted with ansible-vault: specify the password file with --vault-password-file");
+                        "ansible_host is encrypted with ansible-vault: specify the password file with --vault-password-file, or use --ask-vault-pass");
         assertThat(target.host()).isEqualTo("192.0.2.77");
         assertThat(target.user()).contains("ops");
         assertThat(inventory.notices()).isEmpty();
@@ -581,7 +581,7 @@ final class SelectionTest {
 
         assertThat(relative(host.unusable().orElse("")))
                 .isEqualTo(
-                        "h.yml:7:19: ansible_user depends on vault_login (h.yml:4:18), which is encrypted with ansible-vault: specify the password file with --vault-password-file");
+                        "h.yml:7:19: ansible_user depends on vault_login (h.yml:4:18), which is encrypted with ansible-vault: specify the password file with --vault-password-file, or use --ask-vault-pass");
     }
 
     @Test

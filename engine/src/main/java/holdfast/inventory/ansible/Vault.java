@@ -143,7 +143,7 @@ public final class Vault {
         }
         return new UnreadableValueException(
                 passwords.isEmpty()
-                        ? "is encrypted with ansible-vault: specify the password file with --vault-password-file"
+                        ? "is encrypted with ansible-vault: specify the password file with --vault-password-file, or use --ask-vault-pass"
                         : "cannot be decrypted: incorrect vault password" + id);
     }
 

@@ -41,7 +41,8 @@ final class VaultTest {
     @Test
     void missingOrWrongPasswordIsReported() {
         assertThatThrownBy(() -> new Vault(List.of()).open(ENCRYPTED))
-                .hasMessage("is encrypted with ansible-vault: specify the password file with --vault-password-file");
+                .hasMessage(
+                        "is encrypted with ansible-vault: specify the password file with --vault-password-file, or use --ask-vault-pass");
         assertThatThrownBy(() -> new Vault(List.of(secret("wrong"))).open(ENCRYPTED))
                 .hasMessage("cannot be decrypted: incorrect vault password");
         assertThatThrownBy(() ->
