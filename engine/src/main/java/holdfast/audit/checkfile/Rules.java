@@ -201,7 +201,7 @@ record Rules(
     }
 
     private static Verdict unknown(Result result) {
-        List<String> messages = result.messages();
+        List<String> messages = result.messages().stream().distinct().toList();
         return new Verdict.Unknown(sentence(messages), messages.size() > 1 ? messages : List.of());
     }
 

@@ -31,6 +31,12 @@ final class RulesTest {
                         """.formatted(item, GIVEN)).runCases().getFirst();
     }
 
+    @Test
+    void causeOfSeveralUnknownRequirementsIsNamedOnce() {
+        assertThat(result("{file: /hung, uid: 0}, {file: /hung, mode: 0600}").message())
+                .containsOnlyOnce("could not be read");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {file: /good, uid: 0, max_mode: 0640}                        | pass    | as required: file /good: uid 0, mode at most 0640
