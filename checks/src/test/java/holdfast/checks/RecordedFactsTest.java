@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Evaluates the checks of all frameworks on facts from genuine Proxmox VE nodes, before and after the CIS fixes. To
  * record one again, pass {@code -Dfacts.record=NAME} and a root shell such as {@code -Dfacts.shell='ssh root@pve1 sh'}.
- * In each {@code fact.file.out}, the entry for the UEFI variable was added by hand.
+ * The files are unedited output of standalone nodes with 8.4.21 and 9.2.11.
  */
 final class RecordedFactsTest {
 
