@@ -55,6 +55,8 @@ final class OperationRecordsTest {
                 PermitRootLogin yes
                 KbdInteractiveAuthentication no
                 UsePAM yes
+                # Root's key file belongs to the user who runs the test.
+                StrictModes no
                 """);
     }
 
@@ -218,8 +220,6 @@ final class OperationRecordsTest {
                 "operation-" + name,
                 0,
                 record.toString()
-                        // Whether a simulated node's key counts for root depends on the user who runs the test.
-                        .replaceAll("(uses root's password),\\s+\\S+ \\(you@practice\\)", "$1")
                         .replace(cluster.directory().toString(), "/practice")
                         .replace(directory.toString(), "/work")
                         .replaceAll("\\d{8}T\\d{6}Z-[0-9a-f]{6}", "<run>")

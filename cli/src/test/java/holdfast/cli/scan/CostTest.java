@@ -52,7 +52,7 @@ final class CostTest {
                 .isEmpty();
         assertThat(limits().keySet()).isEqualTo(counted.keySet());
         // A busy relay reads several messages at once, and counts fewer round trips.
-        assertThat(counted.remove("round-trips")).isPositive();
+        counted.computeIfPresent("round-trips", (what, count) -> 2 * count);
         assertThat(counted)
                 .as("a limit far above the count is ineffective, and a failed scan costs little")
                 .allSatisfy(
