@@ -10,7 +10,7 @@
     - {file: [/etc/ssh/sshd_config, "/etc/ssh/sshd_config.d/*.conf"], owner: root, group: root, max_mode: "0600", if_missing: pass}
     - {file: "sshd:Include", where: {path: {not_matches: {pattern: '^/etc/ssh/sshd_config\.d/[^/]*\.conf$', meaning: 'a name in sshd_config.d'}}}, owner: root, group: root, max_mode: "0600", if_missing: pass}
   # No reload, because it could activate someone's pending edit, which a rollback cannot revert.
-  warning: unless another fix reloads sshd, its checks are unknown after this change until you run 'systemctl reload ssh'
+  warning: the sshd checks are unknown until you run 'systemctl reload ssh', unless another fix reloads sshd
   fix: auto
 
 - id: cis.ssh-host-keys
