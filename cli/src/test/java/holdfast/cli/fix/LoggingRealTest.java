@@ -108,8 +108,9 @@ final class LoggingRealTest {
             // About 7 MB against a limit of 2 MB.
             collector.sh("systemctl stop collector");
             node.sh("sed -i s/256m/2m/ /etc/rsyslog.d/00-holdfast-forward.conf && systemctl restart rsyslog");
-            node.sh("seq -f %01000g 6000 | logger; logger after-the-flood");
-            node.await("local logging", "grep -q after-the-flood /var/log/syslog");
+            node.sh("seq -f %01000g 6000 | logger");
+            // journald drops lines while the syslog socket is full, so each attempt logs one.
+            node.await("local logging", "logger after-the-flood; grep -q after-the-flood /var/log/syslog");
             assertThat(Integer.parseInt(node.sh("cat /var/spool/rsyslog/holdfast-queue.0* | wc -c")
                             .strip()))
                     .isLessThan(3 << 20);
