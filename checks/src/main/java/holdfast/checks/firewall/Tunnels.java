@@ -1,7 +1,9 @@
 package holdfast.checks.firewall;
 
+import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.netfilter.AddressSet;
@@ -28,7 +30,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
     static final String QUERY = Perl.command(ScriptFile.beside(Tunnels.class, "tunnels.pl"));
 
     private static final String ROW =
-            "\\S{1,50}\t(needed|possible|outward|unknown)\t(tcp|udp|50|-)\t\\d{1,5}\t[\\w.-]{1,20}\t[-0-9a-f.: ]+";
+            "\\S{1,50}\t(needed|possible|outward|idle|unknown)\t(tcp|udp|50|-)\t\\d{1,5}\t[\\w.-]{1,20}\t[-0-9a-f.: ]+";
 
     /** The sources of one address family that keep a port, and those that lose it. */
     record Sources(AddressSet kept, AddressSet lost) {}
@@ -62,6 +64,10 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
             Optional<String> user = user(row[0]);
             if (row[1].equals("outward")) {
                 obstacles.withdraw(socket.protocol(), socket.port());
+            } else if (row[1].equals("idle")) {
+                requireKeepalive(user, row[0], socket, compare.apply(socket));
+            } else if (user.isEmpty() && socket.program().equals("WireGuard")) {
+                decideOnOtherPeers(row[0], socket, compare.apply(socket));
             } else if (user.isPresent() && row[1].equals("needed")) {
                 require(user.get(), row[0], socket, peers, compare.apply(socket));
             } else if (user.isPresent() && row[1].equals("possible")) {
@@ -102,7 +108,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
         obstacles.withdraw(socket.protocol(), socket.port());
         List<Cidr> members = access.memberList();
         boolean isKept = !loses(peers, results)
-                && (results.stream().allMatch(one -> one.lost().isEmpty())
+                && (!losesAny(results)
                         || (socket.isStandard() && !peers.isEmpty())
                         // A rule for the tunnel's own network, or for the members, admits no handshake.
                         || (hasRule(socket)
@@ -139,6 +145,55 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
         }
     }
 
+    /** An ACCEPT rule for a random port would last only until the tunnel restarts. */
+    private void requireKeepalive(Optional<String> user, String tunnel, Listener socket, List<Sources> results) {
+        obstacles.withdraw(socket.protocol(), socket.port());
+        if (user.isEmpty() ? isDecided(socket, results) : !hasRule(socket) && !losesAny(results)) {
+            return;
+        }
+        Obstacles.Reason reason = obstacles
+                .add(
+                        user.isPresent() ? Harm.LOCKOUT : Harm.SERVICE,
+                        "%s, and the firewall would block its peers whenever it is idle: it has neither a ListenPort nor a keepalive for every peer"
+                                .formatted(
+                                        user.orElse("%s has the WireGuard tunnel %s".formatted(access.node(), tunnel))))
+                .advising(
+                        Advice.block(
+                                "in /etc/wireguard/%s.conf, give each [Peer] an Endpoint and this line"
+                                        .formatted(tunnel),
+                                List.of("PersistentKeepalive = 25")),
+                        Advice.block(
+                                "load the file, as root on " + access.node(),
+                                List.of("wg-quick strip %1$s | wg addconf %1$s /dev/stdin"
+                                        .formatted(Shell.word(tunnel)))));
+        if (user.isEmpty()) {
+            reason.orDropping("IN DROP -p udp -dport " + socket.port());
+        }
+    }
+
+    /** No administrator is known to use this tunnel, so blocking it is a valid decision too. */
+    private void decideOnOtherPeers(String tunnel, Listener socket, List<Sources> results) {
+        if (!isDecided(socket, results)) {
+            obstacles.withdraw(socket.protocol(), socket.port());
+            obstacles
+                    .add(
+                            Harm.CLUSTER,
+                            "the firewall would block the peers of the tunnel %s on %s at %s"
+                                    .formatted(tunnel, access.node(), socket))
+                    .publishing(socket.protocol(), socket.port())
+                    .orDropping("IN DROP -p udp -dport " + socket.port());
+        }
+    }
+
+    private boolean isDecided(Listener socket, List<Sources> results) {
+        return !losesAny(results)
+                || after.naming(socket.protocol(), socket.port()).findAny().isPresent();
+    }
+
+    private static boolean losesAny(List<Sources> results) {
+        return results.stream().anyMatch(one -> !one.lost().isEmpty());
+    }
+
     private boolean hasRule(Listener socket) {
         return socket.port() == 0
                 ? after.namesProtocol(socket.protocol())
@@ -154,7 +209,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
         // An ACCEPT for other sources is no decision on a present peer.
         boolean isDecided = after.naming(socket.protocol(), socket.port())
                 .anyMatch(rule -> !rule.action().equals("ACCEPT") || !loses(peers, results));
-        if (!isDecided && results.stream().anyMatch(one -> !one.lost().isEmpty())) {
+        if (!isDecided && losesAny(results)) {
             // Any service can be among these ports, so the block must not open them to every address.
             String rule = "IN ACCEPT -p %s -dport %d".formatted(socket.protocol(), socket.port());
             obstacles

@@ -83,7 +83,7 @@ for (-e "/etc/pve/corosync.conf" ? split /^(?=\S)/m, text("/etc/pve/storage.cfg"
     next if /vers=4|^\s+disable(?:[ \t]+1)?\s*$/m || /^\s+nodes\s+\Q$node\E\s*$/m || !grep { $own{$_} && !/^127\./ } networks($server);
     add("seen", "tcp 2049", /vers=3/ ? "storage" : "showmount", "storage:$id");
 }
-add("allowed", "udp $_", "WireGuard", "any") for text("/etc/wireguard/*.conf") =~ /^\s*ListenPort\s*=\s*(\d{1,5})\b/mgi;
+add("allowed", "udp $_", "WireGuard", "any") for text("/etc/wireguard/*.conf") =~ /^\s*ListenPort\s*=\s*([1-9]\d{0,4})\b/mgi;
 # The standalone plugin listens only during a renewal.
 my @domains = text("/etc/pve/local/config") =~ /^(acme:.*domains=.*|acmedomain\d+:.*)/mg;
 add("allowed", "tcp 80", "ACME", "any") if grep { !/plugin=(?!standalone\b)/ } @domains;

@@ -2,7 +2,8 @@
 # and the peers, separated by tabs. A tunnel is an interface, the remote network of an IPsec policy, or "login" for a
 # local program that relays this login. Requires sections.pl. No key and no command line is printed.
 #
-# The needs: "needed" (peers connect to this port), "possible", "outward" (the node connects) and "unknown" (no socket).
+# The needs: "needed" (peers connect to this port), "possible", "outward" (the node connects), "idle" (the node connects
+# from a random port, but only when it has something to send) and "unknown" (no socket).
 local $time_limit = 5;
 my @rows;
 my %own = map { ($_ => 1) } own_addresses();
@@ -58,16 +59,38 @@ sub of_process {
     }
     return;
 }
-# Without ListenPort, the port is random, so no peer can start a handshake. With an Endpoint for every peer, both sides can.
+# NetBird reaches its peers through its own servers. With a kernel device, only the name shows that it owns the device.
+sub netbird_port {
+    my ($link) = @_;
+    return if -e "/etc/wireguard/$link.conf" || !processes("netbird");
+    my @files = ("/etc/netbird/config.json", map { "/var/lib/netbird/$_" } grep { /\.json$/ } names("/var/lib/netbird"));
+    my ($profile) = grep { /"WgIface":\s*"\Q$link\E"/ } map { slurp($_) // "" } @files;
+    return if !defined $profile && $link ne "wt0";
+    return ($profile // "") =~ /"WgPort":\s*([1-9]\d{0,4})\b/ ? $1 : 51_820;
+}
+
+# An Endpoint is resolved once, so a peer whose address has changed connects to a fixed port. A peer reaches a random
+# port only while the firewall tracks the node's own packets, which it does for two minutes.
 sub wireguard {
     my ($link) = @_;
-    my ($port) = (output("wg", "show", $link, "listen-port"))[0] =~ /^(\d+)$/ or return unknown($link);
-    my ($interface, @peers) = split /^\s*\[Peer\]/mi, (slurp("/etc/wireguard/$link.conf") // "") =~ s/#.*//gr;
-    # SaveConfig writes the last address of a roaming client as its Endpoint.
-    my $dials = @peers && $interface !~ /^\s*SaveConfig\s*=\s*true/mi && !grep { !/^\s*Endpoint\s*=/mi } @peers;
-    my $reconnects = $dials && ($interface !~ /^\s*ListenPort/mi || !grep { !/^\s*PersistentKeepalive\s*=\s*[1-9]/mi } @peers);
-    return row($link, $reconnects ? "outward" : "needed", "udp", $port, "WireGuard");
+    my ($port) = (output("wg", "show", $link, "listen-port"))[0] =~ /^(\d+)$/;
+    if (my $configured = netbird_port($link)) {
+        for my $pid (processes("netbird")) {
+            row($link, "outward", "udp", $_->{port}, "netbird") for grep { $_->{pids}{$pid} && $_->{protocol} eq "udp" && !is_loopback($_->{address}) } sockets();
+        }
+        return row($link, "outward", "udp", $port // $configured, "netbird");
+    }
+    return unknown($link) if !defined $port;
+    my $file = (slurp("/etc/wireguard/$link.conf") // "") =~ s/#.*//gr;
+    my (undef, @peers) = split /^\s*\[Peer\]/mi, $file;
+    # SaveConfig stores the present port. Without a file, the port may be fixed anywhere.
+    my $is_fixed = !@peers || $port < $ephemeral || $port == 51_820 || $file =~ /listen-?port[ \t=]+(?!0\s)[^\s=]|^\s*SaveConfig\s*=\s*true/mi;
+    my @intervals = map { /^\s*Endpoint\s*=/mi && /^\s*PersistentKeepalive\s*=\s*(\d+)/mi ? $1 : 0 } @peers;
+    my @active = map { /^\S+\t(\d+)$/ ? $1 : 0 } split /\n/, (output("wg", "show", $link, "persistent-keepalive"))[0];
+    my $is_kept_open = @active && !grep { $_ < 1 || $_ >= 120 } @intervals, @active;
+    return row($link, $is_fixed ? "needed" : $is_kept_open ? "outward" : "idle", "udp", $port, "WireGuard");
 }
+
 my %holders;
 sub holders {
     my ($link) = @_;
@@ -87,6 +110,7 @@ sub of_link {
         # Other hosts reach a bridge without the tunnel.
         my ($bridge) = (readlink("$path/master") // "") =~ m{([^/]+)$};
         my @pids = grep { (slurp("/proc/$_/comm") // "") !~ /^(?:kvm|qemu)/ } holders($link);
+        return wireguard($link) if installed("wg") && grep { (slurp("/proc/$_/comm") // "") =~ /^(?:wireguard|boringtun)/ } @pids;
         of_process($bridge // $link, $_, $bridge ? "possible" : "needed") for @pids;
         return @pids || $bridge ? () : unknown($link);
     }

@@ -115,21 +115,75 @@ final class TunnelsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "'', Endpoint = vpn:1, outward",
-        "ListenPort = 41940, '', needed",
-        "SaveConfig = true, Endpoint = 192.0.2.5:7, needed"
-    })
-    void wireGuardIsOutwardOnlyWithConfiguredEndpoints(String own, String peer, String need, @TempDir Path root) {
-        ScriptNode machine = new ScriptNode(root)
-                .moving("sys|proc")
-                .file("/sys/class/net/wg0/uevent", "DEVTYPE=wireguard\n")
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                                   | Endpoint = vpn:1;PersistentKeepalive = 25   | 25  | outward
+            '#ListenPort = 51820'                | endpoint=vpn:1;PersistentKeepAlive=25       | 25  | outward
+            ListenPort = 0                       | Endpoint = vpn:1;PersistentKeepalive = 25   | 25  | outward
+            ListenPort = 41940                   | Endpoint = home:1;PersistentKeepalive = 25  | 25  | needed
+            ListenPort=41940                     | ''                                          | off | needed
+            PostUp = wg set %i listen-port 41940 | Endpoint = vpn:1;PersistentKeepalive = 25   | 25  | needed
+            SaveConfig = true                    | Endpoint = vpn:1;PersistentKeepalive = 25   | 25  | needed
+            ''                                   | Endpoint = vpn:1                            | off | idle
+            ''                                   | Endpoint = vpn:1                            | 25  | idle
+            ''                                   | Endpoint = vpn:1;PersistentKeepalive = 25   | off | idle
+            ''                                   | Endpoint = vpn:1;PersistentKeepalive = 600  | 600 | idle
+            ''                                   | Endpoint = a:1;PersistentKeepalive=5;[Peer] | 5   | idle
+            """)
+    void wireGuardIsOutwardOnlyWithRandomPortAndKeepalives(
+            String own, String peer, String active, String need, @TempDir Path root) {
+        ScriptNode machine = withDevice(root, "wg0")
                 .file(
                         "/etc/wireguard/wg0.conf",
-                        "[Interface]\n%s\n[Peer]\n%s\nPersistentKeepalive = 25\n".formatted(own, peer))
-                .program("wg", "echo 41940");
-        assertThat(machine.run(new ProbeCommand("tunnels", Tunnels.QUERY, Duration.ofSeconds(60)))
-                        .stdout())
-                .contains("wg0\t%s\tudp\t41940".formatted(need));
+                        "[Interface]\n%s\n[Peer]\n%s\n".formatted(own, peer.replace(';', '\n')))
+                .program("wg", "if [ $3 = listen-port ]; then echo 41940; else echo 'KEY\t%s'; fi".formatted(active));
+        assertThat(query(machine)).contains("wg0\t%s\tudp\t41940".formatted(need));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "wt0, netbird, echo 41940, outward udp 41940",
+        "wt0, netbird, exit 127, outward udp 51820",
+        "mesh, netbird, exit 127, outward udp 51830",
+        "wg0, netbird, echo 41940, needed udp 41940",
+        "wt0, sshd, echo 51820, needed udp 51820"
+    })
+    void netBirdIsRecognizedByItsDeviceAndProcess(
+            String link, String process, String wg, String expected, @TempDir Path root) {
+        ScriptNode machine = withDevice(root, link)
+                .file("/proc/7/comm", process + "\n")
+                .file("/var/lib/netbird/default.json", "{\"WgIface\": \"mesh\", \"WgPort\": 51830}")
+                .program("ss", ":")
+                .program("wg", wg);
+        assertThat(query(machine)).contains((link + " " + expected).replace(' ', '\t'));
+    }
+
+    private static ScriptNode withDevice(Path root, String link) {
+        return new ScriptNode(root)
+                .moving("sys|proc|var")
+                .file("/sys/class/net/%s/uevent".formatted(link), "DEVTYPE=wireguard\n");
+    }
+
+    private static String query(ScriptNode machine) {
+        return machine.run(new ProbeCommand("tunnels", Tunnels.QUERY, Duration.ofSeconds(60)))
+                .stdout();
+    }
+
+    @Test
+    void randomPortNeedsKeepaliveInsteadOfRule() {
+        node.tunnels = "tun0\tidle\tudp\t41940\tWireGuard\t192.0.2.50";
+        assertThat(node.refusal()).contains("PersistentKeepalive = 25").doesNotContain("41940");
+
+        rule("ACCEPT", "0.0.0.0/0");
+        assertThat(node.refusal()).contains("PersistentKeepalive = 25");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"needed, --proto udp --dport 41940", "idle, PersistentKeepalive = 25"})
+    void wireGuardWithoutAdministratorsNeedsDecision(String need, String entry) {
+        node.tunnels = "wg1\t%s\tudp\t41940\tWireGuard\t-".formatted(need);
+        assertThat(node.refusal()).contains("wg1", entry, "IN DROP -p udp -dport 41940");
+
+        rule("DROP", "0.0.0.0/0");
+        assertThat(node.plan()).isInstanceOf(Remedy.Steps.class);
     }
 }
