@@ -1,14 +1,14 @@
 # Runs the tests on Debian, where ./verify installs the programs that they need and starts its own Docker engine.
+# Only a pull request omits the exhaustive tests.
 name: verify
 on:
   push:
     branches: [main]
   pull_request:
-  # The weekly run includes the exhaustive tests.
   schedule:
     - cron: "17 3 * * 1"
   workflow_dispatch:
-  # So does the run for the tag of a release.
+  # For the tag of a release.
   workflow_call:
 permissions:
   contents: read
@@ -22,7 +22,7 @@ jobs:
       fail-fast: false
       matrix:
         part: [1, 2, 3, 4]
-    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag') && 150 || 45 }}
+    timeout-minutes: ${{ github.event_name != 'pull_request' && 150 || 45 }}
     container:
       image: debian:12
       # The tests create containers and network namespaces.
@@ -44,4 +44,4 @@ jobs:
       - name: Verify
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ./verify ${ALL:+"$ALL"} --part ${{ matrix.part }}/4
         env:
-          ALL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag') && '--all' || '' }}
+          ALL: ${{ github.event_name != 'pull_request' && '--all' || '' }}

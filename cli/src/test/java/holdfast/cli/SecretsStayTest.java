@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  * creates appears in three places only: the response that returns it, the scripts that verify it, and the sink.
  */
 @Tag("integration")
-@Tag("exhaustive")
 final class SecretsStayTest {
 
     /** Where Proxmox VE stores secrets, in addition to those of {@link LargeAccess}. */

@@ -110,7 +110,6 @@ final class EndedAccessTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void offboardedAccountReturnsOnNoMember() throws IOException {
         try (Team team = new Team(2)) {
             String created = team.first

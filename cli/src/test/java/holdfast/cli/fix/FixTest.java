@@ -405,7 +405,6 @@ final class FixTest extends OwnState {
     }
 
     @Test
-    @Tag("exhaustive")
     void memberNeededForQuorumIsNotChanged() throws IOException, JournalException {
         try (SimulatedCluster cluster =
                 SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
@@ -523,7 +522,6 @@ final class FixTest extends OwnState {
     }
 
     @Test
-    @Tag("exhaustive")
     void failedNewLoginTriggersRollbackDespiteOpenSession() throws IOException, JournalException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             cluster.node(1).fault(new Fault.While(ROOT_LOGIN, new Fault.RefuseLogins()));

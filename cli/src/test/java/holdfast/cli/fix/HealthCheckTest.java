@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 
 /** The health check before and after a guarded change. */
 @Tag("integration")
-@Tag("exhaustive")
 final class HealthCheckTest extends OwnState {
 
     private static final String TIMED_OUT = "ssh: connect to host 192.0.2.12 port 22: Connection timed out\n";
@@ -43,6 +42,7 @@ final class HealthCheckTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void changeThatBreaksTheMigrationNetworkIsRolledBack() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.node(1)
@@ -60,6 +60,7 @@ final class HealthCheckTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void changeThatBreaksApiProxyingIsRolledBack() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/proxy.while", ROOT_LOGIN);
@@ -68,6 +69,7 @@ final class HealthCheckTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void outdatedCertificateIsNamedAsTheCause() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/proxy.errors", "Connecting to 192.0.2.12\nverify error:num=20\n");
@@ -78,6 +80,7 @@ final class HealthCheckTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void certificateNotYetLoadedByOtherMembersIsNotRolledBack() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             String expiring = cluster.certificate("pve1", Duration.ofDays(2));
@@ -95,6 +98,7 @@ final class HealthCheckTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void timeoutBeforeChangeStopsFix() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             SimulatedNode node =
@@ -112,6 +116,7 @@ final class HealthCheckTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void definiteFailureBeforeChangeIsReportedAndDoesNotStopFix() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.12", "root@192.0.2.12: Permission denied (publickey).\n");
@@ -124,6 +129,7 @@ final class HealthCheckTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void connectionThatAlwaysClosesIsRetriedAndThenSkipped() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.12", "Connection closed by 192.0.2.12 port 22\n");
@@ -136,6 +142,7 @@ final class HealthCheckTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void timeoutDoesNotStopUndo() throws IOException, JournalException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             String fixed = journal(fixRootLogin(cluster)).id();

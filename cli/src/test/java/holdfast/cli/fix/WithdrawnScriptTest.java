@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that received the backup script which opens the live database. */
 @Tag("integration")
-@Tag("exhaustive")
 final class WithdrawnScriptTest extends OwnState {
 
     static final String PATH = "/etc/holdfast/backup.sh";
@@ -39,6 +38,7 @@ final class WithdrawnScriptTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void fixReplacesScriptWhileLogIsStillDeleted() throws IOException, JournalException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             SimulatedNode node = cluster.node(1).file(PATH, RELEASED).openFile(900, 5, "config.db-wal (deleted)");
@@ -87,6 +87,7 @@ final class WithdrawnScriptTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void customTemplateBasedOnWithdrawnScriptIsRefused() throws IOException {
         Path templates = Files.createDirectories(directory.resolve("templates/backup"));
         Files.writeString(templates.resolve("copy.sh.ftl"), RELEASED + "# edited\n");

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 
 /** {@code token create --with-user}, {@code rotate --due} and {@code leaks} on simulated nodes. */
 @Tag("integration")
-@Tag("exhaustive")
 final class TokenLifecycleTest extends OwnState {
 
     private static final String ID = "power@pve!ups";
@@ -62,6 +61,7 @@ final class TokenLifecycleTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void userAndRoleAreCreatedRolledBackAndUndone() throws IOException {
         try (SimulatedCluster cluster = TokenNodes.start(1)) {
             output(cluster, 0, create(ID, "--check"));
@@ -77,6 +77,7 @@ final class TokenLifecycleTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void undoKeepsWhatItDidNotCreate() throws IOException {
         try (SimulatedCluster cluster = TokenNodes.start(1)) {
             output(cluster, 0, create(ID, "--yes", "--secret-file", file("one")));
@@ -92,6 +93,7 @@ final class TokenLifecycleTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void undoKeepsTheEntryForANewerToken() throws IOException {
         try (SimulatedCluster cluster = TokenNodes.start(1)) {
             output(cluster, 0, create(ID, "--yes", "--secret-file", file("one")));
@@ -102,6 +104,7 @@ final class TokenLifecycleTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void unsafeUsersAndLostQuorumAreRefused() throws IOException {
         try (SimulatedCluster cluster = TokenNodes.start(2)) {
             cluster.share(USERS, cluster.node(1).read(USERS) + "acl:1:/:gone@pve:Administrator:\n");
