@@ -73,7 +73,7 @@ final class Fail2banRealTest {
     private static void undoOfAnOldRunStopsFail2ban(RealFix fix, RealNode node, TargetPlan template) {
         String before = node.sh(STATE);
         RealFix.Run old = applied(fix, oldFix(template));
-        applied(fix, fix.undo(old, node));
+        applied(fix, fix.undo(old));
         assertThat(node.sh(STATE)).isEqualTo(before);
     }
 
@@ -102,7 +102,7 @@ final class Fail2banRealTest {
         node.await("blocking both ports", "{ iptables -S; nft list ruleset; } | grep -E '22, ?2222'");
         assertThat(fix.plan(POLICY, CHECK, node).targets()).isEmpty();
 
-        applied(fix, fix.undo(run, node));
+        applied(fix, fix.undo(run));
         assertThat(node.sh(STATE)).isEqualTo(before);
         state.assertStillOn(node, "undone");
         node.sh("rm /etc/fail2ban/jail.d/custom.conf");
@@ -118,11 +118,11 @@ final class Fail2banRealTest {
         node.sh("test ! -e " + OLD_JAIL);
         assertThat(exempt(node, "sshd")).contains("192.0.2.42", ADMINS);
         assertThat(node.sh("fail2ban-client status holdfast-proxmox")).doesNotContain("198.51.100.5");
-        assertThat(fix.undo(old, node).refusals())
+        assertThat(fix.undo(old).refusals())
                 .singleElement()
                 .satisfies(refusal -> assertThat(refusal.why()).contains("a later run replaced"));
 
-        applied(fix, fix.undo(upgrade, node));
+        applied(fix, fix.undo(upgrade));
         assertThat(exempt(node, "sshd")).contains("192.0.2.42", ADMINS);
         assertThat(exempt(node, "holdfast-proxmox")).contains("192.0.2.42", ADMINS);
     }

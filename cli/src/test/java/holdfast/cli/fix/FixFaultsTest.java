@@ -101,6 +101,7 @@ class FixFaultsTest {
     /** Asserts that every byte is restored and that sshd uses it: root can log in with a key, as after installation. */
     private void assertUnchanged(RealNode node, String what) {
         before(node).assertStillOn(node, what);
+        NodeState.assertServicesCanStart(node, what);
         assertThat(fix.canLogIn(node, "ops")).as(what).isTrue();
         assertThat(fix.canLogIn(node, "root")).as(what).isTrue();
     }
@@ -631,13 +632,13 @@ class FixFaultsTest {
         RealFix.Run dead = fix.run().diesAt("verify a new login");
         dead.untilDeath(plan(node));
         stopRollbackTimer(node, dead);
-        Plan undo = fix.undo(dead, node);
+        Plan undo = fix.undo(dead);
         assertThat(undo.refusals()).isEmpty();
         assertThat(undo.changing()).hasSize(1);
         Outcome outcome = fix.run().one(undo);
         assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.APPLIED);
         assertUnchanged(node, "undone");
-        assertThat(fix.undo(dead, node).changing()).isEmpty();
+        assertThat(fix.undo(dead).changing()).isEmpty();
     }
 
     @Test

@@ -87,6 +87,16 @@ record NodeState(String script, Map<String, String> files) {
         assertThat(leftovers(node)).as("%s: left over", what).isEmpty();
     }
 
+    /** Asserts that the mount point of /etc/pve is empty, that sshd accepts its files, and that no service has failed. */
+    static void assertServicesCanStart(RealNode node, String what) {
+        assertThat(node.sh("""
+                        exec 2>&1
+                        unshare --mount sh -c 'umount -l /etc/pve 2>/dev/null; find /etc/pve -mindepth 1'
+                        sshd -t
+                        systemctl list-units --plain --no-legend --state=failed 'pve*' ssh.service corosync.service
+                        """)).as("%s: prevents a start", what).isEmpty();
+    }
+
     /** Returns each path whose file differs or exists in only one of the two states. */
     List<String> differences(NodeState other) {
         TreeSet<String> paths = new TreeSet<>(files.keySet());

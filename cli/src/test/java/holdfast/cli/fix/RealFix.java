@@ -53,6 +53,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs fixes on real containers, either through the command line or in this process with a hook at each step. */
@@ -188,7 +189,7 @@ final class RealFix {
     }
 
     /** Plans the undo of a run from its journal entries. */
-    Plan undo(Run run, RealNode node) {
+    Plan undo(Run run) {
         List<Entry> entries = new ArrayList<>();
         entries.add(new Entry.Started(
                 Instant.now(),
@@ -202,7 +203,7 @@ final class RealFix {
                 List.of(),
                 "",
                 List.of(),
-                List.of(node.name()),
+                cluster.nodes().stream().map(RealNode::name).toList(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty()));
@@ -213,7 +214,9 @@ final class RealFix {
                     .plan(
                             new holdfast.operation.journal.RecordedRun(run.id, entries, false),
                             Set.of(),
-                            Map.of(node.name(), new Assignment(target(node, "ops"), policy(""))),
+                            cluster.nodes().stream()
+                                    .collect(Collectors.toMap(
+                                            RealNode::name, node -> new Assignment(target(node, "ops"), policy("")))),
                             Optional.empty());
         }
     }

@@ -5,6 +5,7 @@ import holdfast.base.text.Shell;
 import holdfast.model.netfilter.Nat;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.model.proxmox.Membership;
+import holdfast.model.proxmox.PmxcfsMount;
 import holdfast.remote.node.HostKey;
 import holdfast.remote.node.HostKeyScanner;
 import holdfast.remote.node.NodeException;
@@ -39,7 +40,7 @@ final class Health {
                     Shell.quote(SourceReader.code(SourceReader.DATACENTER)),
                     MemberLogins.NETWORK_SSH,
                     PasswordLogins.FUNCTIONS,
-                    Nat.FUNCTIONS + ScriptFile.beside(Health.class, "health.sh"));
+                    PmxcfsMount.FUNCTIONS + Nat.FUNCTIONS + ScriptFile.beside(Health.class, "health.sh"));
 
     private static final int PARALLEL = 16;
     private static final int ATTEMPTS_BEFORE = 3;

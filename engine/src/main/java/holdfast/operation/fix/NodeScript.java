@@ -3,6 +3,7 @@ package holdfast.operation.fix;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.text.Shell;
+import holdfast.model.proxmox.PmxcfsMount;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.WithdrawnContent;
@@ -24,10 +25,10 @@ final class NodeScript {
     /** The directory on a node that contains the state of all runs. */
     static final String BASE = "/var/lib/holdfast";
 
-    private static final String EXPOSED = ScriptFile.beside(NodeScript.class, "exposed.sh");
-    private static final String STEPS = EXPOSED + ScriptFile.beside(NodeScript.class, "steps.sh");
+    private static final String SHARED = PmxcfsMount.FUNCTIONS + ScriptFile.beside(NodeScript.class, "exposed.sh");
+    private static final String STEPS = SHARED + ScriptFile.beside(NodeScript.class, "steps.sh");
     private static final String ROLLBACK = ScriptFile.beside(NodeScript.class, "rollback.sh")
-            .replace("# The controller inserts exposed.sh here.\n", EXPOSED)
+            .replace("# The controller inserts pmxcfs.sh and exposed.sh here.\n", SHARED)
             .replace(
                     "\nwithdrawn_markers=\n",
                     "\nwithdrawn_markers=%s\n"

@@ -1,6 +1,6 @@
 # The tests of the health check that runs before and after a guarded change. Each opens new connections and ends with
 # status 0 (works), 124 (timed out) or another one (fails, with the reason as its last line). Given: peer-ssh.sh,
-# network-ssh.sh, nat.sh.
+# network-ssh.sh, nat.sh, pmxcfs.sh.
 
 # ------------------------------------------------------------------ discovery
 
@@ -40,7 +40,7 @@ test_quorum() {
     printf '%s\n' "$state" | grep -q '^Quorate: *Yes' || { echo 'corosync reports no quorum'; return 1; }
 }
 
-test_writable() { timeout -k 2 10 sh -c 'mkdir -p "$1" && rmdir "$1"' sh "/etc/pve/priv/holdfast-health-$(uname -n)"; }
+test_writable() { with_pve 10 sh -c 'mkdir -p "$1" && rmdir "$1"' sh "/etc/pve/priv/holdfast-health-$(uname -n)"; }
 
 test_ssh() { peer_ssh "$1" "$2" true; } # NAME ADDRESS
 
@@ -59,8 +59,9 @@ network_ssh $4 $5 $1"
 }
 
 # An ordinary API ticket, valid for two hours. It is sent only to members, and only to one that presents its own certificate.
+# Creating it can rotate the signing key in /etc/pve.
 make_ticket() {
-    ticket=$(timeout 20 perl -MPVE::AccessControl -MPVE::Cluster -e 'PVE::Cluster::cfs_update(); print PVE::AccessControl::assemble_ticket(q(root@pam))' 2>"$work/.ticket")
+    ticket=$(with_pve 20 perl -MPVE::AccessControl -MPVE::Cluster -e 'PVE::Cluster::cfs_update(); print PVE::AccessControl::assemble_ticket(q(root@pam))' 2>"$work/.ticket")
     ticket_status=$?
 }
 

@@ -5,7 +5,7 @@
 #
 #   sh rollback            roll back, unless the run was confirmed
 #   sh rollback --anyway   restore unmodified files even if the run was confirmed or a later run exists
-#   sh rollback guard      used by the timer and at boot: waits until the cluster file system has quorum
+#   sh rollback guard      used by the timer and at boot: waits until /etc/pve is mounted and has quorum
 #   sh rollback --services start the services that were running before the run and have stopped
 #
 # files/N/path      the file; files/N/content: its previous content; files/N/absent: it did not exist
@@ -21,7 +21,7 @@ R=${S##*/}
 mode=${1:-now}
 umask 077
 
-# The controller inserts exposed.sh here.
+# The controller inserts pmxcfs.sh and exposed.sh here.
 log_step() { if command -v logger >/dev/null; then logger -t holdfast -- "run $R: $1"; fi; }
 
 # Content that damages a node is never restored. The controller fills in the text that identifies it, one marker per line.
@@ -57,10 +57,7 @@ remove_made() {
 }
 
 restore() {
-    [ -e "$1/began" ] || return 0
     IFS= read -r path <"$1/path" || return 1
-    # When not mounted, /etc/pve is an empty directory on the root file system and must not be used.
-    case $path in /etc/pve/*) [ -L /etc/pve/local ] || return 1 ;; esac
     dir=${path%/*}
     tmp=${dir:-/}/.holdfast-$R.tmp
     if exposed "$path" >/dev/null; then (enter "$dir" && rm -rf -- "${tmp##*/}"); else rm -f -- "$tmp"; fi
@@ -99,7 +96,7 @@ restore() {
     same "$1"
 }
 
-# Restores a single file, so that the caller can apply a timeout: a hung /etc/pve blocks forever.
+# Restores a single file, so that the caller can use run_on: /etc/pve may hang or be unmounted.
 if [ "$mode" = --one ]; then
     restore "$2" "$3"
     exit
@@ -112,7 +109,7 @@ came_back() {
     for d in "$S"/files/*; do
         if [ -e "$d/began" ] && ! withdrawn "$d"; then
             IFS= read -r path <"$d/path"
-            if as_left "$d" && ! same "$d"; then return 0; fi
+            if as_left "$d" && ! same "$d" && ! is_unmounted "$path"; then return 0; fi
         fi
     done
     return 1
@@ -165,7 +162,7 @@ if command -v flock >/dev/null && true >>"$S/.rolling"; then
         # The timer fires only once, so wait without a timeout.
         flock 9
     elif ! flock -w 20 9; then
-        echo '@note a rollback is already in progress and is waiting'
+        if is_unmounted /etc/pve/; then echo "@failed-to-finish the rollback: $PVE_UNMOUNTED"; else echo '@note a rollback is already in progress and is waiting'; fi
         echo '@outcome incomplete'
         exit 1
     fi
@@ -204,13 +201,18 @@ rm -f "$S/reserve"
 restore_all() {
     left=0
     for d in $(ls -d "$S"/files/* 2>/dev/null | sort -r); do
+        [ -e "$d/began" ] || continue
         path='?'
         IFS= read -r path <"$d/path"
-        timeout -k 2 30 /bin/sh "$S/rollback" --one "$d" "$hold" 9>&-
+        run_on "$path" 30 /bin/sh "$S/rollback" --one "$d" "$hold" 9>&-
         case $? in
-        0) if [ -e "$d/began" ]; then echo "@restored $path"; fi ;;
+        0) echo "@restored $path" ;;
         3) echo "@left-alone $path has been modified since this run and was not restored" ;;
         4) echo "@note $path is not restored: its previous content damages the node" ;;
+        75)
+            left=1
+            echo "@failed-to-restore $path: $PVE_UNMOUNTED"
+            ;;
         *)
             left=1
             echo "@failed-to-restore $path"
@@ -243,10 +245,20 @@ done
 cat "$S/restore.log"
 bad=$(grep -c '^@failed-to-restore' "$S/restore.log")
 
+pve_writable() { timeout -k 2 15 stat -c %A /etc/pve/local 2>/dev/null | grep -q '^lrw'; }
+postponed=
 for d in $(ls -d "$S"/commands/* 2>/dev/null | sort -r); do
     if [ -e "$d/began" ] && [ ! -e "$d/undone" ]; then
-        if timeout 300 /bin/sh "$d/undo" </dev/null 9>&-; then
+        # The commands that need /etc/pve keep their order. The others do not wait for it.
+        if [ -n "$postponed" ] && needs_pve "$d/undo"; then continue; fi
+        run_script 300 "$d/undo" </dev/null 9>&-
+        status=$?
+        if [ "$status" = 0 ]; then
             true >"$d/undone"
+        elif needs_pve "$d/undo" && { [ "$status" = 75 ] || ! pve_writable; }; then
+            bad=$((bad + 1)) postponed=$PVE_UNMOUNTED
+            [ "$status" = 75 ] || postponed="/etc/pve is not writable; see 'pvecm status' on the node"
+            echo "@failed-to-finish the rollback: $postponed"
         elif [ -e "$d/failed" ] && grep -qx '# may fail if the step failed' "$d/undo"; then
             true >"$d/undone"
             echo "@note the undo of the failed step also failed; check that the step left nothing behind: $(cat "$d/purpose")"
@@ -300,5 +312,8 @@ if [ "$bad" = 0 ]; then
 else
     log_step "rollback INCOMPLETE; see $S/restore.log"
     echo "@outcome incomplete"
-    exit 1
+    [ -n "$postponed" ] && [ "$mode" = guard ] || exit 1
+    exec 9>&-
+    until sleep 3 && pve_writable; do :; done
+    exec /bin/sh "$S/rollback" guard
 fi

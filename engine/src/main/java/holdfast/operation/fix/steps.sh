@@ -1,9 +1,11 @@
 # The steps that the controller runs on a node, one function each; $R is the run ID, $BASE is /var/lib/holdfast.
-# Requires exposed.sh.
+# Requires pmxcfs.sh and exposed.sh.
 # shellcheck disable=SC2119,SC2120 # disarm without an argument means all
 S=$BASE/$R
 
+# fail KIND TEXT. Any step fails in its own way if the file $path has gone with /etc/pve.
 fail() {
+    if is_unmounted "${path:-}"; then set -- io "$PVE_UNMOUNTED"; fi
     printf '@failed %s %s\n' "$1" "$2"
     exit 1
 }
@@ -22,6 +24,7 @@ digest() {
         sum=${sum#\\}
         printf '%s\n' "${sum%% *}"
     else
+        case $1 in /etc/pve/*) with_pve 15 test ! -e "$1" 2>/dev/null || return 1 ;; esac
         echo absent
     fi
 }
@@ -35,7 +38,7 @@ look() {
     if top=$(exposed "$1") && [ -e "$real" ] && [ "$real" != "$(readlink -f -- "${top%/*}/" | sed 's,/$,,')${1#"${top%/*}"}" ]; then
         printf '@kind a symbolic link in %s, which another account controls\n' "$top"
     elif [ ! -e "$real" ]; then
-        printf '@kind absent\n'
+        if is_unmounted "$(readlink -m -- "$1")"; then printf '@kind %s\n' "$PVE_UNMOUNTED"; else printf '@kind absent\n'; fi
     elif [ ! -f "$real" ]; then
         printf '@kind %s\n' "$(stat -c %F -- "$real")"
     else
@@ -163,6 +166,7 @@ sealed() { trap - EXIT; }
 
 # keep NUMBER PATH EXPECTED: backs up a file that will be replaced.
 keep() {
+    path=$2
     mkdir -p "$S/files/$1" && printf '%s\n' "$2" >"$S/files/$1/path" || fail space "$S cannot be written: is the disk full?"
     now=$(digest "$2") || fail io "$2 cannot be read"
     [ "$now" = "$3" ] || fail changed "$2 has been modified since the plan was created"
@@ -302,12 +306,12 @@ pve_lock=
 pve_unlock() { if [ -n "$pve_lock" ]; then rmdir "$pve_lock" 2>/dev/null; pve_lock=; fi; }
 pve_take() {
     [ -n "$1" ] || return 0
-    [ -d /etc/pve/priv/lock ] || mkdir -p /etc/pve/priv/lock
+    [ -d /etc/pve/priv/lock ] || with_pve 15 mkdir -p /etc/pve/priv/lock
     n=0
     until mkdir "/etc/pve/priv/lock/$1" 2>/dev/null; do
         writable
         n=$((n + 1))
-        [ "$n" -lt 15 ] || fail busy "Proxmox VE is holding the lock $1; try again"
+        [ "$n" -lt 15 ] || fail busy "Proxmox VE is holding the lock $1; try again in two minutes, when an abandoned lock has expired"
         # Request that the cluster file system release the lock if its holder has died.
         touch -d @0 "/etc/pve/priv/lock/$1" 2>/dev/null
         sleep 1
@@ -316,7 +320,7 @@ pve_take() {
     trap pve_unlock EXIT
 }
 writable() {
-    [ -L /etc/pve/local ] || fail io '/etc/pve is not mounted: pve-cluster is not running'
+    [ -L /etc/pve/local ] || fail io "$PVE_UNMOUNTED"
     case $(stat -c %A /etc/pve/local) in lr-x*) fail no-quorum 'this node has no quorum: /etc/pve cannot be written' ;; esac
 }
 
@@ -357,12 +361,12 @@ put() {
         if [ ! -d "$dir" ]; then
             # Record the topmost missing directory: the rollback removes nothing above it.
             made=$dir
-            while parent=${made%/*} && [ -n "$parent" ] && [ ! -d "$parent" ]; do made=$parent; done
+            while parent=${made%/*} && [ -n "$parent" ] && [ "$parent" != /etc/pve ] && [ ! -d "$parent" ]; do made=$parent; done
             printf '%s\n' "$made" >"$S/files/$1/made" && sync "$S/files/$1/made" "$S/files/$1" || fail space "$S cannot be written: is the disk full?"
-            ( umask 022 && mkdir -p -- "$dir" ) || fail io "$dir cannot be created"
+            ( umask 022 && run_on "$path" 0 mkdir -p -- "$dir" ) || fail io "$dir cannot be created"
         fi
         rm -f -- "$tmp"
-        base64 -d >"$tmp" || { rm -f -- "$tmp"; fail space "$dir cannot be written: is the disk full?"; }
+        run_on "$path" 0 /bin/sh -c 'base64 -d >"$1"' sh "$tmp" || { rm -f -- "$tmp"; fail space "$dir cannot be written: is the disk full?"; }
         [ "$(digest "$tmp")" = "$3" ] || { rm -f -- "$tmp"; fail space "$tmp does not match the uploaded content: is the disk full?"; }
         case $path in
         /etc/pve/*) ;;
@@ -389,7 +393,7 @@ put() {
 # validate LIMIT PURPOSE: runs the command on standard input, which must exit with 0 before anything takes effect.
 validate() {
     cat >"$S/validate" || fail space "$S cannot be written: is the disk full?"
-    out=$(timeout -k 2 "$1" /bin/sh "$S/validate" 2>&1 </dev/null)
+    out=$(run_script "$1" "$S/validate" 2>&1 </dev/null)
     status=$?
     if [ "$status" != 0 ]; then
         printf '%s\n' "$out" | head -c 4000
@@ -403,10 +407,12 @@ validate() {
 perform() {
     hold_back
     decided
-    mkdir -p "$S/commands/$1" && cat >"$S/commands/$1/command" && true >"$S/commands/$1/began" && sync "$S/commands/$1/command" "$S/commands/$1" || fail space "$S cannot be written: is the disk full?"
+    mkdir -p "$S/commands/$1" && cat >"$S/commands/$1/command" || fail space "$S cannot be written: is the disk full?"
+    if needs_pve "$S/commands/$1/command" && is_unmounted /etc/pve/; then fail io "$PVE_UNMOUNTED"; fi
+    true >"$S/commands/$1/began" && sync "$S/commands/$1/command" "$S/commands/$1" || fail space "$S cannot be written: is the disk full?"
     for n in $4; do true >"$S/files/$n/began" && sync "$S/files/$n" || fail space "$S cannot be written: is the disk full?"; done
     log_step "$3"
-    timeout -k 5 "$2" /bin/sh "$S/commands/$1/command" >"$S/commands/$1/output" 2>&1 </dev/null 9>&-
+    run_script "$2" "$S/commands/$1/command" >"$S/commands/$1/output" 2>&1 </dev/null 9>&-
     status=$?
     # Record the resulting digests, so that an undo does not overwrite later changes.
     for n in $4; do

@@ -2,6 +2,7 @@ package holdfast.operation.grant;
 
 import holdfast.base.text.Shell;
 import holdfast.model.access.TemporaryRole;
+import holdfast.model.proxmox.PmxcfsMount;
 import holdfast.operation.fix.PlannedCommand;
 import holdfast.operation.fix.Rollout;
 import holdfast.remote.probe.ScriptFile;
@@ -9,7 +10,8 @@ import holdfast.remote.probe.ScriptFile;
 /** The service that ends one grant. Each grant has its own, so that removing it affects no other grant. */
 record GrantTimer(TemporaryRole role, String id) {
 
-    private static final String SCRIPT = ScriptFile.beside(GrantTimer.class, "grant-timer.sh");
+    private static final String SCRIPT = ScriptFile.beside(GrantTimer.class, "grant-timer.sh")
+            .replace("# The controller inserts pmxcfs.sh here.\n", PmxcfsMount.FUNCTIONS);
     private static final String INSTALL = ScriptFile.beside(GrantTimer.class, "install-timer.sh");
     private static final String REMOVE = ScriptFile.beside(GrantTimer.class, "remove-timer.sh");
     private static final String DIRECTORY = "/var/lib/holdfast-grants";

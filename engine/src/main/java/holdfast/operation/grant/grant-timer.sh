@@ -3,6 +3,7 @@
 # Every cluster member runs this, so the first one whose clock reaches the end time and that has quorum ends the grant.
 # Arguments: the role, the end in seconds since 1970, and the name of the service.
 role=$1 end=$2 unit=$3
+# The controller inserts pmxcfs.sh here.
 
 # Short sleeps, so that a corrected clock takes effect.
 while left=$((end - $(date +%s))) && [ "$left" -gt 0 ]; do
@@ -13,16 +14,16 @@ ended() {
     # Without quorum, the local user.cfg is read-only and may be outdated.
     if [ ! -L /etc/pve/local ] || grep -q '"quorate": *0' /etc/pve/.members; then return 1; fi
     if grep -qF "role:$role:" /etc/pve/user.cfg; then
-        pveum role delete "$role" || return 1
+        with_pve 0 pveum role delete "$role" || return 1
         logger -t holdfast "ended the temporary grant $role"
     fi
     LC_ALL=C grep -qE "^acl:([^:]*:){3}([^:]*,)?$role(,|:|\$)" /etc/pve/user.cfg
     case $? in
     # Proxmox VE ignores the entries of a deleted role, and drops them with its next write.
-    0) pveum user modify root@pam; return 1 ;;
+    0) with_pve 0 pveum user modify root@pam; return 1 ;;
     1) return 0 ;;
     # A node on which nothing was ever configured has no user.cfg.
-    *) [ -L /etc/pve/local ] && [ ! -e /etc/pve/user.cfg ] ;;
+    *) with_pve 0 test ! -e /etc/pve/user.cfg ;;
     esac
 }
 until ended; do sleep 2; done

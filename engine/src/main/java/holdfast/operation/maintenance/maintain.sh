@@ -3,7 +3,8 @@
 export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin
 BASE=/var/lib/holdfast
 S=$BASE/maintenance/$RUN
-# The cluster file system lets only one member create a directory.
+# The cluster file system lets only one member create a directory. Nothing here may create the parent of the lock:
+# its absence is what makes every write fail while /etc/pve is not mounted.
 if [ -d /etc/pve ]; then LOCK=/etc/pve/priv/holdfast-maintenance; else LOCK=$BASE/maintenance/lock; fi
 
 die() {
@@ -103,7 +104,7 @@ lock_transfer() {
 
 unlock() {
     mounted
-    if held; then error=$(timeout 20 rm -r "$LOCK" 2>&1) || write_failed "$error"; fi
+    if held; then error=$(timeout 20 rm -r "$LOCK" 2>&1) || write_failed "$error"; else mounted; fi
 }
 
 test_write() {

@@ -211,10 +211,7 @@ public final class TokenCreator {
                 for (Entry.CommandChange step : account.reversed()) {
                     TokenOperator.run(
                             executor,
-                            "{ %s; }"
-                                    .formatted(UndoScript.parse(step.undo())
-                                            .orElseThrow()
-                                            .command()));
+                            UndoScript.parse(step.undo()).orElseThrow().command());
                 }
                 operator.finished(Entry.State.ROLLED_BACK, why);
                 return new TokenException(

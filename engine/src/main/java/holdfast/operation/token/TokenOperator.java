@@ -9,6 +9,7 @@ import holdfast.model.access.AccessFiles;
 import holdfast.model.access.Principal;
 import holdfast.model.access.Pveum;
 import holdfast.model.access.UserConfig;
+import holdfast.model.proxmox.PmxcfsMount;
 import holdfast.model.record.NodeRecord;
 import holdfast.operation.access.AccessRecord;
 import holdfast.operation.fix.Recorder;
@@ -227,16 +228,25 @@ public final class TokenOperator implements AutoCloseable {
     static String run(Member member, String command) throws NodeException, TokenException {
         String logLine = Clean.line(command.replaceFirst("^LC_ALL=\\S+ ", ""), 300);
         RootSession.ScriptResult response = member.session()
-                .run("""
+                .run(
+                        """
                 %s
-                said=$(%s 2>&1)
+                %s
+                said=$(with_pve 0 /bin/sh -c %s 2>&1)
                 status=$?
                 %s
                 printf '%%s\\n' "$said" | grep -av '^user config - '
                 [ "$status" = 0 ] || exit "$status"
                 # The command has succeeded even if syslog rejects the line.
                 logger -t holdfast %s || :
-                """.formatted(member.note(), command, member.note(), Shell.quote(logLine)), COMMAND, OUTPUT);
+                """.formatted(
+                                        PmxcfsMount.FUNCTIONS,
+                                        member.note(),
+                                        Shell.quote(command),
+                                        member.note(),
+                                        Shell.quote(logLine)),
+                        COMMAND,
+                        OUTPUT);
         if (!response.ok()) {
             throw new TokenException(
                     false,

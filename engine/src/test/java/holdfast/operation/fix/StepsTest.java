@@ -80,6 +80,8 @@ final class StepsTest {
                 .replace("/etc/systemd", node + "/etc/systemd")
                 .replace("/etc/pve", node + "/etc/pve")
                 .replace("PATH=/usr/sbin:", "PATH=" + node + "/bin:/usr/sbin:")
+                .replace("unshare --mount --propagation slave ", "")
+                .replace("mount -n --rbind ", "true ")
                 .replace("then sleep 3;", "then sleep 0;");
     }
 
@@ -158,6 +160,56 @@ final class StepsTest {
 
     private ShellResult rollback(String run, String... mode) {
         return sh("sh /var/lib/holdfast/%s/rollback %s".formatted(run, String.join(" ", mode)));
+    }
+
+    // ------------------------------------------------------------------ an unmounted /etc/pve
+
+    private static final String MOUNT = "ln -s . /etc/pve/local";
+
+    @Test
+    void fileInUnmountedDirectoryIsNeitherAbsentNorWritten() throws IOException {
+        Path pve = Files.createDirectory(node.resolve("etc/pve"));
+        String file = "/etc/pve/firewall/cluster.fw";
+        Path link = Files.createSymbolicLink(node.resolve("keys"), pve.resolve("priv/authorized_keys"));
+
+        for (NodeScript step : List.of(
+                script(RUN).call("look", file, "shown"),
+                script(RUN).call("look", link.toString(), "shown"),
+                lock(RUN).call("keep", "000", file, PlannedFile.ABSENT),
+                script(RUN).callWithBytes("", "put", "000", PlannedFile.ABSENT, digest(""), "0644", "lock"),
+                script(RUN).callWithScript("mkdir -p /etc/pve/own", "perform", "000", "60", "own step", ""))) {
+            assertThat(sh(step).output()).contains("systemctl start pve-cluster");
+        }
+        assertThat(pve).isEmptyDirectory();
+
+        // A step can still repair the service.
+        String repair = "systemctl start pve-cluster; " + MOUNT;
+        assertThat(sh(script(RUN).callWithScript(repair, "perform", "001", "60", "start", ""))
+                        .exit())
+                .isZero();
+    }
+
+    @Test
+    void rollbackRestoresLocalFilesAtOnceAndTimerUndoesCommandsAfterTheMount() throws IOException {
+        Path pve = Files.createDirectory(node.resolve("etc/pve"));
+        Path local = Files.writeString(node.resolve("etc/local"), "old");
+        sh(MOUNT);
+        prepare(RUN, "cp %1$s %1$s.loaded".formatted(local), local);
+        put(RUN, 0, local, Optional.of("new"));
+        sh(script(RUN)
+                .callWithScript("rm -f /etc/pve/own", "keep_undo", "000", "own step")
+                .callWithScript("touch /etc/pve/own", "perform", "000", "60", "own step", ""));
+        Path stopped = Files.move(pve, node.resolve("stopped"));
+        Files.createDirectory(pve);
+
+        assertThat(rollback(RUN).output()).contains("systemctl start pve-cluster", "@outcome incomplete");
+        assertThat(node.resolve("etc/local.loaded")).hasContent("old");
+
+        // The service starts while the timer's rollback waits.
+        program("sleep", "mv -T %s %s".formatted(stopped, pve));
+        assertThat(rollback(RUN, "guard").output()).endsWith("@outcome undone\n");
+        assertThat(pve.resolve("local")).exists();
+        assertThat(pve.resolve("own")).doesNotExist();
     }
 
     // ------------------------------------------------------------------ locking

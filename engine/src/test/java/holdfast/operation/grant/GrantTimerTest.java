@@ -19,6 +19,7 @@ class GrantTimerTest {
             date() { echo $now; }
             sleep() { now=$((now + $1)); [ $now -lt 5000 ] || exit 9; [ $now -lt "$back" ] || recover; }
             logger() { :; }
+            with_pve() { shift; "$@"; }
             systemctl() { :; }
             pveum() {
                 echo "$now $1 $2"

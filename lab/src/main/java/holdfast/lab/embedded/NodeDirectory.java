@@ -339,7 +339,10 @@ final class NodeDirectory {
         String moved = ABSOLUTE.matcher(text)
                 .replaceAll(match -> Matcher.quoteReplacement(root + "/"
                         + (match.group("file") != null ? match.group("file") : "bin/" + match.group("command"))));
-        return moved.replace(PATH, "PATH=" + path());
+        // A simulated /etc/pve is no mount, and the host's mounts must not change.
+        return moved.replace(PATH, "PATH=" + path())
+                .replace("unshare --mount --propagation slave ", "")
+                .replace("mount -n --rbind ", "true ");
     }
 
     /** Translates redirected paths in command output back to the node's paths. */

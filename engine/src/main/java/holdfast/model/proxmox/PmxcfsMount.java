@@ -1,0 +1,12 @@
+package holdfast.model.proxmox;
+
+import holdfast.remote.probe.ScriptFile;
+
+/** Keeps a script's writes out of the mount point of {@code /etc/pve} while {@code pve-cluster} is stopped. */
+public final class PmxcfsMount {
+
+    /** The shell functions that every script needs if it can create an entry in the top directory of {@code /etc/pve}. */
+    public static final String FUNCTIONS = ScriptFile.beside(PmxcfsMount.class, "pmxcfs.sh");
+
+    private PmxcfsMount() {}
+}
