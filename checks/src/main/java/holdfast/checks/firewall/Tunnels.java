@@ -30,7 +30,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
     static final String QUERY = Perl.command(ScriptFile.beside(Tunnels.class, "tunnels.pl"));
 
     private static final String ROW =
-            "\\S{1,50}\t(needed|possible|outward|idle|unknown)\t(tcp|udp|50|-)\t\\d{1,5}\t[\\w.-]{1,20}\t[-0-9a-f.: ]+";
+            "\\S{1,50}\t(needed|possible|outward|unsaved|idle|unknown)\t(tcp|udp|50|-)\t\\d{1,5}\t[\\w.-]{1,20}\t[-0-9a-f.: ]+";
 
     /** The sources of one address family that keep a port, and those that lose it. */
     record Sources(AddressSet kept, AddressSet lost) {}
@@ -62,13 +62,23 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
                     .flatMap(peer -> Cidr.parse(peer).stream())
                     .toList();
             Optional<String> user = user(row[0]);
+            if (row[1].equals("unsaved") && !isDecided(socket, peers, compare.apply(socket))) {
+                obstacles
+                        .add(
+                                Harm.SERVICE,
+                                "the port of %s on %s may be random: /etc/wireguard has no file for it"
+                                        .formatted(row[0], access.node()))
+                        .advising(
+                                "set the listen port %d in the configuration of %s, so that its rule still applies after a restart"
+                                        .formatted(socket.port(), row[0]));
+            }
             if (row[1].equals("outward")) {
                 obstacles.withdraw(socket.protocol(), socket.port());
             } else if (row[1].equals("idle")) {
                 requireKeepalive(user, row[0], socket, compare.apply(socket));
             } else if (user.isEmpty() && socket.program().equals("WireGuard")) {
-                decideOnOtherPeers(row[0], socket, compare.apply(socket));
-            } else if (user.isPresent() && row[1].equals("needed")) {
+                decideOnOtherPeers(row[0], socket, peers, compare.apply(socket));
+            } else if (user.isPresent() && row[1].matches("needed|unsaved")) {
                 require(user.get(), row[0], socket, peers, compare.apply(socket));
             } else if (user.isPresent() && row[1].equals("possible")) {
                 decide(user.get(), socket, peers, compare.apply(socket));
@@ -148,13 +158,13 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
     /** An ACCEPT rule for a random port would last only until the tunnel restarts. */
     private void requireKeepalive(Optional<String> user, String tunnel, Listener socket, List<Sources> results) {
         obstacles.withdraw(socket.protocol(), socket.port());
-        if (user.isEmpty() ? isDecided(socket, results) : !hasRule(socket) && !losesAny(results)) {
+        if (user.isEmpty() ? isDecided(socket, List.of(), results) : !hasRule(socket) && !losesAny(results)) {
             return;
         }
         Obstacles.Reason reason = obstacles
                 .add(
                         user.isPresent() ? Harm.LOCKOUT : Harm.SERVICE,
-                        "%s, and the firewall would block its peers whenever it is idle: it has neither a ListenPort nor a keepalive for every peer"
+                        "%s, and the firewall would block its peers whenever it is idle: it has neither a ListenPort nor a keepalive below 120 seconds for every peer"
                                 .formatted(
                                         user.orElse("%s has the WireGuard tunnel %s".formatted(access.node(), tunnel))))
                 .advising(
@@ -172,8 +182,8 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
     }
 
     /** No administrator is known to use this tunnel, so blocking it is a valid decision too. */
-    private void decideOnOtherPeers(String tunnel, Listener socket, List<Sources> results) {
-        if (!isDecided(socket, results)) {
+    private void decideOnOtherPeers(String tunnel, Listener socket, List<Cidr> peers, List<Sources> results) {
+        if (!isDecided(socket, peers, results)) {
             obstacles.withdraw(socket.protocol(), socket.port());
             obstacles
                     .add(
@@ -185,9 +195,11 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
         }
     }
 
-    private boolean isDecided(Listener socket, List<Sources> results) {
+    /** An ACCEPT for other sources is no decision on a present peer. */
+    private boolean isDecided(Listener socket, List<Cidr> peers, List<Sources> results) {
         return !losesAny(results)
-                || after.naming(socket.protocol(), socket.port()).findAny().isPresent();
+                || after.naming(socket.protocol(), socket.port())
+                        .anyMatch(rule -> !rule.action().equals("ACCEPT") || !loses(peers, results));
     }
 
     private static boolean losesAny(List<Sources> results) {
@@ -206,10 +218,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
     }
 
     private void decide(String user, Listener socket, List<Cidr> peers, List<Sources> results) {
-        // An ACCEPT for other sources is no decision on a present peer.
-        boolean isDecided = after.naming(socket.protocol(), socket.port())
-                .anyMatch(rule -> !rule.action().equals("ACCEPT") || !loses(peers, results));
-        if (!isDecided && losesAny(results)) {
+        if (!isDecided(socket, peers, results)) {
             // Any service can be among these ports, so the block must not open them to every address.
             String rule = "IN ACCEPT -p %s -dport %d".formatted(socket.protocol(), socket.port());
             obstacles

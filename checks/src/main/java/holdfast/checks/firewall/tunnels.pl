@@ -3,7 +3,8 @@
 # local program that relays this login. Requires sections.pl. No key and no command line is printed.
 #
 # The needs: "needed" (peers connect to this port), "possible", "outward" (the node connects), "idle" (the node connects
-# from a random port, but only when it has something to send) and "unknown" (no socket).
+# from a random port, but only when it has something to send), "unsaved" (needed, but possibly random) and "unknown"
+# (no socket).
 local $time_limit = 5;
 my @rows;
 my %own = map { ($_ => 1) } own_addresses();
@@ -83,12 +84,12 @@ sub wireguard {
     return unknown($link) if !defined $port;
     my $file = (slurp("/etc/wireguard/$link.conf") // "") =~ s/#.*//gr;
     my (undef, @peers) = split /^\s*\[Peer\]/mi, $file;
-    # SaveConfig stores the present port. Without a file, the port may be fixed anywhere.
-    my $is_fixed = !@peers || $port < $ephemeral || $port == 51_820 || $file =~ /listen-?port[ \t=]+(?!0\s)[^\s=]|^\s*SaveConfig\s*=\s*true/mi;
+    # SaveConfig stores the present port.
+    my $is_fixed = $port < $ephemeral || $port == 51_820 || $file =~ /listen-?port[ \t=]+(?!0\s)[^\s=]|^\s*SaveConfig\s*=\s*true/mi;
     my @intervals = map { /^\s*Endpoint\s*=/mi && /^\s*PersistentKeepalive\s*=\s*(\d+)/mi ? $1 : 0 } @peers;
     my @active = map { /^\S+\t(\d+)$/ ? $1 : 0 } split /\n/, (output("wg", "show", $link, "persistent-keepalive"))[0];
     my $is_kept_open = @active && !grep { $_ < 1 || $_ >= 120 } @intervals, @active;
-    return row($link, $is_fixed ? "needed" : $is_kept_open ? "outward" : "idle", "udp", $port, "WireGuard");
+    return row($link, $is_fixed ? "needed" : !@peers ? "unsaved" : $is_kept_open ? "outward" : "idle", "udp", $port, "WireGuard");
 }
 
 my %holders;

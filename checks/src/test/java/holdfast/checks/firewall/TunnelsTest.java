@@ -144,7 +144,7 @@ final class TunnelsTest {
         "wt0, netbird, echo 41940, outward udp 41940",
         "wt0, netbird, exit 127, outward udp 51820",
         "mesh, netbird, exit 127, outward udp 51830",
-        "wg0, netbird, echo 41940, needed udp 41940",
+        "wg0, netbird, echo 41940, unsaved udp 41940",
         "wt0, sshd, echo 51820, needed udp 51820"
     })
     void netBirdIsRecognizedByItsDeviceAndProcess(
@@ -178,7 +178,11 @@ final class TunnelsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"needed, --proto udp --dport 41940", "idle, PersistentKeepalive = 25"})
+    @CsvSource({
+        "needed, --proto udp --dport 41940",
+        "unsaved, set the listen port 41940",
+        "idle, PersistentKeepalive = 25"
+    })
     void wireGuardWithoutAdministratorsNeedsDecision(String need, String entry) {
         node.tunnels = "wg1\t%s\tudp\t41940\tWireGuard\t-".formatted(need);
         assertThat(node.refusal()).contains("wg1", entry, "IN DROP -p udp -dport 41940");

@@ -115,10 +115,18 @@ final class NodeScript {
                     .distinct()
                     .toList();
             daemons.forEach(daemon -> script.append("await_handler %s.service 200\n".formatted(daemon)));
-            script.append(reload.command()).append(" || status=1\n");
+            script.append(protectingPve(reload.command())).append(" || status=1\n");
             daemons.forEach(daemon -> script.append("reloaded %s.service\n".formatted(daemon)));
         }
         return script.append("exit $status\n").toString();
+    }
+
+    /** Protects one reload alone, so that the others also run while {@code /etc/pve} is not mounted. */
+    private static String protectingPve(String command) {
+        return !command.contains("/etc/pve")
+                ? command
+                : "%sprintf %%s %s >\"$0.step\" && run_script 90 \"$0.step\""
+                        .formatted(PmxcfsMount.FUNCTIONS, Shell.quote(command + "\n"));
     }
 
     /** Returns the directory name for the file with this index. */

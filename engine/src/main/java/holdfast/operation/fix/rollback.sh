@@ -249,16 +249,19 @@ pve_writable() { timeout -k 2 15 stat -c %A /etc/pve/local 2>/dev/null | grep -q
 postponed=
 for d in $(ls -d "$S"/commands/* 2>/dev/null | sort -r); do
     if [ -e "$d/began" ] && [ ! -e "$d/undone" ]; then
-        # The commands that need /etc/pve keep their order. The others do not wait for it.
-        if [ -n "$postponed" ] && needs_pve "$d/undo"; then continue; fi
         run_script 300 "$d/undo" </dev/null 9>&-
         status=$?
         if [ "$status" = 0 ]; then
             true >"$d/undone"
+        elif is_unmounted /etc/pve/; then
+            # The remaining commands may remove what this one needs.
+            bad=$((bad + 1)) postponed=1
+            echo "@failed-to-finish the rollback: $PVE_UNMOUNTED"
+            break
         elif needs_pve "$d/undo" && { [ "$status" = 75 ] || ! pve_writable; }; then
-            bad=$((bad + 1)) postponed=$PVE_UNMOUNTED
-            [ "$status" = 75 ] || postponed="/etc/pve is not writable; see 'pvecm status' on the node"
-            echo "@failed-to-finish the rollback: $postponed"
+            # The remaining commands may restore quorum.
+            bad=$((bad + 1)) postponed=1
+            echo "@failed-to-undo $(cat "$d/purpose")"
         elif [ -e "$d/failed" ] && grep -qx '# may fail if the step failed' "$d/undo"; then
             true >"$d/undone"
             echo "@note the undo of the failed step also failed; check that the step left nothing behind: $(cat "$d/purpose")"
@@ -312,8 +315,9 @@ if [ "$bad" = 0 ]; then
 else
     log_step "rollback INCOMPLETE; see $S/restore.log"
     echo "@outcome incomplete"
-    [ -n "$postponed" ] && [ "$mode" = guard ] || exit 1
+    # Try again when /etc/pve is back. The number of attempts is limited, because a command may itself interrupt it.
+    [ "$mode" = guard ] && [ "${2:-1}" -lt 3 ] && { [ -n "$postponed" ] || is_unmounted /etc/pve/; } || exit 1
     exec 9>&-
     until sleep 3 && pve_writable; do :; done
-    exec /bin/sh "$S/rollback" guard
+    exec /bin/sh "$S/rollback" guard "$((${2:-1} + 1))"
 fi

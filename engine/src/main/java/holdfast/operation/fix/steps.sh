@@ -3,7 +3,7 @@
 # shellcheck disable=SC2119,SC2120 # disarm without an argument means all
 S=$BASE/$R
 
-# fail KIND TEXT. Any step fails in its own way if the file $path has gone with /etc/pve.
+# fail KIND TEXT: reports an unmounted /etc/pve as the cause instead, if $path is below it.
 fail() {
     if is_unmounted "${path:-}"; then set -- io "$PVE_UNMOUNTED"; fi
     printf '@failed %s %s\n' "$1" "$2"

@@ -7,6 +7,7 @@ import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.model.access.Principal;
 import holdfast.model.proxmox.ApiEndpoint;
+import holdfast.model.proxmox.PmxcfsMount;
 import holdfast.operation.token.ApiCall;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -24,7 +25,8 @@ import java.util.Optional;
  */
 record SessionCall(Assignment node, Principal user) {
 
-    private static final String SCRIPT = ScriptFile.beside(SessionCall.class, "session-call.sh");
+    private static final String SCRIPT =
+            PmxcfsMount.FUNCTIONS + ScriptFile.beside(SessionCall.class, "session-call.sh");
 
     Verification returns(int status, String path, String claim) {
         return request(status, path, "", List.of(), claim);

@@ -247,6 +247,12 @@ public final class TokenOperator implements AutoCloseable {
                                         Shell.quote(logLine)),
                         COMMAND,
                         OUTPUT);
+        if (response.exit() == PmxcfsMount.STOPPED) {
+            throw new NodeException(
+                    Phase.PROBE,
+                    "pve-cluster has stopped on %s; check it with 'systemctl status pve-cluster'",
+                    member.name());
+        }
         if (!response.ok()) {
             throw new TokenException(
                     false,

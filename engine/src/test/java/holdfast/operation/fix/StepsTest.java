@@ -189,6 +189,52 @@ final class StepsTest {
                 .isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '#', textBlock = """
+            systemctl is-active pve-cluster || echo no; : /etc/pve/a # false
+            : pveum user modify a@pve --comment "x; mount iso"       # false
+            : pvesm set local                                        # false
+            if ! : mount -a; then : /etc/pve; fi                     # false
+            : /etc/pve/a; timeout 60 systemctl restart pve-cluster   # true
+            : /etc/pve-banner                                        # true
+            """)
+    void commandRunsWithoutTheMountOnlyIfItDoesNotNeedIt(String command, boolean runs) throws IOException {
+        Files.createDirectory(node.resolve("etc/pve"));
+        assertThat(sh(lock(RUN).callWithScript(command, "perform", "000", "60", "own step", ""))
+                                .exit()
+                        == 0)
+                .isEqualTo(runs);
+    }
+
+    @Test
+    void reloadThatUsesTheMountFailsAlone() throws IOException {
+        Path pve = Files.createDirectory(node.resolve("etc/pve"));
+        prepare(
+                RUN,
+                NodeScript.reloads(List.of(
+                        new Change.Reload("mkdir /etc/pve/own", "own"), new Change.Reload("echo other", "other"))));
+
+        assertThat(sh(script(RUN).call("activate", "90")).output()).contains("not mounted", "other", "@failed reload");
+        assertThat(pve).isEmptyDirectory();
+        sh(MOUNT);
+        assertThat(sh(script(RUN).call("activate", "90")).exit()).isZero();
+        assertThat(pve.resolve("own")).exists();
+    }
+
+    @Test
+    void undoThatInterruptsTheMountIsNotRepeatedForever() throws IOException {
+        Path pve = Files.createDirectory(node.resolve("etc/pve"));
+        sh(MOUNT);
+        prepare(RUN);
+        sh(script(RUN)
+                .callWithScript("echo ran >>/etc/pve/runs; exit 75", "keep_undo", "000", "own step")
+                .callWithScript(":", "perform", "000", "60", "own step", ""));
+        program("sleep", ":");
+
+        assertThat(rollback(RUN, "guard").exit()).isOne();
+        assertThat(pve.resolve("runs")).content().hasLineCount(3);
+    }
+
     @Test
     void rollbackRestoresLocalFilesAtOnceAndTimerUndoesCommandsAfterTheMount() throws IOException {
         Path pve = Files.createDirectory(node.resolve("etc/pve"));
@@ -197,8 +243,10 @@ final class StepsTest {
         prepare(RUN, "cp %1$s %1$s.loaded".formatted(local), local);
         put(RUN, 0, local, Optional.of("new"));
         sh(script(RUN)
-                .callWithScript("rm -f /etc/pve/own", "keep_undo", "000", "own step")
-                .callWithScript("touch /etc/pve/own", "perform", "000", "60", "own step", ""));
+                .callWithScript("rm /var/lib/holdfast/copy", "keep_undo", "000", "copy")
+                .callWithScript("touch /var/lib/holdfast/copy", "perform", "000", "60", "copy", "")
+                .callWithScript("cat /var/lib/holdfast/copy && rm -f /etc/pve/own", "keep_undo", "001", "own step")
+                .callWithScript("touch /etc/pve/own", "perform", "001", "60", "own step", ""));
         Path stopped = Files.move(pve, node.resolve("stopped"));
         Files.createDirectory(pve);
 
