@@ -5,6 +5,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.yaml.Value;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.PolicyOverride;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -35,6 +36,10 @@ final class EffectivePolicy {
         if (layer != null) {
             layers.computeIfAbsent(host, name -> new ArrayList<>()).add(layer);
         }
+    }
+
+    List<PolicyOverride> overrides() {
+        return policies.overrides();
     }
 
     List<String> describe(Host host) {

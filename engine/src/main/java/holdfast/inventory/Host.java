@@ -75,6 +75,11 @@ public record Host(
                 .toList();
     }
 
+    /** Returns the name without a domain. */
+    public String shortName() {
+        return name.replaceFirst("\\..*", "");
+    }
+
     /** Returns the node and its policy. */
     public Assignment assignment(Login login) {
         return new Assignment(target(login), policy);

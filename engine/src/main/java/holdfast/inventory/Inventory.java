@@ -13,6 +13,7 @@ import holdfast.inventory.InventoryDraft.DraftHost;
 import holdfast.inventory.ansible.AnsibleConfig;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyOverride;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -147,8 +148,9 @@ public final class Inventory {
             Variables.conflicts(vars).forEach(names -> conflicts.putIfAbsent(names, name));
             Value holdfast = vars.getOrDefault(Variables.HOLDFAST, new Scalar(host.where, "", Kind.NULL));
             HostVariables variables = new HostVariables(name, host.where, vars, context, draft.encryptedFiles);
-            Policy policy = new PolicyTemplates(variables)
-                    .merge(policies.forHost(name, groups), holdfast, host.errors, draft.notices::add);
+            Policies own = policies.forHost(name, groups);
+            draft.notices.addAll(own.notices());
+            Policy policy = new PolicyTemplates(variables).merge(own, holdfast, host.errors, draft.notices::add);
             groups.stream().map(draft::find).forEach(group -> host.connectionErrors.addAll(group.connectionErrors));
             Access access = Variables.read(variables, context, host.errors, host.connectionErrors);
             hosts.put(
@@ -173,7 +175,7 @@ public final class Inventory {
         policies.overridden().stream()
                 .filter(name -> !hosts.containsKey(name) && !groups.containsKey(name))
                 .forEach(name -> draft.notices.add(
-                        "the policy has overrides for '%s', which is neither a group nor a host of the inventory; correct or remove that name"
+                        "the policy has overrides for '%s', which is neither a group nor a host of the inventory; correct or remove that name: holdfast inventory sync"
                                 .formatted(Clean.line(name, 80))));
         conflicts.forEach((names, host) -> draft.notices.add(
                 "%s have different values (first seen for host %s): holdfast uses the former and Ansible the latter; remove one of them"
@@ -233,6 +235,11 @@ public final class Inventory {
     /** All groups by name, {@code all} and {@code ungrouped} first. */
     public Map<String, Group> groups() {
         return java.util.Collections.unmodifiableMap(groups);
+    }
+
+    /** Returns the overrides of the policy files, whether or not they match a host. */
+    public List<PolicyOverride> overrides() {
+        return effective.overrides();
     }
 
     /** Warnings for the user; safe to print. */

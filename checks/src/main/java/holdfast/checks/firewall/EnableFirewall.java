@@ -197,7 +197,8 @@ final class EnableFirewall {
         steps = guests(steps, inUse.endangersNat(traffic)).given(ManagementClients.ending(planned, inUse.reach()));
         if (filters) {
             return steps.part(
-                    Stream.concat(steps.changes().stream(), PolicyRules.gains(restricted, first).stream())
+                    Stream.of(steps.changes(), PolicyRules.gains(restricted, first), adminGains(additions))
+                            .flatMap(List::stream)
                             .toList(),
                     steps.needs());
         }
@@ -210,6 +211,14 @@ final class EnableFirewall {
                         KnownClient.QUERY,
                         "the firewall would block the services of " + nodeName(membership),
                         new ForClients(facts, policy)));
+    }
+
+    private List<Change> adminGains(List<Entry> additions) {
+        return additions.stream()
+                .map(Entry::network)
+                .filter(policy.firewall().adminNetworks()::contains)
+                .<Change>map(network -> new Change.Gain("SSH and the web interface from " + network.shortest()))
+                .toList();
     }
 
     private Traffic traffic() throws Refusal {

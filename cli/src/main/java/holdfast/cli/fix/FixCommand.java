@@ -35,6 +35,7 @@ import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.operation.fix.Disputes;
 import holdfast.operation.fix.KeyRemovals;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
@@ -226,6 +227,7 @@ public final class FixCommand implements Callable<Integer> {
                 .forFix();
         InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load, ssh.personalUser());
         Scan.Result before = fleet.withProgress(size, () -> scan.run(in.nodes()));
+        before.missedMembers(in.inventory()).forEach(fleet.notices());
         Planner planner = new Planner(fleet.sessions(), in.checks(), in.templates(), options.forks.changes());
         List<String> unreachable = before.nodes().stream()
                 .filter(node -> node.state() != NodeResult.State.OK)
@@ -242,10 +244,14 @@ public final class FixCommand implements Callable<Integer> {
                         + (unreachable.isEmpty() || review.involvesFile()
                                 ? " fix"
                                 : " fix --resume " + (isDryRun ? "RUN" : run.id())));
+        Disputes disputes = new Disputes(in.inventory(), before, in.checks());
         Plan plan = fleet.withProgress(
                 size,
                 () -> removals.describe(
-                        planner.plan(before, editor, new Planner.Restoring(Set.copyOf(restoredKeys), others(in))),
+                        disputes.addTo(planner.plan(
+                                disputes.withheld(scan),
+                                editor,
+                                new Planner.Restoring(Set.copyOf(restoredKeys), others(in)))),
                         before));
         ChangeReport report = new ChangeReport(run, options, fixing, in.registry());
         Inventory shared = inventory.withoutExtraVars(in.inventory());

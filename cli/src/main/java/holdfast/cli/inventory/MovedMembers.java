@@ -12,6 +12,8 @@ import holdfast.remote.node.ScannedHostKeys;
 import holdfast.remote.node.Target;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,7 @@ final class MovedMembers {
     private final HostKeyScanner scanner;
     private final HostKeyFile keys;
     private final Set<String> given;
+    private final Set<String> unrelated = new HashSet<>();
     private final List<Move> moves = new ArrayList<>();
     private final Map<String, String> left = new LinkedHashMap<>();
 
@@ -106,6 +109,36 @@ final class MovedMembers {
         }
     }
 
+    /** An unread host is none of the new members if each of them presents another key than the one known for it. */
+    void ruleOut(Target unread, List<Target> added) {
+        try {
+            List<HostKey> known = known(unread);
+            for (Target member : added) {
+                List<HostKey> shown = shown(member, known);
+                if (shown.isEmpty() || !Collections.disjoint(shown, known)) {
+                    return;
+                }
+            }
+            unrelated.add(unread.name());
+        } catch (NodeException e) {
+            // Without a comparison, the host can still be any member.
+        }
+    }
+
+    /** Returns the gap without the hosts that were ruled out. */
+    InventoryGap undecided(InventoryGap gap) {
+        return new InventoryGap(
+                gap.hosts(),
+                gap.missing(),
+                gap.former(),
+                gap.unselected().stream()
+                        .filter(name -> !unrelated.contains(name))
+                        .toList(),
+                gap.unreachable().stream()
+                        .filter(name -> !unrelated.contains(name))
+                        .toList());
+    }
+
     private void move(Host host, Discovered.Member member) {
         Map<String, String> variables = member.addresses();
         variables.keySet().retainAll(host.vars().keySet());
@@ -132,10 +165,17 @@ final class MovedMembers {
 
     /** The cluster's record alone would let a cluster claim the entry of another cluster's node with the same name. */
     private boolean presents(Target target, List<HostKey> known) throws NodeException {
+        return !Collections.disjoint(shown(target, known), known);
+    }
+
+    /** Returns the keys that a host presents, of the types of the known ones. */
+    private List<HostKey> shown(Target target, List<HostKey> known) throws NodeException {
         List<String> types = known.stream().map(HostKey::type).distinct().toList();
-        return !types.isEmpty()
-                && scanner.scanKeys(target, OptionalInt.empty(), types, phase -> {}).keys().values().stream()
-                        .anyMatch(
-                                result -> result instanceof ScannedHostKeys.Shown shown && known.contains(shown.key()));
+        return types.isEmpty()
+                ? List.of()
+                : scanner.scanKeys(target, OptionalInt.empty(), types, phase -> {}).keys().values().stream()
+                        .flatMap(result ->
+                                result instanceof ScannedHostKeys.Shown shown ? Stream.of(shown.key()) : Stream.empty())
+                        .toList();
     }
 }

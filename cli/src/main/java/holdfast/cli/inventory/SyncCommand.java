@@ -60,6 +60,7 @@ import picocli.CommandLine.Option;
             "",
             "It changes nothing on the nodes, and does not log in to a new member. A member is added only if its host key matches the cluster's record.",
             "A member is followed to a new address if it presents its known host key there.",
+            "An override in the policy that misses a member, or names no host, is corrected after a prompt.",
             "The changed host key of a reinstalled node is replaced only after a prompt, even with --yes.",
             "",
             "Examples:",
@@ -113,7 +114,7 @@ final class SyncCommand implements Callable<Integer> {
     }
 
     /** The result of reading the clusters. */
-    private record Found(List<SyncPlan> plans, ChangedHostKeys changed, List<Host> withoutAccount) {}
+    private record Found(List<SyncPlan> plans, ChangedHostKeys changed, List<Host> withoutAccount, Scan.Result scan) {}
 
     /**
      * Compares and edits. After a host key was replaced, it starts again, because that node can now be read.
@@ -145,7 +146,10 @@ final class SyncCommand implements Callable<Integer> {
             ChangedHostKeys changed = new ChangedHostKeys(sessions, loaded, keys, scan);
             List<Host> withoutAccount = withoutAccount(scan, loaded, replaced);
             return new Found(
-                    plans(sessions, loaded, scan, keys, changed, withoutAccount, notices), changed, withoutAccount);
+                    plans(sessions, loaded, scan, keys, changed, withoutAccount, notices),
+                    changed,
+                    withoutAccount,
+                    scan);
         });
         SyncView view = new SyncView(terminal);
         if (replaced.isEmpty()) {
@@ -172,7 +176,21 @@ final class SyncCommand implements Callable<Integer> {
             }
             differs |= !isConfirmed || !apply(plans, loaded, keys, view);
         }
+        differs |= !repairOverrides(loaded, found.scan());
         return isIncomplete ? ExitCode.INCOMPLETE : differs ? ExitCode.NEGATIVE : ExitCode.OK;
+    }
+
+    /** Returns whether the overrides now match the fleet. */
+    private boolean repairOverrides(Inventory before, Scan.Result scan) {
+        Inventory after = isEdited ? inventory.load() : before;
+        List<String> synced = Stream.concat(before.hosts().stream(), after.hosts().stream())
+                .map(Host::name)
+                .filter(name -> before.host(name).isEmpty() || after.host(name).isEmpty())
+                .toList();
+        OverrideRepair repair = new OverrideRepair(terminal, after, scan.clusterHosts(after));
+        boolean isComplete = repair.run(confirm.confirmation(), synced);
+        isEdited |= repair.isEdited();
+        return isComplete;
     }
 
     /** Returns whether the operator confirmed the new key, and it was stored. */
@@ -305,8 +323,23 @@ final class SyncCommand implements Callable<Integer> {
                         }
                     }
                 }
+                List<Target> added = new ArrayList<>();
+                for (Discovered.Member member : found) {
+                    if (gap.missing().contains(member.name())) {
+                        discovery(sessions)
+                                .target(
+                                        member.entry(),
+                                        members.getLast().assignment().target())
+                                .ifPresent(added::add);
+                    }
+                }
+                if (gap.isAmbiguous() && added.size() == gap.missing().size()) {
+                    Stream.concat(gap.unreachable().stream(), gap.unselected().stream())
+                            .forEach(name -> moved.ruleOut(
+                                    loaded.host(name).orElseThrow().target(ssh.login()), added));
+                }
                 InventoryGap rest = moved.rest(gap);
-                Optional<String> objection = unreliable.or(() -> SyncPlan.ambiguity(rest));
+                Optional<String> objection = unreliable.or(() -> SyncPlan.ambiguity(moved.undecided(rest)));
                 changed.compare(cluster, members, gap.missing(), objection, discovery(sessions));
                 plans.add(
                         objection.isPresent()

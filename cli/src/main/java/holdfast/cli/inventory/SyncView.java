@@ -6,9 +6,12 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.options.RunOptions;
 import holdfast.inventory.Host;
+import holdfast.inventory.OverrideGap;
 import holdfast.inventory.discovery.Discovered;
+import holdfast.model.policy.ApprovedAccess;
 import holdfast.remote.node.HostKey;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** Prints the plan and the outcome of {@code inventory sync}. */
@@ -85,6 +88,26 @@ record SyncView(Terminal terminal) {
             print("  * ", "it matches the cluster's record on " + Plural.list(change.witnesses(), 5));
         }
         change.former().ifPresent(host -> print("  - ", host.name() + ": the member that had this address"));
+    }
+
+    /**
+     * Shows an override with what it approves.
+     *
+     * @param proposed its new names; empty if they are not known
+     * @param dropsName whether a name is removed without a replacement, although its host may only have been renamed
+     */
+    void gap(OverrideGap gap, List<String> proposed, boolean dropsName) {
+        print("", "%s %s".formatted(gap.override(), gap.problem()));
+        gap.override().approvals().stream()
+                .filter(entry -> !entry.equals(ApprovedAccess.ENFORCED_KEYS))
+                .forEach(entry -> print("  * ", entry.toString()));
+        gap.override().access().ifPresent(rules -> print("  * ", "its section access, for users and tokens"));
+        if (!proposed.isEmpty()) {
+            print("  ~ ", "change it to '%s'".formatted(String.join(", ", proposed)));
+            if (dropsName) {
+                print("  ! ", "if a host or group was only renamed, decline, and write its new name there");
+            }
+        }
     }
 
     void line(String text) {

@@ -326,6 +326,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             List<Assignment> assignments = ssh.assignments(hosts, notices, notices.once(options.verbose()));
             Scan.Result result = scan.run(assignments);
             past.finish();
+            result.missedMembers(loaded).forEach(notices);
             Alias.describe(result.aliases()).ifPresent(notices);
             Run run = new Run(
                             RunOptions.runId(started),

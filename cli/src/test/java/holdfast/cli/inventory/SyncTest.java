@@ -88,6 +88,46 @@ final class SyncTest extends OwnState {
         }
     }
 
+    private static final String OVERRIDE =
+            "overrides:\r\n  %s: # the backup job\r\n    sshd: { root_login_from: [198.51.100.9] }\r\n";
+
+    @Test
+    void overrideFollowsAJoinAndARename() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            hosts("", 1, 2);
+            Path policy = Files.writeString(directory.resolve("policy.yml"), OVERRIDE.formatted("pve1, pve2"));
+            String sync = "inventory sync --policy " + policy;
+            run(cluster, 0, sync + " --yes");
+            assertThat(policy).content().isEqualTo(OVERRIDE.formatted("\"pve1, pve2, pve3\""));
+
+            Files.writeString(inventory(), Files.readString(inventory()).replace("pve2:", "second:"));
+            run(cluster, 1, sync + " --yes");
+            run(cluster, 1, sync, "no");
+            assertThat(policy).content().doesNotContain("second");
+            assertThat(run(cluster, 0, sync, "yes").out()).contains("198.51.100.9");
+            assertThat(policy).content().isEqualTo(OVERRIDE.formatted("\"pve1, pve3, second\""));
+
+            Files.writeString(policy, OVERRIDE.formatted("'former_group'"));
+            run(cluster, 0, sync, "typo", "practice");
+            assertThat(policy).content().isEqualTo(OVERRIDE.formatted("practice"));
+        }
+    }
+
+    @Test
+    void unreachableHostBlocksAJoinOnlyIfItMayHaveTheNewMembersKey() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            Files.writeString(
+                    inventory(), hosts("", 1, 2) + "    lab1: { ansible_host: 127.0.0.1, ansible_port: 1 }\n");
+            for (int number : new int[] {3, 1}) {
+                assertThat(inventory()).content().doesNotContain("pve3");
+                Files.writeString(
+                        directory.resolve("keys"), "[127.0.0.1]:1 ssh-ed25519 %s\n".formatted(key(cluster, number)));
+                run(cluster, 1, "inventory sync --yes");
+            }
+            assertThat(inventory()).content().contains("pve3");
+        }
+    }
+
     /** Gives a node an outdated key in the operator's known_hosts, and returns that file. */
     private static Path outdate(SimulatedCluster cluster, int number) throws IOException {
         Path file = cluster.directory().resolve("known_hosts");

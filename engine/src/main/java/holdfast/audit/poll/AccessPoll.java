@@ -17,6 +17,8 @@ import holdfast.remote.probe.Source;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -236,7 +238,12 @@ public final class AccessPoll {
                 cluster.nodes().stream().map(QueriedNode::name).toList(),
                 unreachable,
                 ClusterAccess.of(reported),
-                cluster.nodes().getFirst().assignment().policy(),
+                Collections.min(
+                                cluster.nodes(),
+                                Comparator.comparing(
+                                        node -> node.assignment().target().name()))
+                        .assignment()
+                        .policy(),
                 sources,
                 cluster.nodes().stream().map(QueriedNode::assignment).toList());
     }

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -271,7 +272,11 @@ public final class QuorumPoll {
         return new Polled(
                 group.name(),
                 group.id(),
-                group.members().getFirst().assignment().policy(),
+                group.members().stream()
+                        .sorted(Comparator.comparing(QueriedNode::name))
+                        .map(node -> node.assignment().policy())
+                        .max(Comparator.comparing(policy -> policy.cluster().minMargin()))
+                        .orElseThrow(),
                 state,
                 loads,
                 links);

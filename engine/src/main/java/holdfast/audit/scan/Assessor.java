@@ -26,6 +26,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -38,6 +39,16 @@ import java.util.function.Function;
 
 /** Evaluates checks against probe results: node checks for each node, and cluster checks for each datacenter. */
 final class Assessor {
+
+    private static final List<Finding.Status> STATUSES = List.of(
+            Finding.Status.FAIL,
+            Finding.Status.UNKNOWN,
+            Finding.Status.WAIVED,
+            Finding.Status.PASS,
+            Finding.Status.SKIP);
+    private static final Comparator<Finding> WORST_FIRST = Comparator.<Finding>comparingInt(
+                    finding -> STATUSES.indexOf(finding.status()))
+            .thenComparing(Finding::severity, Comparator.reverseOrder());
 
     private final List<Check<?>> checks;
     private final int nodeChecks;
@@ -128,18 +139,20 @@ final class Assessor {
                         member.name(), member.source(memory, approved, review), member.assignment.policy()))
                 .toList();
         List<String> names = datacenter.nodes().stream().map(ScannedNode::name).toList();
-        Policy policy = datacenter.nodes().getFirst().assignment.policy();
+        List<Policy> policies = datacenter.policies();
         List<Finding> found = new ArrayList<>();
         for (Check<?> check : checks) {
             if (check instanceof Check.OfCluster<?> ofCluster) {
                 found.add(datacenter
                         .cluster()
-                        .map(cluster -> findings.of(
-                                check,
-                                evaluate(ofCluster, members, read, policy),
-                                waiver -> waiver.namesCluster(cluster.name(), names),
-                                policy,
-                                members))
+                        .map(cluster -> worst(
+                                policies,
+                                policy -> findings.of(
+                                        check,
+                                        evaluate(ofCluster, members, read, policy),
+                                        waiver -> waiver.namesCluster(cluster.name(), names),
+                                        policy,
+                                        members)))
                         .orElseGet(() -> withoutCluster(ofCluster, members.getFirst(), read)));
             }
         }
@@ -148,6 +161,11 @@ final class Assessor {
                 datacenter.cluster().flatMap(cluster -> count(read)),
                 datacenter.key().flatMap(key -> apiUse(read)),
                 config(read));
+    }
+
+    /** A cluster must meet the policy of every member. */
+    private static Finding worst(List<Policy> policies, Function<Policy, Finding> evaluation) {
+        return policies.stream().map(evaluation).min(WORST_FIRST).orElseThrow();
     }
 
     /** Returns a cluster's findings with the results of the checks that compare it with the inventory. */
@@ -159,12 +177,14 @@ final class Assessor {
                 all.replaceAll(first -> !first.check().equals(check.id())
                                 || (first.undetermined() && !(verdict instanceof Verdict.Fail))
                         ? first
-                        : findings.of(
-                                check,
-                                verdict,
-                                waiver -> waiver.namesCluster(cluster.name(), cluster.members()),
-                                datacenter.nodes().getFirst().assignment.policy(),
-                                ScannedNode.machines(datacenter.nodes())));
+                        : worst(
+                                datacenter.policies(),
+                                policy -> findings.of(
+                                        check,
+                                        verdict,
+                                        waiver -> waiver.namesCluster(cluster.name(), cluster.members()),
+                                        policy,
+                                        ScannedNode.machines(datacenter.nodes()))));
             }
         }
         return all;

@@ -1,8 +1,10 @@
 package holdfast.audit.scan;
 
+import holdfast.model.policy.Policy;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.probe.Source;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +26,16 @@ record Datacenter(List<ScannedNode> nodes, Optional<Clusters.Group<ScannedNode>>
                 : nodes.stream()
                         .flatMap(node -> node.source(ApiUsageHistory.NONE).stream())
                         .toList();
+    }
+
+    /** Returns the distinct policies, by the names of their nodes, so that the order of the inventory has no effect. */
+    List<Policy> policies() {
+        return nodes.stream()
+                .sorted(Comparator.comparing(ScannedNode::name))
+                .map(node -> node.probePlan)
+                .distinct()
+                .map(ProbePlan::policy)
+                .toList();
     }
 
     /** Groups nodes into datacenters: clusters in the order of their first members, then the other nodes. */

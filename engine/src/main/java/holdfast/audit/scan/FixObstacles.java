@@ -46,9 +46,11 @@ public final class FixObstacles {
 
     /** A file in {@code /etc/pve} outside {@code /etc/pve/nodes} is shared by all members. */
     public static boolean isForCluster(Remedy.Steps steps) {
-        return steps.changes().stream()
-                .flatMap(Change::paths)
-                .anyMatch(path -> path.startsWith("/etc/pve/") && !path.startsWith("/etc/pve/nodes/"));
+        return steps.changes().stream().anyMatch(FixObstacles::isShared);
+    }
+
+    public static boolean isShared(Change change) {
+        return change.paths().anyMatch(path -> path.startsWith("/etc/pve/") && !path.startsWith("/etc/pve/nodes/"));
     }
 
     public static Remedy.Refused otherServer(String node, String server) {

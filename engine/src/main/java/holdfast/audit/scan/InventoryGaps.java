@@ -72,7 +72,7 @@ public final class InventoryGaps {
         return names(host -> (status(host) instanceof Comparison.NotSelected
                         || status(host) instanceof Comparison.Unclear)
                 && groups.contains(host.groups().getLast())
-                && Stream.concat(Stream.of(shortName(host)), addresses(host)).anyMatch(own::contains));
+                && Stream.concat(Stream.of(host.shortName()), addresses(host)).anyMatch(own::contains));
     }
 
     /** Whether a host's most specific group has a member of a cluster that was read. */
@@ -121,13 +121,9 @@ public final class InventoryGaps {
 
     /** Another cluster may use the same node name, and an address may have passed to a new member. */
     private boolean isIdentified(Host host) {
-        boolean hasName = listed.contains(shortName(host));
+        boolean hasName = listed.contains(host.shortName());
         boolean hasAddress = addresses(host).anyMatch(listed::contains);
         return host.ringAddresses().isEmpty() ? hasName || hasAddress : hasName && hasAddress;
-    }
-
-    private static String shortName(Host host) {
-        return host.name().replaceFirst("\\..*", "");
     }
 
     private static Stream<String> addresses(Host host) {

@@ -7,8 +7,10 @@ import holdfast.audit.result.NodeResult;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.inventory.Assignment;
+import holdfast.inventory.ClusterHosts;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.inventory.OverrideGap;
 import holdfast.model.access.ApiUse;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
@@ -32,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 
 /** Checks all selected nodes in parallel without changing anything, and evaluates each cluster as a unit. */
 public final class Scan {
@@ -127,6 +130,33 @@ public final class Scan {
             clusters = List.copyOf(clusters);
             seen = List.copyOf(seen);
             uses = Map.copyOf(uses);
+        }
+
+        /** Returns a note for each override that misses a member of a cluster. */
+        public List<String> missedMembers(Inventory entire) {
+            return entire.overrides().isEmpty()
+                    ? List.of()
+                    : OverrideGap.all(entire, clusterHosts(entire)).stream()
+                            .filter(gap -> !gap.missed().isEmpty())
+                            .map(gap -> "%s %s; to extend it: holdfast inventory sync"
+                                    .formatted(gap.override(), gap.problem()))
+                            .toList();
+        }
+
+        /** Returns the hosts of each cluster, in the order of {@code clusters}. */
+        public List<ClusterHosts> clusterHosts(Inventory entire) {
+            Map<String, Membership> read = new HashMap<>();
+            seen.forEach(node -> node.membership()
+                    .ifKnown(known -> read.put(node.assignment().target().name(), known)));
+            return clusters.stream()
+                    .map(cluster -> ClusterHosts.of(
+                            cluster.name(),
+                            cluster.members().stream()
+                                    .collect(Collectors.toMap(
+                                            host -> host, host -> Objects.requireNonNull(read.get(host)))),
+                            read.keySet(),
+                            entire))
+                    .toList();
         }
     }
 

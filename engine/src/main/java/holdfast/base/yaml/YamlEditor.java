@@ -89,6 +89,33 @@ public final class YamlEditor {
                 : Optional.empty();
     }
 
+    /** Returns the text with another key for an entry of a map; empty if the edit would have any other effect. */
+    public static Optional<String> rename(String text, List<String> parent, String key, String renamed) {
+        if (!(find(text, parent).orElse(null) instanceof Value.Mapping map)
+                || map.get(key).isEmpty()
+                || map.get(renamed).isPresent()) {
+            return Optional.empty();
+        }
+        SourceLocation at = Objects.requireNonNull(map.entries().get(key)).where();
+        List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
+        lines.set(
+                at.line() - 1,
+                lines.get(at.line() - 1)
+                        .replaceFirst(
+                                "^(.{%d})([\"']?)%s\\2".formatted(at.column() - 1, Pattern.quote(key)),
+                                "$1" + Matcher.quoteReplacement(YamlWriter.line(renamed))));
+        String path = parent.stream().map(name -> YamlWriter.line(name) + ": ").collect(Collectors.joining());
+        String from = path + YamlWriter.line(key) + ": ";
+        List<String> expected = allLeaves(text).stream()
+                .map(leaf -> leaf.startsWith(from)
+                        ? path + YamlWriter.line(renamed) + ": " + leaf.substring(from.length())
+                        : leaf)
+                .sorted()
+                .toList();
+        return Optional.of(String.join("\n", lines))
+                .filter(edited -> allLeaves(edited).equals(expected));
+    }
+
     private static List<String> allLeaves(String... documents) {
         return Stream.of(documents)
                 .flatMap(text -> parse(text).stream())

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;
@@ -56,7 +57,39 @@ public final class Policies {
 
     private Policies(List<PolicyLayer> layers, List<String> hostAndGroups) {
         this.layers = layers;
-        layers.stream().filter(layer -> layer.appliesTo(hostAndGroups)).forEach(layer -> layer.addTo(file));
+        Set<Setting> ofHost = new HashSet<>();
+        for (PolicyLayer layer : layers) {
+            if (layer.appliesTo(hostAndGroups)) {
+                if (!layer.names().isEmpty() && layer.names().contains(hostAndGroups.getFirst())) {
+                    ofHost.addAll(layer.settings().values());
+                }
+                layer.settings()
+                        .forEach((key, own) ->
+                                file.merge(key, own, (lower, same) -> merged(layer, key, lower, own, ofHost)));
+            }
+        }
+    }
+
+    /** As in Ansible, a host's value beats a group's, wherever they are in the files. */
+    private Setting merged(PolicyLayer layer, String key, Setting lower, Setting own, Set<Setting> ofHost) {
+        boolean differs = !lower.value().equals(own.value());
+        if (layer.extendsList(key)) {
+            if (differs && own.value().equals(List.of())) {
+                notices.add(Clean.line(
+                        "%s: the empty list removes nothing from %s, because an override extends a list; to replace it, use a holdfast: map in the inventory"
+                                .formatted(own.where(), key),
+                        600));
+            }
+        } else if (!layer.names().isEmpty() && ofHost.contains(lower) && !ofHost.contains(own)) {
+            if (differs) {
+                notices.add(Clean.line(
+                        "%s: the host's %s takes precedence over the group's at %s; to confirm that, move the host's override below the group's"
+                                .formatted(lower.where(), key, own.where()),
+                        600));
+            }
+            return lower;
+        }
+        return layer.over(key, lower, own);
     }
 
     /** Returns the baseline profile without overrides. */
@@ -67,8 +100,9 @@ public final class Policies {
     /** A built-in profile, one of {@link PolicyKeys#PROFILES}. */
     public static Policies builtIn(String profile) {
         return new Policies(
-                List.of(new PolicyLayer(
-                        List.of(), Map.of("profile", new Setting(profile, SourceLocation.in("built-in"))))),
+                List.of(PolicyLayer.common(
+                        SourceLocation.in("built-in"),
+                        Map.of("profile", new Setting(profile, SourceLocation.in("built-in"))))),
                 List.of());
     }
 
@@ -119,7 +153,11 @@ public final class Policies {
     public Policies forHost(String host, List<String> groups) {
         List<String> names = Stream.concat(Stream.of(host), groups.stream()).toList();
         return byOverrides.computeIfAbsent(
-                layers.stream().map(layer -> layer.appliesTo(names)).toList(), first -> new Policies(layers, names));
+                layers.stream()
+                        .flatMap(layer ->
+                                Stream.of(layer.appliesTo(names), layer.names().contains(host)))
+                        .toList(),
+                first -> new Policies(layers, names));
     }
 
     /** Returns the groups and hosts that overrides name. */
@@ -128,6 +166,27 @@ public final class Policies {
                 .flatMap(layer -> layer.names().stream())
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the entries of all {@code overrides}, in order. */
+    public List<PolicyOverride> overrides() {
+        return layers.stream()
+                .filter(layer -> !layer.names().isEmpty())
+                .map(this::describe)
+                .toList();
+    }
+
+    private PolicyOverride describe(PolicyLayer override) {
+        List<PolicyLayer> withCommon = layers.stream()
+                .filter(layer -> layer.names().isEmpty() || layer.equals(override))
+                .toList();
+        return new PolicyOverride(
+                override.key(),
+                override.names(),
+                override.where(),
+                ApprovedAccess.of(applyToProfile(override.settings())),
+                Optional.of(new Policies(withCommon, override.names()).base().access())
+                        .filter(rules -> !rules.equals(base().access())));
     }
 
     /** Whether an override sets a key at this place. */
@@ -146,10 +205,16 @@ public final class Policies {
     /** Returns where the policy files set a key for a host, lowest precedence first. */
     public Stream<SourceLocation> origins(PolicyKeys.Key key, String host, List<String> groups) {
         List<String> names = Stream.concat(Stream.of(host), groups.stream()).toList();
+        Map<String, Setting> effective = forHost(host, groups).file;
         return layers.stream()
                 .filter(layer -> layer.appliesTo(names))
                 .flatMap(layer -> layer.settings().entrySet().stream())
                 .filter(entry -> (entry.getKey() + ".").startsWith(key.path() + "."))
+                .sorted(Comparator.comparing(entry -> entry.getValue()
+                        .where()
+                        .equals(effective
+                                .getOrDefault(entry.getKey(), entry.getValue())
+                                .where())))
                 .map(entry -> entry.getValue().where())
                 .distinct();
     }

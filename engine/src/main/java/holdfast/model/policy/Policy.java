@@ -63,25 +63,7 @@ public record Policy(
                 users,
                 sshd.authorizedKeys(),
                 sshd.exceptions());
-        return new Policy(
-                profile,
-                other,
-                time,
-                pveproxy,
-                firewall,
-                certificates,
-                host,
-                logging,
-                cluster,
-                access,
-                backup,
-                waivers,
-                vars,
-                frameworks,
-                updates,
-                guests,
-                storage,
-                checksVersion);
+        return with(other, firewall, host, access);
     }
 
     /** Returns a copy with which a fix leaves these administrator accounts unchanged. */
@@ -94,6 +76,20 @@ public record Policy(
                 host.admins(),
                 host.rootPasswordDays(),
                 accounts);
+        return with(sshd, firewall, other, access);
+    }
+
+    /** Returns a copy that also allows this run to remove tokens that an access list marks as in use. */
+    public Policy revokingInUse() {
+        return with(access.revokingInUse());
+    }
+
+    /** Returns this policy with other rules for users and tokens. */
+    public Policy with(Access other) {
+        return other.equals(access) ? this : with(sshd, firewall, host, other);
+    }
+
+    Policy with(Sshd sshd, Firewall firewall, Host host, Access access) {
         return new Policy(
                 profile,
                 sshd,
@@ -101,7 +97,7 @@ public record Policy(
                 pveproxy,
                 firewall,
                 certificates,
-                other,
+                host,
                 logging,
                 cluster,
                 access,
@@ -115,27 +111,20 @@ public record Policy(
                 checksVersion);
     }
 
-    /** Returns a copy that also allows this run to remove tokens that an access list marks as in use. */
-    public Policy revokingInUse() {
-        return new Policy(
-                profile,
+    public Policy withoutAdminNetwork(Cidr network) {
+        List<Cidr> rest = firewall.adminNetworks().stream()
+                .filter(other -> !other.equals(network))
+                .toList();
+        return with(
                 sshd,
-                time,
-                pveproxy,
-                firewall,
-                certificates,
+                new Firewall(
+                        firewall.enabled(),
+                        firewall.inputPolicy(),
+                        rest,
+                        firewall.publicPorts(),
+                        firewall.privateServices()),
                 host,
-                logging,
-                cluster,
-                access.revokingInUse(),
-                backup,
-                waivers,
-                vars,
-                frameworks,
-                updates,
-                guests,
-                storage,
-                checksVersion);
+                access);
     }
 
     /**

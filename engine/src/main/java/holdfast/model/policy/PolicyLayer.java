@@ -1,6 +1,7 @@
 package holdfast.model.policy;
 
 import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
 import holdfast.base.yaml.Value;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,13 +16,17 @@ import java.util.stream.Stream;
  *
  * @param names the inventory groups and hosts that it applies to; empty for all
  */
-record PolicyLayer(List<String> names, Map<String, PolicyReader.Setting> settings) {
+record PolicyLayer(String key, List<String> names, SourceLocation where, Map<String, PolicyReader.Setting> settings) {
+
+    static PolicyLayer common(SourceLocation where, Map<String, PolicyReader.Setting> settings) {
+        return new PolicyLayer("", List.of(), where, settings);
+    }
 
     /** Returns the layers of a file, in the order of their precedence. */
     static List<PolicyLayer> read(Value document, Problems problems) {
         if (!(document instanceof Value.Mapping top)
                 || top.get(Policies.OVERRIDES).isEmpty()) {
-            return List.of(new PolicyLayer(List.of(), PolicyReader.read(document, "", problems)));
+            return List.of(common(document.where(), PolicyReader.read(document, "", problems)));
         }
         Map<String, Value.Entry> common = new LinkedHashMap<>(top.entries());
         common.remove(Policies.OVERRIDES);
@@ -44,24 +49,21 @@ record PolicyLayer(List<String> names, Map<String, PolicyReader.Setting> setting
                     entry.where(),
                     "overrides cannot have waivers, which name their own nodes: move them to the top level");
         }
-        return new PolicyLayer(List.of(key.strip().split("\\s*,\\s*", -1)), settings);
+        return new PolicyLayer(key, List.of(key.strip().split("\\s*,\\s*", -1)), entry.where(), settings);
     }
 
     /** An override extends a list, so that an entry that advice adds to the common list always takes effect. */
-    void addTo(Map<String, PolicyReader.Setting> lower) {
-        settings.forEach((key, setting) -> lower.merge(
-                key,
-                setting,
-                (common, own) -> !names.isEmpty()
-                                && !key.startsWith("vars.")
-                                && common.value() instanceof List<?> first
-                                && own.value() instanceof List<?> more
-                        ? new PolicyReader.Setting(
-                                Stream.concat(first.stream(), more.stream())
-                                        .distinct()
-                                        .toList(),
-                                own.where())
-                        : own));
+    boolean extendsList(String path) {
+        PolicyReader.Setting own = settings.get(path);
+        return !names.isEmpty() && !path.startsWith("vars.") && own != null && own.value() instanceof List<?>;
+    }
+
+    /** Returns the setting of a key, given this layer's own and that of the layers below. */
+    PolicyReader.Setting over(String path, PolicyReader.Setting lower, PolicyReader.Setting own) {
+        return extendsList(path) && lower.value() instanceof List<?> first && own.value() instanceof List<?> more
+                ? new PolicyReader.Setting(
+                        Stream.concat(first.stream(), more.stream()).distinct().toList(), own.where())
+                : own;
     }
 
     boolean appliesTo(Collection<String> hostAndGroups) {

@@ -199,7 +199,7 @@ final class Drafts {
     }
 
     /** Returns a unique target name: two clusters can have the same name, and the journal must distinguish them. */
-    private static String targetName(ClusterResult cluster, Scan.Result scanned) {
+    static String targetName(ClusterResult cluster, Scan.Result scanned) {
         boolean shared = scanned.clusters().stream()
                         .filter(other -> other.name().equals(cluster.name()))
                         .count()

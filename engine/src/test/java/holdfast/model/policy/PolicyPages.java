@@ -175,7 +175,8 @@ final class PolicyPages {
                 `inventories/schema/policy.schema.json` for a JSON Schema that editors can use.
 
                 Each key of `overrides` lists inventory groups or hosts, separated by commas. Its value can set any key but `waivers`.
-                A list there extends the common one, except in `vars`. All members of a cluster need the same settings.
+                A list there extends the common one, except in `vars`. A host's value takes precedence over a group's. Among groups,
+                the later entry wins. `fix` leaves [disputed entries](fixes.md#disputed-entries) as they are.
 
                 ```yaml
                 overrides:
