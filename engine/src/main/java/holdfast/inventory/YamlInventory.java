@@ -45,8 +45,7 @@ final class YamlInventory {
         if (plugin != null && plugin.value() instanceof Scalar) {
             problems.add(
                     plugin.where(),
-                    "inventory plugins can only be run by Ansible; export the inventory and pass the result to -i: ansible-inventory -i %s --list --yaml > hosts.yml"
-                            .formatted(plugin.where().file()));
+                    "inventory plugins can only be run by Ansible; list the hosts in a YAML or INI inventory");
             return;
         }
         top.entries().forEach((name, entry) -> group(name, entry));

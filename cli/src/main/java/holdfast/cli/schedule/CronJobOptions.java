@@ -82,8 +82,8 @@ final class CronJobOptions {
         for (String beside : List.of("group_vars", "host_vars")) {
             if (Files.isDirectory(file.resolveSibling(beside))) {
                 throw new UsageError(
-                        "%s uses a %s directory, which a ConfigMap cannot hold; export the inventory to a single file and use that: ansible-inventory -i %s --list --yaml > fleet.yml"
-                                .formatted(file, beside, file));
+                        "%s uses a %s directory, which a ConfigMap cannot hold; write the hosts and their login settings to one inventory file in another directory, and use that"
+                                .formatted(file, beside));
             }
         }
         return file;

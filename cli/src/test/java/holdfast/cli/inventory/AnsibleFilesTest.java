@@ -179,7 +179,7 @@ final class AnsibleFilesTest {
                 directory.resolve("hosts").toString());
 
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains("uses a group_vars directory", "ansible-inventory -i");
+        assertThat(run.err()).contains("uses a group_vars directory").doesNotContain("ansible-inventory");
     }
 
     @ParameterizedTest
