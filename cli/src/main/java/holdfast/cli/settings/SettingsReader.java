@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads settings from the user's file, the environment and the nearest project file, and reports all errors. */
 final class SettingsReader {
 
-    private static final Pattern TOP_KEY = Pattern.compile("(?m)^['\"]?([\\w-]+)['\"]?\\s*:");
+    private static final Pattern KEY = Pattern.compile("(?m)(?:^|[{,])[ \\t]*+['\"]?([\\w-]+)['\"]?\\s*:");
 
     private final SettingsLocations locations;
     private final Problems problems = new Problems();
@@ -149,6 +149,10 @@ final class SettingsReader {
     private Optional<Path> project() {
         for (Path at = locations.workingDirectory(); at != null; at = at.getParent()) {
             Path file = at.resolve(Settings.PROJECT);
+            Path misnamed = at.resolve("holdfast.yaml");
+            if (!Files.exists(file) && Files.isRegularFile(misnamed) && holdsSettings(misnamed)) {
+                ignored.add("ignoring %s: to use its settings, rename it to %s".formatted(misnamed, Settings.PROJECT));
+            }
             if (Files.isRegularFile(file)) {
                 try {
                     return Optional.of(file.toRealPath());
@@ -175,6 +179,13 @@ final class SettingsReader {
                     "it is owned by another user, or it or its directory is writable by others (chmod go-w); " + remedy;
             unsafe.put(file, why);
             ignored.add("ignoring %s: %s".formatted(file, why));
+            return Map.of();
+        }
+        if (file.endsWith(Settings.PROJECT)
+                && TextFile.read(file, new Problems()).filter(String::isBlank).isPresent()) {
+            // A failed write leaves such a file, and ignoring it would drop the limit and the policy.
+            problems.add(SourceLocation.in(file.toString()), "the file is empty; restore its settings, or delete it");
+            hasUnreadLimit = true;
             return Map.of();
         }
         if (!holdsSettings(file)) {
@@ -206,12 +217,17 @@ final class SettingsReader {
                 .orElse(true);
     }
 
+    /** In a file that is not valid YAML, the depth of a key is unknown, so all keys count. */
     private static Optional<List<String>> topKeys(Path file) {
         return TextFile.read(file, new Problems())
-                .map(text -> TOP_KEY.matcher(text)
-                        .results()
-                        .map(found -> found.group(1))
-                        .toList());
+                .map(text -> Yaml.read(file.toString(), text, new Problems())
+                        .map(document -> document instanceof Mapping map
+                                ? List.copyOf(map.entries().keySet())
+                                : List.<String>of())
+                        .orElseGet(() -> KEY.matcher(text)
+                                .results()
+                                .map(found -> found.group(1))
+                                .toList()));
     }
 
     /** Whether a file is at or below a path, after resolving links. */

@@ -204,4 +204,29 @@ final class SettingsReaderTest {
         Files.writeString(file, "");
         assertThat(read().get(SettingKey.FORKS)).isEmpty();
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "  inventory: a\n  limit: pve\n",
+                "{inventory: a, limit: pve}",
+                "{\"inventory\":\"a\",\"limit\":\"pve\"}"
+            })
+    void settingsApplyInEveryYamlStyle(String text) throws IOException {
+        projectConfig(text);
+        assertThat(values(read(), SettingKey.LIMIT)).containsExactly("pve");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "  inventory: [a\n  limit: pve\n", "{inventory: a, limit: pve"})
+    void emptyOrTruncatedProjectFileIsAnError(String text) throws IOException {
+        projectConfig(text);
+        assertThat(errors()).singleElement().asString().contains("holdfast.yml");
+    }
+
+    @Test
+    void otherExtensionIsReported() throws IOException {
+        Files.writeString(project.resolve("holdfast.yaml"), "inventory: a");
+        assertThat(read().ignored()).singleElement().asString().contains("holdfast.yaml", "rename");
+    }
 }
