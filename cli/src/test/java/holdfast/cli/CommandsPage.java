@@ -68,7 +68,7 @@ final class CommandsPage {
     private static List<Group> groups(String scan) {
         return List.of(
                 Group.of(scan, "Inventory and policy", "inventory limit extra-vars policy strict"),
-                Group.of(scan, "Ansible Vault", "vault-password-file vault-id ask-vault-pass"),
+                Group.of(scan, "Ansible Vault", "vault-pass-file vault-id ask-vault-pass"),
                 Group.of(scan, "Ansible compatibility", "ansible-config no-ansible-config"),
                 Group.of(scan, "Check selection", "checks tags skip-tags"),
                 Group.of(scan, "Check files", "checks-dir"),

@@ -50,6 +50,9 @@ final class HostVariables implements Jinja.Variables {
     /** Whether the value being evaluated contains a secret. */
     private boolean secret;
 
+    /** Whether a value of an inventory plugin has been evaluated. */
+    private boolean generated;
+
     /** The encrypted values that have been evaluated. */
     private final List<String> decrypted = new ArrayList<>();
 
@@ -161,6 +164,13 @@ final class HostVariables implements Jinja.Variables {
                 "is a template with encrypted content, which reports would show: use a plain-text value");
     }
 
+    /** Whether a scalar comes from an inventory plugin, or is a template that uses such a value. */
+    boolean usesPluginOutput(Scalar scalar) throws UnreadableValueException {
+        HostVariables own = new HostVariables(host, where, vars, context, encryptedFiles);
+        own.opened(scalar);
+        return own.generated;
+    }
+
     private String opened(Scalar scalar) throws UnreadableValueException {
         String text = resolved(scalar);
         if (isEncrypted(scalar)) {
@@ -173,6 +183,7 @@ final class HostVariables implements Jinja.Variables {
         String text = scalar.text();
         boolean encrypted = isEncrypted(scalar, encryptedFiles);
         secret |= encrypted;
+        generated |= InventoryPlugins.isOutput(scalar.where());
         if (scalar.kind() == Kind.VAULT) {
             try {
                 return context.vault().open(text).reveal();
@@ -194,9 +205,10 @@ final class HostVariables implements Jinja.Variables {
             return made;
         } catch (UnreadableValueException e) {
             // The reason quotes the template.
-            throw encrypted
+            throw encrypted || InventoryPlugins.isOutput(scalar.where())
                     ? new UnreadableValueException(
-                            "is a template that only Ansible can evaluate; details are hidden because it is encrypted")
+                            "is a template that only Ansible can evaluate; details are hidden because it "
+                                    + (encrypted ? "is encrypted" : "comes from a plugin"))
                     : e;
         }
     }

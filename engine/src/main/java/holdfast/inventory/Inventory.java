@@ -57,6 +57,8 @@ public final class Inventory {
     /** The encrypted files, whose values must never be displayed. */
     private final Set<String> encryptedFiles;
 
+    private final Optional<Path> pluginDirectory;
+
     private final EffectivePolicy effective;
 
     private Inventory(
@@ -65,6 +67,7 @@ public final class Inventory {
             List<String> notices,
             Map<String, List<Problem>> errors,
             List<Problem> strictProblems,
+            Optional<Path> pluginDirectory,
             Set<String> encryptedFiles,
             EffectivePolicy effective) {
         this.effective = effective;
@@ -72,6 +75,7 @@ public final class Inventory {
         this.groups = groups;
         this.notices = List.copyOf(notices);
         this.errors = errors;
+        this.pluginDirectory = pluginDirectory;
         this.strictProblems = strictProblems;
         this.encryptedFiles = Set.copyOf(encryptedFiles);
     }
@@ -102,7 +106,7 @@ public final class Inventory {
                     .formatted(Clean.line(context.ansible().source())));
         }
         Sources reader = new Sources(draft, policies);
-        reader.read(sources, context.project());
+        reader.read(sources, extraVars, context);
         reader.checkPolicies();
         Inventory inventory = build(draft, reader.extra(extraVars), policies, context);
         if (sources.isEmpty()) {
@@ -192,6 +196,7 @@ public final class Inventory {
                 draft.notices.stream().distinct().toList(),
                 errors,
                 draft.redacted(draft.strictProblems).list(),
+                draft.pluginDirectory,
                 draft.encryptedFiles,
                 effective);
     }
@@ -216,6 +221,11 @@ public final class Inventory {
         merge.accept(host.fileVars);
         merge.accept(extra);
         return vars;
+    }
+
+    /** Where an inventory with a plugin has its {@code group_vars}; empty for any other. */
+    Optional<Path> pluginDirectory() {
+        return pluginDirectory;
     }
 
     /** Whether a value was encrypted in its source. */

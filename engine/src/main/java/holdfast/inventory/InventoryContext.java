@@ -1,12 +1,14 @@
 package holdfast.inventory;
 
 import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.inventory.ansible.AnsibleInventory;
 import holdfast.inventory.ansible.UnreadableValueException;
 import holdfast.inventory.ansible.Vault;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Everything an inventory depends on besides its own files.
@@ -18,6 +20,7 @@ import java.util.function.Function;
  * @param project the playbook directory, which may have its own group_vars
  * @param notices warnings about these settings
  * @param trusted whether the inventory may run programs; false if an untrusted file specifies it
+ * @param ansibleInventory finds the program that runs inventory plugins
  */
 public record InventoryContext(
         Path home,
@@ -26,7 +29,8 @@ public record InventoryContext(
         Vault vault,
         Optional<Path> project,
         List<String> notices,
-        boolean trusted) {
+        boolean trusted,
+        Supplier<Optional<Path>> ansibleInventory) {
 
     public InventoryContext {
         notices = List.copyOf(notices);
@@ -35,7 +39,7 @@ public record InventoryContext(
     /** Creates a context without a playbook directory or warnings. */
     public InventoryContext(
             Path home, Function<String, Optional<String>> environment, AnsibleConfig ansible, Vault vault) {
-        this(home, environment, ansible, vault, Optional.empty(), List.of(), true);
+        this(home, environment, ansible, vault, Optional.empty(), List.of(), true, AnsibleInventory::find);
     }
 
     /**
@@ -53,7 +57,8 @@ public record InventoryContext(
                 }),
                 Optional.empty(),
                 List.of(),
-                false);
+                false,
+                Optional::empty);
     }
 
     /** Returns this process's context, without an Ansible configuration or a vault password. */

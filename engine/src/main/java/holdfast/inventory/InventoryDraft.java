@@ -10,6 +10,7 @@ import holdfast.base.yaml.Value.Mapping;
 import holdfast.base.yaml.Value.Scalar;
 import holdfast.inventory.ansible.UnreadableValueException;
 import holdfast.inventory.ansible.Vault;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,7 +48,7 @@ final class InventoryDraft {
 
     /** A host as the sources describe it. */
     static final class DraftHost {
-        final SourceLocation where;
+        SourceLocation where;
         final Map<String, Value> vars = new LinkedHashMap<>();
         final Map<String, Value> fileVars = new LinkedHashMap<>();
         final Set<String> groups = new LinkedHashSet<>();
@@ -91,6 +92,18 @@ final class InventoryDraft {
 
     /** The encrypted files, whose content must never be displayed. */
     final Set<String> encryptedFiles = new HashSet<>();
+
+    /** The configurations of inventory plugins, which run after all sources have been read. */
+    final List<Mapping> plugins = new ArrayList<>();
+
+    /** The sources for Ansible, in order. A plugin such as {@code constructed} uses the hosts of the earlier ones. */
+    final List<String> sources = new ArrayList<>();
+
+    /** The sources that could not be decrypted. */
+    final Problems undecrypted = new Problems();
+
+    /** Where the first plugin's source has its {@code group_vars}. */
+    Optional<Path> pluginDirectory = Optional.empty();
 
     private final Vault vault;
 

@@ -37,6 +37,9 @@ final class InventoryFiles {
     private static final Pattern YAML_START = Pattern.compile("---.*|\\{.*|[\"']?[\\w.-]+[\"']?:(\\s.*)?");
     private static final Pattern TOML_HOSTS =
             Pattern.compile("(?m)^[ \\t]*+\\[.*\\.(hosts|vars)\\b|^[ \\t]*+(hosts|children)\\s*=");
+    /** The usual plugins' files, which are often encrypted because they have a token. */
+    private static final Pattern PLUGIN_NAME = Pattern.compile("(proxmox|netbox)\\.ya?ml$");
+
     private static final int MAX_FILES = 1000;
     static final int MAX_DEPTH = 8;
 
@@ -168,7 +171,8 @@ final class InventoryFiles {
                 text = draft.open(name, text);
             } catch (UnreadableValueException e) {
                 found.add(SourceLocation.in(name), "the file " + e.why());
-                return refused(found, listed);
+                draft.undecrypted.addAll(found);
+                return refused(found, listed && !PLUGIN_NAME.matcher(name).find());
             }
         }
         if (text.startsWith("#!")) {
@@ -189,12 +193,17 @@ final class InventoryFiles {
             if (unrelated.isEmpty()) {
                 problems.addAll(found);
                 document.ifPresent(value -> YamlInventory.read(value, draft));
+                if (document.orElse(null) instanceof Value.Mapping map
+                        && !map.entries().isEmpty()) {
+                    addSource(file);
+                }
             }
             return unrelated;
         }
         Optional<String> unrelated = listed ? Unrelated.lines(name(file), text) : Optional.empty();
         if (unrelated.isEmpty()) {
             ini(name, text);
+            addSource(file);
             if (listed && extension.equals("ini")) {
                 draft.notices.add(
                         Clean.line(name)
@@ -202,6 +211,13 @@ final class InventoryFiles {
             }
         }
         return unrelated;
+    }
+
+    private void addSource(Path file) {
+        // A pipe cannot be read again.
+        if (Files.isRegularFile(file)) {
+            draft.sources.add(file.toAbsolutePath().normalize().toString());
+        }
     }
 
     private void ini(String name, String text) {
@@ -240,6 +256,7 @@ final class InventoryFiles {
         Optional<Value> output = InventoryProgram.list(file, found);
         if (output.isPresent()) {
             InventoryProgram.read(file, output.get(), draft);
+            addSource(file);
             return Optional.empty();
         }
         return refused(found, listed && !InventoryProgram.looksLikeInventory(file));

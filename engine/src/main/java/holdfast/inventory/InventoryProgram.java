@@ -22,10 +22,10 @@ import java.util.concurrent.TimeoutException;
 /** Runs an executable inventory with time and size limits, and shows its error output if it fails. */
 final class InventoryProgram {
 
-    private static final int MAX_OUTPUT = 16 << 20;
-    private static final int MAX_STDERR = 64 << 10;
+    static final int MAX_OUTPUT = 16 << 20;
+    static final int MAX_STDERR = 64 << 10;
     /** For {@code --list}, and again for all calls of {@code --host} together. */
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    static final Duration LIMIT = Duration.ofSeconds(30);
 
     private final Path program;
     private final Problems problems;

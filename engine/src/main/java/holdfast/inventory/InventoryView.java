@@ -76,7 +76,10 @@ final class InventoryView {
     }
 
     private void put(Map<String, @Nullable Object> map, String name, Value value, boolean policy) {
-        if (!policy && (inventory.isEncrypted(value) || Variables.isSecret(name))) {
+        if (!policy
+                && (inventory.isEncrypted(value)
+                        || Variables.isSecret(name)
+                        || (InventoryPlugins.isOutput(value.where()) && !Variables.isDisplayed(name)))) {
             withheld.add(name);
         } else {
             map.put(name, plain(value, policy));

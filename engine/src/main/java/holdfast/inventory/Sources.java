@@ -33,12 +33,8 @@ final class Sources {
         this.variableFiles = new VariableFiles(draft);
     }
 
-    /**
-     * Reads the sources.
-     *
-     * @param project the playbook directory, whose variables override those next to the inventory
-     */
-    void read(List<String> sources, Optional<Path> project) {
+    /** Reads the sources. The variables in the playbook directory override those next to the inventory. */
+    void read(List<String> sources, List<String> extraVars, InventoryContext context) {
         draft.notices.addAll(policies.notices());
         for (String source : sources) {
             Optional<Path> path = path(source);
@@ -56,12 +52,19 @@ final class Sources {
                         "no such inventory file or directory; for a host list, add a trailing comma: \"" + source
                                 + ",\"");
             }
+            if (!draft.plugins.isEmpty() && draft.pluginDirectory.isEmpty()) {
+                draft.pluginDirectory = path.map(found -> Files.isDirectory(found) ? found : found.resolveSibling(""));
+            }
         }
+        InventoryPlugins plugins = new InventoryPlugins(draft, context);
+        plugins.readHosts(extraVars);
         draft.close();
-        project.filter(directory -> directories.stream().noneMatch(known -> isSame(known, directory)))
+        context.project()
+                .filter(directory -> directories.stream().noneMatch(known -> isSame(known, directory)))
                 .ifPresent(directories::add);
         directories.forEach(variableFiles::beside);
         variableFiles.close();
+        plugins.addVariables();
     }
 
     private static boolean isSame(Path one, Path other) {
@@ -73,6 +76,8 @@ final class Sources {
     }
 
     private void hostList(String source) {
+        // Ansible has no user prefix.
+        draft.sources.add(source.replaceAll("[^,@]*+@", ""));
         int at = 0;
         for (String item : source.split(",", -1)) {
             if (!item.isBlank()) {

@@ -83,15 +83,20 @@ final class VariableFiles {
         return !name.contains("/") && !name.equals(".") && !name.equals("..");
     }
 
+    /** Returns the files and the directory for a group or host. Ansible reads only the first. */
+    static List<Path> named(Path directory, String name) {
+        return EXTENSIONS.stream()
+                .map(extension -> directory.resolve(name + extension))
+                .filter(Files::exists)
+                .toList();
+    }
+
     private Map<String, Value> variables(Path directory, String name, Problems errors, Problems connectionErrors) {
         Map<String, Value> vars = new LinkedHashMap<>();
         if (!isFileName(name)) {
             return vars;
         }
-        List<Path> found = EXTENSIONS.stream()
-                .map(extension -> directory.resolve(name + extension))
-                .filter(Files::exists)
-                .toList();
+        List<Path> found = named(directory, name);
         if (found.isEmpty()) {
             return vars;
         }

@@ -112,6 +112,11 @@ final class Variables {
         return READ.contains(name) || name.equals(HOLDFAST);
     }
 
+    /** Whether holdfast uses a variable, and its value has no room for a password. */
+    static boolean isDisplayed(String name) {
+        return READ.contains(name) && !SSH_ARGUMENTS.contains(name);
+    }
+
     /** Whether this is an Ansible variable that holdfast ignores, including a supported one in the wrong case. */
     static boolean isIgnored(String name) {
         return name.toLowerCase(Locale.ROOT).startsWith(PREFIX) && !READ.contains(name);
@@ -232,7 +237,7 @@ final class Variables {
         return text(BECOME, text -> flag(text).isPresent(), "true or false").flatMap(Variables::flag);
     }
 
-    private static Optional<Boolean> flag(String text) {
+    static Optional<Boolean> flag(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "yes", "on", "1", "y", "t" -> Optional.of(true);
             case "false", "no", "off", "0", "n", "f" -> Optional.of(false);
@@ -315,13 +320,16 @@ final class Variables {
             }
             try {
                 HostVariables.Text written = vars.text(scalar);
-                HostVariables.Text tidied = new HostVariables.Text(tidy.apply(written.value()), written.secret());
-                String text = tidied.value();
+                String text = tidy.apply(written.value());
+                boolean isValid = text.equals(Clean.line(text)) && valid.test(text);
+                // A plugin can compose a value from secrets, such as a ProxyCommand with a password.
+                HostVariables.Text tidied = new HostVariables.Text(
+                        text, written.secret() || ((!isValid || !isDisplayed(name)) && vars.usesPluginOutput(scalar)));
                 if (text.isEmpty() && Jinja.isTemplate(scalar.text()) && !valid.test(text)) {
                     // As in Ansible, an unset environment variable leaves the setting unset.
                     continue;
                 }
-                if (text.equals(Clean.line(text)) && valid.test(text)) {
+                if (isValid) {
                     if (tidied.secret()) {
                         secret.add(names.getFirst());
                     }

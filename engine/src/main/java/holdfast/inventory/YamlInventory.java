@@ -43,9 +43,7 @@ final class YamlInventory {
         }
         Entry plugin = top.entries().get("plugin");
         if (plugin != null && plugin.value() instanceof Scalar) {
-            problems.add(
-                    plugin.where(),
-                    "inventory plugins can only be run by Ansible; list the hosts in a YAML or INI inventory");
+            draft.plugins.add(top);
             return;
         }
         top.entries().forEach((name, entry) -> group(name, entry));
@@ -140,7 +138,7 @@ final class YamlInventory {
     }
 
     /** JSON has no tags, so {@code ansible-inventory --list} writes a single-key map instead. */
-    private static Value unmarked(Value value) {
+    static Value unmarked(Value value) {
         if (value instanceof Mapping map && map.entries().size() == 1) {
             if (map.get("__ansible_vault").orElse(null) instanceof Scalar sealed) {
                 return new Scalar(value.where(), sealed.text(), Kind.VAULT);

@@ -47,7 +47,6 @@ final class InventoryErrorsTest {
                 "`all: {hosts: {p: {holdfast: {sshd: {rootlogin: no}}}}}` | `h.yml:1:37: unknown key holdfast.sshd.rootlogin; did you mean root_login?`",
                 "`all: {hosts: {p: {holdfast: x}}}` | `h.yml:1:29: holdfast must be a map with keys such as 'sshd', not a string`",
                 "`all: {hosts: {p: 3}}` | `h.yml:1:18: the variables of host p must be a map of names and values, not an integer`",
-                "`plugin: aws_ec2` | `h.yml:1:1: inventory plugins can only be run by Ansible`",
                 "`[p]` | `h.yml:1:1: an inventory must be a map of groups such as \"all:\", not a list`",
                 "`all:` | `h.yml: the inventory is empty: add at least one host under \"hosts:\"`",
             })

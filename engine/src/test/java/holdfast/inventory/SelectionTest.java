@@ -379,6 +379,7 @@ final class SelectionTest {
                 true,
                 new SshArgs(Optional.of("-o A=1"), Optional.of("-o B=2"), Optional.of("-o C=3")),
                 List.of(),
+                "default",
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
@@ -537,7 +538,8 @@ final class SelectionTest {
                                 new Vault(List.of()),
                                 Optional.of(dir),
                                 List.of(),
-                                true))
+                                true,
+                                Optional::empty))
                 .hosts()
                 .getFirst()
                 .target(Login.NONE);

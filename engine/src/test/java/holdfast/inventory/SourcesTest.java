@@ -104,7 +104,6 @@ final class SourcesTest {
             quoteCharacter = '`',
             value = {
                 "fleet.yml | `all:\\n  hosts:\\n\\tpve2:` | `fleet.yml:3:1: tabs are not allowed here`",
-                "fleet.yml | `plugin: netbox` | `fleet.yml:1:1: inventory plugins can only be run by Ansible`",
                 "more | `[lab]\\npve2 oops` | `more:2:6: expected key=value after the host name`",
                 "more | `pve2 ansible_host=192.0.2.1\\npve3 oops` | `more:2:6: expected key=value after the host name`",
                 "hosts.old1 | `pve2 oops` | `hosts.old1:1:6: expected key=value after the host name`",

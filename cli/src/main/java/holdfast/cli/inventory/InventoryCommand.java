@@ -93,7 +93,14 @@ public final class InventoryCommand implements Runnable {
                 terminal.out().println(loaded.toAnsibleJson().stripTrailing());
                 if (!loaded.withheld().isEmpty()) {
                     terminal.err()
-                            .println("note: omitted the values of variables that look like secrets: "
+                            .println("note: omitted the values of variables that %slook like secrets: "
+                                            .formatted(
+                                                    inventory
+                                                                    .ansible
+                                                                    .pluginProgram()
+                                                                    .isPresent()
+                                                            ? "come from a plugin or "
+                                                            : "")
                                     + Clean.line(String.join(", ", loaded.withheld())));
                 }
                 return ExitCode.OK;

@@ -4,6 +4,7 @@ import holdfast.base.problem.Problems;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.InventoryContext;
 import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.inventory.ansible.AnsibleInventory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +28,12 @@ public final class AnsibleOptions {
 
     @Option(names = "--no-ansible-config", description = "Ignore ansible.cfg and the ANSIBLE_… environment variables")
     public boolean noConfig;
+
+    /** A timer has another PATH than the user who installs it. */
+    @Option(names = "--plugin-program", hidden = true, paramLabel = "FILE", description = "Path of ansible-inventory")
+    private @Nullable Path program;
+
+    private Optional<Path> usedProgram = Optional.empty();
 
     @Mixin
     public VaultOptions vault = new VaultOptions();
@@ -86,7 +93,7 @@ public final class AnsibleOptions {
     public Optional<Path> ownFile() {
         return file(notice -> {})
                 .filter(found -> !found.equals(Path.of("/etc/ansible/ansible.cfg")))
-                .filter(found -> !configuration().hasNoConnectionSettings());
+                .filter(found -> usedProgram.isPresent() || !configuration().hasNoConnectionSettings());
     }
 
     /**
@@ -112,7 +119,18 @@ public final class AnsibleOptions {
             notices.add(
                     "using inventory %s from %s".formatted(String.join(", ", ansible.inventory()), ansible.source()));
         }
-        return new InventoryContext(home, this::consult, ansible, vault.open(ansible), project(found), notices, true);
+        return new InventoryContext(
+                home, this::consult, ansible, vault.open(ansible), project(found), notices, true, this::findProgram);
+    }
+
+    private Optional<Path> findProgram() {
+        usedProgram = Optional.ofNullable(program).or(AnsibleInventory::find);
+        return usedProgram;
+    }
+
+    /** Returns the {@code ansible-inventory} that has run the inventory's plugins; empty if there are none. */
+    public Optional<Path> pluginProgram() {
+        return usedProgram;
     }
 
     /** Returns the playbook directory, where Ansible also reads group_vars. */

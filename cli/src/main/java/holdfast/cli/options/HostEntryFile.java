@@ -3,6 +3,7 @@ package holdfast.cli.options;
 import holdfast.base.text.Reasons;
 import holdfast.inventory.Host;
 import holdfast.inventory.HostEntryText;
+import holdfast.inventory.InventoryPlugins;
 import holdfast.remote.remedy.EditException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,10 @@ public record HostEntryFile(Path file, String text, HostEntryText entry) {
      */
     public static HostEntryFile of(Host host) throws EditException {
         Path file = Path.of(host.where().file()).toAbsolutePath().normalize();
-        if (host.where().line() == 0 || !Files.isRegularFile(file) || Files.isExecutable(file)) {
+        if (InventoryPlugins.isOutput(host.where())) {
+            throw new EditException("holdfast does not edit an inventory that uses a plugin");
+        }
+        if (!Files.isRegularFile(file) || Files.isExecutable(file)) {
             throw new EditException("%s is defined in a host list or an inventory script", host.name());
         }
         try {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 public final class VaultOptions {
 
     @Option(
-            names = "--vault-password-file",
+            names = {"--vault-password-file", "--vault-pass-file"},
             paramLabel = "FILE",
             description = "Ansible Vault password file, or a program that prints the password (repeatable)")
     private List<Path> files = new ArrayList<>();
@@ -65,7 +65,7 @@ public final class VaultOptions {
         List<Secret> given = new ArrayList<>();
         for (Path file : files) {
             try {
-                given.add(VaultPassword.read(file));
+                given.add(VaultPassword.read(file, ansible.vaultIdentity()));
             } catch (UnreadableValueException e) {
                 throw new UsageError("vault password file %s %s".formatted(file, e.why()));
             }

@@ -36,6 +36,10 @@ final class CronJobOptions {
         if (image == null) {
             throw new UsageError("--image is required because holdfast has no published image");
         }
+        if (planned.needs().pluginProgram().isPresent()) {
+            throw new UsageError(
+                    "the inventory uses a plugin, which needs this machine's Ansible; use a systemd timer, or list the hosts in an inventory file");
+        }
         Schedule schedule = planned.schedule();
         if (schedule.agentSocket().isPresent()) {
             throw new UsageError("a pod has no SSH agent; pass the key with --credential");

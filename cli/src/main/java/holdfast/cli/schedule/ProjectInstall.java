@@ -93,7 +93,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         ScheduleOptions.refuse(errors(planned), terminal);
         Schedule schedule = planned.schedule();
         if (!options.userUnit && Operator.name().equals("root")) {
-            requireRootOwned(schedule);
+            requireRootOwned(schedule, planned.needs().pluginProgram());
         }
         ScanArguments.Parsed scan = planned.scan().parsed(environment, schedule.credentials());
         Systemd systemd = Systemd.of(options.userUnit);
@@ -198,15 +198,15 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
     }
 
     /** A user who can modify the programs of root's timer can run commands as root. */
-    private static void requireRootOwned(Schedule schedule) {
+    private static void requireRootOwned(Schedule schedule, Optional<Path> pluginProgram) {
         for (Path program : Stream.concat(
-                        Stream.of(schedule.program()),
+                        Stream.concat(Stream.of(schedule.program()), pluginProgram.stream()),
                         schedule.javaHome().map(home -> home.resolve("bin/java")).stream())
                 .toList()) {
             Optional<String> why = FilePermissionCheck.changeableByOthers(program);
             if (why.isPresent()) {
                 throw new UsageError(
-                        "the timer would run %s as root, but %s; install holdfast and Java where only root can write, or schedule the scan as an ordinary user"
+                        "the timer would run %s as root, but %s; install it where only root can write, or schedule the scan as an ordinary user"
                                 .formatted(program, why.get()));
             }
         }

@@ -38,6 +38,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -199,6 +200,21 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                 && credentials.stream().anyMatch(one -> one.id().equals(Credentials.VAULT_PASSWORD))) {
             all.addAll(List.of(new Argument.Text("--vault-password-file"), VAULT_PASSWORD));
         }
+        return new ScanArguments(all);
+    }
+
+    /** Returns a copy that runs inventory plugins with the program and configuration that were found here. */
+    ScanArguments withPlugins(Requirements needs) {
+        List<Argument> all = new ArrayList<>(words);
+        BiConsumer<String, Path> pin = (option, file) -> {
+            if (!has(option)) {
+                all.addAll(List.of(new Argument.Text(option), file(FileUse.CONFIGURATION, "", file.toString())));
+            }
+        };
+        needs.pluginProgram().ifPresent(program -> {
+            pin.accept("--plugin-program", program);
+            needs.ansibleConfig().ifPresent(file -> pin.accept("--ansible-config", file));
+        });
         return new ScanArguments(all);
     }
 
@@ -521,7 +537,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         if (has("--vault-password-file")) {
             variables.remove("ANSIBLE_VAULT_PASSWORD_FILE");
         }
-        return new Requirements(files, variables);
+        return new Requirements(files, variables, inventory.ansible.pluginProgram(), inventory.ansible.ownFile());
     }
 
     /** Returns the scan's command, parsed for use in this process. */
@@ -559,8 +575,11 @@ record ScanArguments(List<ScanArguments.Argument> words) {
      *
      * @param files keys and SSH configurations from the inventory or ansible.cfg
      * @param variables environment variables, which a timer does not have
+     * @param pluginProgram the {@code ansible-inventory} for the inventory's plugins
+     * @param ansibleConfig the file that it reads
      */
-    record Requirements(List<Path> files, Set<String> variables) {
+    record Requirements(
+            List<Path> files, Set<String> variables, Optional<Path> pluginProgram, Optional<Path> ansibleConfig) {
         Requirements {
             files = List.copyOf(files);
             variables = Set.copyOf(variables);

@@ -148,6 +148,7 @@ final class ScheduleOptions {
                             : ScanArguments.of(environment, arguments))
                     .withVaultPassword(given);
             ScanArguments.Requirements needs = scan.check(environment, given);
+            scan = scan.withPlugins(needs);
             return new Planned(
                     new Schedule(
                             name,

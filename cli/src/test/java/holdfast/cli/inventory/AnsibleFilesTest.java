@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -203,5 +204,14 @@ final class AnsibleFilesTest {
 
         assertThat(run.err()).contains("skipping hosts that do not use SSH: sw1");
         assertThat(run.out()).contains("pve1").doesNotContain("sw1");
+    }
+
+    @Test
+    @Tag("ansible")
+    void timerPinsTheProgramForPlugins() throws IOException {
+        Path plugin = Files.writeString(
+                directory.resolve("nodes.yml"), "{plugin: generator, hosts: {name: 'pve{{ n }}'}, layers: {n: ['1']}}");
+        Invocation run = Invocation.of("schedule", "print", "--program", "/bin/true", "--", "-i", plugin.toString());
+        assertThat(run.out()).as(run.err()).containsPattern("--plugin-program\\W+/\\S+/ansible-inventory");
     }
 }

@@ -126,4 +126,18 @@ final class VaultSourcesTest {
         Invocation run = Program.in(directory).answering(List.of(answer), words);
         return (run.out() + run.err()).replaceAll("\\s+", " ");
     }
+
+    @Test
+    void clientScriptGetsTheDefaultIdentity() throws IOException {
+        Path script = Files.writeString(
+                directory.resolve("keys-client"), "#!/bin/sh\n[ \"$2\" = prod ] && echo correct horse");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        assertThat(Invocation.of(list("{{ site.address }}", "vault_identity = prod\nvault_password_file = keys-client"))
+                        .code())
+                .isZero();
+        assertThat(Invocation.of(list(
+                                "{{ site.address }}", "vault_identity = prod", "--vault-pass-file", script.toString()))
+                        .code())
+                .isZero();
+    }
 }

@@ -65,9 +65,18 @@ public final class Subprocess implements AutoCloseable {
      */
     public static Result run(ProcessBuilder program, Duration limit, int maxOutput, int maxErrors)
             throws IOException, InterruptedException, TimeoutException {
+        return run(program, "", limit, maxOutput, maxErrors);
+    }
+
+    /** Also passes a standard input, unless it is empty. The program must read it at once. */
+    public static Result run(ProcessBuilder program, String input, Duration limit, int maxOutput, int maxErrors)
+            throws IOException, InterruptedException, TimeoutException {
         try (Subprocess running = start(program)) {
             Capture output = running.new Capture(running.stdout(), maxOutput, true);
             Capture errors = running.new Capture(running.process.getErrorStream(), maxErrors, true);
+            if (!input.isEmpty()) {
+                running.write(input);
+            }
             return new Result(running.waitFor(limit), output.bytes(), errors.bytes());
         }
     }
@@ -133,7 +142,9 @@ public final class Subprocess implements AutoCloseable {
                         if (kills && count > maxBytes - bytes.size()) {
                             bytes.write(buffer, 0, maxBytes + 1 - bytes.size());
                             // Process.destroyForcibly would close the other pipe.
+                            List<ProcessHandle> started = process.descendants().toList();
                             process.toHandle().destroyForcibly();
+                            started.forEach(ProcessHandle::destroyForcibly);
                             break;
                         }
                         append(buffer, count, maxBytes);

@@ -39,6 +39,7 @@ import java.util.stream.Stream;
  * @param become whether to become root after the login
  * @param sshArgs {@code ssh_args}, {@code ssh_common_args} and {@code ssh_extra_args}
  * @param vaultIds the sources of vault passwords
+ * @param vaultIdentity the label of a password file that has none
  * @param uncheckedHostKeys the setting that would disable host key checking
  * @param otherBecome the setting that selects a become user other than root or a method other than sudo
  * @param ignoredFiles regular expressions for the names to skip in an inventory directory
@@ -54,6 +55,7 @@ public record AnsibleConfig(
         boolean become,
         SshArgs sshArgs,
         List<VaultId> vaultIds,
+        String vaultIdentity,
         Optional<String> uncheckedHostKeys,
         Optional<String> otherBecome,
         List<String> ignoredFiles,
@@ -71,6 +73,7 @@ public record AnsibleConfig(
             false,
             new SshArgs(Optional.empty(), Optional.empty(), Optional.empty()),
             List.of(),
+            VaultPassword.DEFAULT_LABEL,
             Optional.empty(),
             Optional.empty(),
             List.of(),
@@ -130,6 +133,7 @@ public record AnsibleConfig(
                 false,
                 NONE.sshArgs,
                 List.of(),
+                NONE.vaultIdentity,
                 uncheckedHostKeys,
                 otherBecome,
                 ignoredFiles,
@@ -219,6 +223,7 @@ public record AnsibleConfig(
                         reader.text("ANSIBLE_SSH_COMMON_ARGS", "ssh_connection.ssh_common_args"),
                         reader.text("ANSIBLE_SSH_EXTRA_ARGS", "ssh_connection.ssh_extra_args")),
                 reader.vaultIds(),
+                reader.vaultIdentity(),
                 reader.disabledBy("ANSIBLE_HOST_KEY_CHECKING", "defaults.host_key_checking")
                         .or(() ->
                                 reader.disabledBy("ANSIBLE_SSH_HOST_KEY_CHECKING", "ssh_connection.host_key_checking")),
@@ -366,11 +371,15 @@ public record AnsibleConfig(
             }
         }
 
+        String vaultIdentity() {
+            return text("ANSIBLE_VAULT_IDENTITY", "defaults.vault_identity").orElse(VaultPassword.DEFAULT_LABEL);
+        }
+
         /** Every password is tried, regardless of its label. */
         List<VaultId> vaultIds() {
             List<VaultId> files = new ArrayList<>();
             path("ANSIBLE_VAULT_PASSWORD_FILE", "defaults.vault_password_file")
-                    .ifPresent(path -> files.add(new VaultId(VaultPassword.DEFAULT_LABEL, path)));
+                    .ifPresent(path -> files.add(new VaultId(vaultIdentity(), path)));
             boolean fromVariable =
                     environment.apply("ANSIBLE_VAULT_IDENTITY_LIST").isPresent();
             for (String item : text("ANSIBLE_VAULT_IDENTITY_LIST", "defaults.vault_identity_list")

@@ -123,6 +123,16 @@ public final class Vault {
         return text;
     }
 
+    /** Reads every source, and returns the distinct passwords of the usable ones. */
+    public synchronized List<Secret> allPasswords() {
+        while (!unread.isEmpty()) {
+            next();
+        }
+        Map<String, Secret> distinct = new HashMap<>();
+        passwords.forEach(password -> distinct.put(password.reveal(), password));
+        return List.copyOf(distinct.values());
+    }
+
     private List<Secret> next() {
         try {
             List<Secret> more = unread.remove().get();

@@ -27,18 +27,10 @@ public final class VaultPassword {
     private VaultPassword() {}
 
     /**
-     * Reads the password for the default vault ID.
-     *
-     * @throws UnreadableValueException with the reason, phrased to follow the file's name
-     */
-    public static Secret read(Path file) throws UnreadableValueException {
-        return read(file, DEFAULT_LABEL);
-    }
-
-    /**
      * Reads the password for a vault ID.
      *
      * @param label passed as {@code --vault-id} to a program whose name ends in {@code -client}, as Ansible does
+     * @throws UnreadableValueException with the reason, phrased to follow the file's name
      */
     public static Secret read(Path file, String label) throws UnreadableValueException {
         return read(file, label, TIMEOUT);

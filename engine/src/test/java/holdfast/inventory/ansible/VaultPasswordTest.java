@@ -24,8 +24,9 @@ final class VaultPasswordTest {
     void passwordIsFileContentOrScriptOutput() throws IOException, UnreadableValueException {
         Path file = Files.writeString(directory.resolve("password"), "correct horse\n");
 
-        assertThat(VaultPassword.read(file).reveal()).isEqualTo("correct horse");
-        assertThat(VaultPassword.read(program("echo 'battery staple'")).reveal())
+        assertThat(VaultPassword.read(file, "default").reveal()).isEqualTo("correct horse");
+        assertThat(VaultPassword.read(program("echo 'battery staple'"), "default")
+                        .reveal())
                 .isEqualTo("battery staple");
     }
 
@@ -51,7 +52,7 @@ final class VaultPasswordTest {
         Path trace = directory.resolve("trace");
         Path file = Files.writeString(program(""), start + "s3cret>" + trace + "\n");
 
-        assertThatThrownBy(() -> VaultPassword.read(file))
+        assertThatThrownBy(() -> VaultPassword.read(file, "default"))
                 .hasMessageEndingWith("chmod a-x " + file)
                 .hasMessageNotContaining("s3cret");
         assertThat(trace).doesNotExist();
