@@ -47,7 +47,7 @@ final class AnsibleAdvice {
             String name = seen.assignment().target().name();
             List<TargetPlan> plans = byHost.get(name);
             if (plans != null) {
-                inventory.host(name).ifPresent(host -> examine(new AnsibleLogin(host, config), seen, plans));
+                inventory.host(name).ifPresent(host -> examine(new AnsibleLogin(host, config, inventory), seen, plans));
             }
         }
     }

@@ -2,6 +2,8 @@ package holdfast.cli.fix;
 
 import holdfast.base.yaml.Value;
 import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.inventory.LoginFile;
 import holdfast.inventory.ansible.AnsibleConfig;
 import holdfast.inventory.ansible.Jinja;
 import java.nio.file.Path;
@@ -10,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** How Ansible logs in to a host, without holdfast's options and settings. */
-record AnsibleLogin(Host host, AnsibleConfig config) {
+record AnsibleLogin(Host host, AnsibleConfig config, Inventory inventory) {
 
     /** Unlike holdfast, Ansible prefers the older name. */
     String userVariable() {
@@ -28,9 +30,11 @@ record AnsibleLogin(Host host, AnsibleConfig config) {
 
     /** Returns the file in which a variable of this host alone replaces the user. */
     String file() {
-        return Optional.ofNullable(host.vars().get(userVariable()))
-                .map(value -> value.where().file())
-                .filter(file -> !file.contains("group_vars/"))
+        return LoginFile.ofHost(inventory, host)
+                .map(Path::toString)
+                .or(() -> Optional.ofNullable(host.vars().get(userVariable()))
+                        .map(value -> value.where().file())
+                        .filter(file -> !file.contains("group_vars/")))
                 .orElse(host.where().file());
     }
 

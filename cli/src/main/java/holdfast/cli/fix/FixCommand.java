@@ -225,7 +225,8 @@ public final class FixCommand implements Callable<Integer> {
                 .remembering(archive.past(/* deep= */ true).approvedIn(options.series(inventory, selection.words())))
                 .against(in.inventory(), inventory.sources)
                 .forFix();
-        InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load, ssh.personalUser());
+        InventoryEditor editor =
+                new InventoryEditor(in.inventory(), fleet.hostNames(), inventory::load, ssh.personalUser());
         Scan.Result before = fleet.withProgress(size, () -> scan.run(in.nodes()));
         before.missedMembers(in.inventory()).forEach(fleet.notices());
         Planner planner = new Planner(fleet.sessions(), in.checks(), in.templates(), options.forks.changes());

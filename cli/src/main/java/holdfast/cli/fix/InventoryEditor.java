@@ -10,6 +10,7 @@ import holdfast.cli.options.HostEntryFile;
 import holdfast.inventory.Host;
 import holdfast.inventory.HostEntryText;
 import holdfast.inventory.Inventory;
+import holdfast.inventory.LoginFile;
 import holdfast.operation.fix.InventoryLogins;
 import holdfast.remote.remedy.EditException;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,7 @@ final class InventoryEditor implements InventoryLogins {
     private static final String BECOME = "ansible_become";
 
     private final Inventory loaded;
+    private final List<String> selected;
     private final Supplier<Inventory> reload;
     private final Optional<String> personalUser;
 
@@ -33,9 +35,11 @@ final class InventoryEditor implements InventoryLogins {
      *
      * @param reload loads the inventory again, with the same options
      */
-    InventoryEditor(Inventory loaded, Supplier<Inventory> reload, Optional<String> personalUser) {
+    InventoryEditor(
+            Inventory loaded, List<String> selected, Supplier<Inventory> reload, Optional<String> personalUser) {
         this.personalUser = personalUser;
         this.loaded = loaded;
+        this.selected = selected;
         this.reload = reload;
     }
 
@@ -54,6 +58,14 @@ final class InventoryEditor implements InventoryLogins {
                         .map(user -> Variables.personal(user, own.become()))
                         .orElse(own),
                 personal);
+    }
+
+    @Override
+    public String place(String host) {
+        return loaded.host(host)
+                .flatMap(one -> LoginFile.of(loaded, one, selected))
+                .map(file -> "in " + file)
+                .orElse(InventoryLogins.super.place(host));
     }
 
     @Override

@@ -185,7 +185,8 @@ public final class UndoCommand implements Callable<Integer> {
         FleetContext fleet = run.fleet();
         String undone = in.recorded().map(RecordedRun::id).orElse(wanted);
         Set<String> selected = new LinkedHashSet<>(fleet.hostNames());
-        InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load, ssh.personalUser());
+        InventoryEditor editor =
+                new InventoryEditor(in.inventory(), fleet.hostNames(), inventory::load, ssh.personalUser());
         List<String> unread = new ArrayList<>();
         Set<String> omitted = new LinkedHashSet<>();
         KeyRemovals removals = new KeyRemovals(
