@@ -6,7 +6,9 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.options.HostEntryFile;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.inventory.InventoryPlugins;
 import holdfast.inventory.Login;
+import holdfast.inventory.LoginFile;
 import holdfast.inventory.discovery.Discovered;
 import holdfast.remote.remedy.EditException;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +49,11 @@ record MemberEditor(Supplier<Inventory> reload) {
     }
 
     void move(Host host, String address, Map<String, String> variables) throws EditException {
+        if (InventoryPlugins.isOutput(host.where())
+                && host.target(Login.NONE).host().equals(address)) {
+            // A plugin lists a new member by itself, so only the host key was missing.
+            return;
+        }
         Inventory before = reload.get();
         HostEntryFile own = HostEntryFile.of(current(before, host));
         if (variables.keySet().stream().anyMatch(name -> own.entry().get(name).isEmpty())) {
@@ -75,6 +82,13 @@ record MemberEditor(Supplier<Inventory> reload) {
                 before,
                 host.name(),
                 edited -> edited.flatMap(one -> one.access().user()).equals(Optional.of("root")));
+    }
+
+    /** Returns where the user sets a variable of a host whose entry cannot be edited. */
+    String place(Host host) {
+        return InventoryPlugins.isOutput(host.where())
+                ? LoginFile.ofHost(reload.get(), host).map(Object::toString).orElse("host_vars")
+                : host.where().toString();
     }
 
     /** An earlier edit may have moved the entry. */

@@ -20,6 +20,7 @@ import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.inventory.InventoryPlugins;
 import holdfast.inventory.discovery.Discovered;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.node.NodeException;
@@ -242,7 +243,7 @@ final class SyncCommand implements Callable<Integer> {
             return true;
         } catch (EditException e) {
             view.line("%s refuses your login, and its entry was not changed: %s. Set ansible_user: root at %s"
-                    .formatted(host.name(), e.why(), host.where()));
+                    .formatted(host.name(), e.why(), new MemberEditor(inventory::load).place(host)));
             return false;
         }
     }
@@ -253,6 +254,13 @@ final class SyncCommand implements Callable<Integer> {
         try {
             new MemberEditor(inventory::load).move(move.host(), member.host(), move.variables());
             view.line("the inventory now has %s at %s".formatted(move.host().name(), member.host()));
+            if (InventoryPlugins.isOutput(move.host().where())
+                    && !move.host().policy().host().accounts().isEmpty()) {
+                view.line(
+                        "a new member has no administrator account until its first fix; if %s is new, set 'ansible_user: root' and 'ansible_become: false' in %s"
+                                .formatted(move.host().name(), new MemberEditor(inventory::load).place(move.host())));
+                usesRoot = true;
+            }
             return true;
         } catch (EditException e) {
             view.line("%s was not changed: %s. Set ansible_host: %s and its ring addresses at %s"
@@ -260,7 +268,7 @@ final class SyncCommand implements Callable<Integer> {
                             move.host().name(),
                             e.why(),
                             member.host(),
-                            move.host().where()));
+                            new MemberEditor(inventory::load).place(move.host())));
             return false;
         }
     }

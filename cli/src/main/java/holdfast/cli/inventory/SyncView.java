@@ -6,6 +6,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.options.RunOptions;
 import holdfast.inventory.Host;
+import holdfast.inventory.InventoryPlugins;
 import holdfast.inventory.OverrideGap;
 import holdfast.inventory.discovery.Discovered;
 import holdfast.model.policy.ApprovedAccess;
@@ -58,7 +59,16 @@ record SyncView(Terminal terminal) {
     }
 
     void toAdd(Discovered.Member member, Map<String, String> variables, Host sibling, String why) {
-        print("", "%s was not added: %s. Add it to the groups of %s:".formatted(member.name(), why, sibling.name()));
+        print(
+                "",
+                "%s was not added: %s. %s it to the groups of %s:"
+                        .formatted(
+                                member.name(),
+                                why,
+                                InventoryPlugins.isOutput(sibling.where())
+                                        ? "Check the plugin's source, filters and cache, or use a static file to add"
+                                        : "Add",
+                                sibling.name()));
         terminal.out().println("  " + Discovered.scalar(member.name()) + ":");
         variables.forEach((name, value) -> terminal.out().println("    " + name + ": " + value));
     }
@@ -73,8 +83,14 @@ record SyncView(Terminal terminal) {
     void toRemove(Host host, String why) {
         print(
                 "",
-                "%s was not removed: %s. Delete its entries, beginning at %s"
-                        .formatted(host.name(), why, host.where()));
+                "%s was not removed: %s. %s %s"
+                        .formatted(
+                                host.name(),
+                                why,
+                                InventoryPlugins.isOutput(host.where())
+                                        ? "Remove it from the hosts that come from"
+                                        : "Delete its entries, beginning at",
+                                host.where()));
     }
 
     void replacement(ChangedHostKeys.Replacement change) {

@@ -128,6 +128,40 @@ final class SyncTest extends OwnState {
         }
     }
 
+    @Test
+    @Tag("ansible")
+    void memberThatAPluginListsGetsItsHostKeyWithoutAnEdit() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            String plugin = """
+    plugin: generator
+    hosts: {name: 'pve{{ n }}', parents: [{name: nodes}]}
+    layers: {n: [%s]}
+    """;
+            Files.writeString(
+                    Files.createDirectory(directory.resolve("group_vars")).resolve("nodes.yml"),
+                    "holdfast: {host: {admin_user: ops, admin_keys: [ssh-ed25519 %s]}}".formatted(key(cluster, 1)));
+            for (int n = 1; n <= 3; n++) {
+                Files.writeString(
+                        Files.createDirectories(directory.resolve("host_vars")).resolve("pve" + n),
+                        "ansible_host: 192.0.2.1" + n);
+            }
+            Files.writeString(inventory(), plugin.formatted("1, 2, 3"));
+            Path known = cluster.directory().resolve("known_hosts");
+            Files.write(
+                    known,
+                    Files.readAllLines(known).stream()
+                            .filter(line -> !line.contains(key(cluster, 3)))
+                            .toList());
+
+            assertThat(run(cluster, 0, "inventory sync --yes").out()).contains("host_vars/pve3");
+            assertThat(directory.resolve("keys")).content().contains(key(cluster, 3));
+
+            Files.writeString(inventory(), plugin.formatted("1, 2"));
+            assertThat(run(cluster, 1, "inventory sync --yes").out()).contains("plugin", "pve3:");
+            assertThat(inventory()).hasContent(plugin.formatted("1, 2"));
+        }
+    }
+
     /** Gives a node an outdated key in the operator's known_hosts, and returns that file. */
     private static Path outdate(SimulatedCluster cluster, int number) throws IOException {
         Path file = cluster.directory().resolve("known_hosts");
