@@ -10,6 +10,7 @@ import holdfast.cli.options.AnsibleOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.InventoryContext;
+import holdfast.inventory.InventoryPlugins;
 import holdfast.inventory.ansible.AnsibleConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -98,7 +99,7 @@ public final class InventoryChoice {
             }
         }
         List<String> programs = files.stream()
-                .filter(Subprocess::isProgram)
+                .filter(file -> Subprocess.isProgram(file) || InventoryPlugins.mayRun(file))
                 .map(project::relative)
                 .map(Clean::line)
                 .toList();
