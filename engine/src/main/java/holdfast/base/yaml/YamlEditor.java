@@ -39,12 +39,31 @@ public final class YamlEditor {
      * @return empty if the edit would have any other effect, as with anchors
      */
     public static Optional<String> add(String text, List<String> path, String addition) {
+        return add(text, path, addition, /* isFirst= */ false);
+    }
+
+    private static Optional<String> add(String text, List<String> path, String addition, boolean isFirst) {
         String complete = text.isEmpty() || text.endsWith("\n") ? text : text + "\n";
         String added = nested(path, addition);
         return parse(added)
                 .flatMap(valid -> parse(complete))
-                .map(document -> insert(complete, document, path, addition))
+                .map(document -> insert(complete, document, path, addition, isFirst))
                 .filter(edited -> parse(edited).isPresent() && allLeaves(edited).equals(allLeaves(complete, added)));
+    }
+
+    /** Like {@link #add(String, List, String)}, before the present items. */
+    public static Optional<String> addFirst(String text, List<String> path, String addition) {
+        return add(text, path, addition, /* isFirst= */ true);
+    }
+
+    /** A scalar or a list item in flow style, and the keys above it. */
+    public record Leaf(List<String> path, String value, boolean isItem) {}
+
+    /** Returns the values of a document; none if it is invalid. */
+    public static List<Leaf> leaves(String text) {
+        return parse(text).stream()
+                .flatMap(value -> leavesBelow(List.of(), value))
+                .toList();
     }
 
     /**
@@ -89,15 +108,13 @@ public final class YamlEditor {
                 : Optional.empty();
     }
 
-    private static List<String> allLeaves(String... documents) {
+    private static Map<Leaf, Long> allLeaves(String... documents) {
         return Stream.of(documents)
-                .flatMap(text -> parse(text).stream())
-                .flatMap(value -> leaves("", value))
-                .sorted()
-                .toList();
+                .flatMap(text -> leaves(text).stream())
+                .collect(Collectors.groupingBy(leaf -> leaf, Collectors.counting()));
     }
 
-    private static String insert(String text, Value document, List<String> path, String addition) {
+    private static String insert(String text, Value document, List<String> path, String addition, boolean isFirst) {
         Value.Entry entry = new Value.Entry(document.where(), document);
         int depth = 0;
         while (depth < path.size()
@@ -134,7 +151,7 @@ public final class YamlEditor {
         } else {
             String block =
                     isInline(rest) ? items(added).stream().map("- "::concat).collect(Collectors.joining("\n")) : rest;
-            lines.add(end(lines, entry.where()), indented(block, head.length()));
+            lines.add(isFirst ? entry.where().line() : end(lines, entry.where()), indented(block, head.length()));
         }
         return String.join("\n", lines);
     }
@@ -190,16 +207,19 @@ public final class YamlEditor {
                 : (value instanceof Value.Sequence ? "[%s]" : "{ %s }").formatted(String.join(", ", items(value)));
     }
 
-    private static Stream<String> leaves(String path, Value value) {
+    private static Stream<Leaf> leavesBelow(List<String> path, Value value) {
         return switch (value) {
             case Value.Mapping map ->
                 map.entries().entrySet().stream()
-                        .flatMap(entry -> leaves(
-                                path + YamlWriter.line(entry.getKey()) + ": ",
+                        .flatMap(entry -> leavesBelow(
+                                Stream.concat(path.stream(), Stream.of(entry.getKey()))
+                                        .toList(),
                                 entry.getValue().value()));
-            case Value.Sequence list -> items(list).stream().map(item -> path + "- " + item);
+            case Value.Sequence list -> items(list).stream().map(item -> new Leaf(path, item, /* isItem= */ true));
             case Value.Scalar scalar ->
-                scalar.isNull() || scalar.text().isEmpty() ? Stream.empty() : Stream.of(path + flow(scalar));
+                scalar.isNull() || scalar.text().isEmpty()
+                        ? Stream.empty()
+                        : Stream.of(new Leaf(path, flow(scalar), /* isItem= */ false));
         };
     }
 

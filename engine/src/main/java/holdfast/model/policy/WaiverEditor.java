@@ -1,9 +1,9 @@
 package holdfast.model.policy;
 
 import holdfast.base.problem.Problems;
-import holdfast.base.problem.SourceLocation;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Yaml;
+import holdfast.base.yaml.YamlEditor;
 import holdfast.base.yaml.YamlWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +22,10 @@ public final class WaiverEditor {
 
     /** Returns the waiver as the YAML of a policy that has nothing else. */
     public static String yaml(Waiver waiver) {
+        return KEY + ":\n" + item(waiver).indent(2);
+    }
+
+    private static String item(Waiver waiver) {
         List<String> lines = new ArrayList<>();
         PolicyKeys.plain(waiver).forEach((key, value) -> {
             if (key.equals("subjects") && !waiver.isEntire()) {
@@ -31,7 +35,7 @@ public final class WaiverEditor {
                 lines.add(key + ": " + YamlWriter.line(value));
             }
         });
-        return KEY + ":\n  - " + String.join("\n    ", lines) + "\n";
+        return "- " + String.join("\n  ", lines);
     }
 
     /** Whether the policy text sets the list of waivers. */
@@ -53,7 +57,9 @@ public final class WaiverEditor {
      */
     public static Optional<String> add(String text, Waiver waiver) {
         Optional<Value> before = parse(text);
-        return before.flatMap(document -> insert(text, document, waiver))
+        // The editor writes YAML, which would make a JSON file invalid.
+        return before.filter(document -> !text.stripLeading().startsWith("{"))
+                .flatMap(document -> YamlEditor.addFirst(text, List.of(KEY), item(waiver)))
                 .filter(edited -> parse(edited)
                         .filter(after -> differsOnlyBy(all -> all.addFirst(waiver), before.orElseThrow(), after))
                         .isPresent());
@@ -109,31 +115,6 @@ public final class WaiverEditor {
         return text.substring(0, scalar.start())
                 + (lacksQuotes ? '"' + value + '"' : value)
                 + text.substring(scalar.end());
-    }
-
-    private static Optional<String> insert(String text, Value document, Waiver waiver) {
-        String complete = text.isEmpty() || text.endsWith("\n") ? text : text + "\n";
-        Optional<Value.Entry> entry = entry(document);
-        if (entry.isEmpty()) {
-            return Optional.of(complete + (text.isBlank() ? "" : "\n") + yaml(waiver));
-        }
-        SourceLocation key = entry.get().where();
-        Value list = entry.get().value();
-        List<String> lines = new ArrayList<>(List.of(complete.split("\n", -1)));
-        boolean isEmpty =
-                !(list instanceof Value.Sequence sequence) || sequence.items().isEmpty();
-        if (isEmpty) {
-            lines.set(key.line() - 1, lines.get(key.line() - 1).replaceFirst(":\\s*(\\[\\s*]|~|null)", ":"));
-        }
-        String indent = " ".repeat(isEmpty ? key.column() + 1 : list.where().column() - 1);
-        lines.addAll(
-                key.line(),
-                yaml(waiver)
-                        .lines()
-                        .skip(1)
-                        .map(line -> indent + line.substring(2))
-                        .toList());
-        return Optional.of(String.join("\n", lines));
     }
 
     private static boolean differsOnlyBy(Consumer<List<Waiver>> edit, Value before, Value after) {

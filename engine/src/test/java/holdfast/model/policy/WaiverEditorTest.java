@@ -36,7 +36,7 @@ class WaiverEditorTest {
 
     @Test
     void refusesLayoutsThatItCannotEdit() {
-        assertThat(WaiverEditor.add("waivers: [" + OLD + "]\n", WAIVER)).isEmpty();
+
         assertThat(WaiverEditor.add("{\"profile\": \"enhanced\"}\n", WAIVER)).isEmpty();
         assertThat(WaiverEditor.add("profile: enhanced\n...\n", WAIVER)).isEmpty();
     }
@@ -54,5 +54,13 @@ class WaiverEditorTest {
 
         assertThat(WaiverEditor.waivers(renewed)).containsExactly(WAIVER);
         assertThat(renewed).contains("expires: 2027-01-31 # soon", "[pve1, '1']");
+    }
+
+    @Test
+    void addsToAnInlineList() {
+        assertThat(WaiverEditor.waivers(
+                        WaiverEditor.add("waivers: [" + OLD + "]\n", WAIVER).orElseThrow()))
+                .startsWith(WAIVER)
+                .hasSize(2);
     }
 }
