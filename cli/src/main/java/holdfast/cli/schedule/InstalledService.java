@@ -142,21 +142,25 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
                 }
             }
         }
-        List<String> limit = values(SettingKey.LIMIT);
-        limit.forEach(pattern -> lines.add("limit       " + pattern));
-        if (settings.get(SettingKey.INVENTORY)
-                .filter(own -> real(own.values()).equals(real(values(SettingKey.INVENTORY))))
-                .filter(own -> !Settings.limitOf(own.values())
-                        .map(Setting::values)
-                        .orElse(List.of())
-                        .equals(limit))
-                .isPresent()) {
+        values(SettingKey.LIMIT).forEach(pattern -> lines.add("limit       " + pattern));
+        if (hasOldLimit(settings)) {
             lines.add("differs     the setting limit has changed since the timer was installed");
         }
         if (lines.stream().anyMatch(line -> line.startsWith("differs"))) {
             lines.add("action      to use the current settings: " + install);
         }
         return lines;
+    }
+
+    /** Whether the service scans the inventory of these settings with another limit. */
+    boolean hasOldLimit(Settings settings) {
+        return settings.get(SettingKey.INVENTORY)
+                .filter(own -> real(own.values()).equals(real(values(SettingKey.INVENTORY))))
+                .filter(own -> !Settings.limitOf(own.values())
+                        .map(Setting::values)
+                        .orElse(List.of())
+                        .equals(values(SettingKey.LIMIT)))
+                .isPresent();
     }
 
     private static List<String> real(List<String> files) {

@@ -57,7 +57,11 @@ record InstalledTimer(String name, boolean userUnit, String service, String time
 
     /** Returns the command that installs this timer again with the current settings. */
     String installCommand() {
-        StringBuilder command = new StringBuilder(RunOptions.program() + " schedule install");
+        return RunOptions.program() + " " + installArguments();
+    }
+
+    String installArguments() {
+        StringBuilder command = new StringBuilder("schedule install");
         if (!name.equals("scan")) {
             command.append(" --name ").append(name);
         }
@@ -66,10 +70,13 @@ record InstalledTimer(String name, boolean userUnit, String service, String time
                 .ifPresent(when -> command.append(" --on-calendar ").append(Shell.word(when)));
         InstalledService.line(service, "Environment=SSH_AUTH_SOCK=")
                 .ifPresent(socket -> command.append(" --agent-socket ").append(Shell.word(socket)));
-        for (String kind : List.of("", "Encrypted")) {
-            InstalledService.line(service, "LoadCredential%s=%s:".formatted(kind, Credentials.VAULT_PASSWORD))
-                    .ifPresent(file -> command.append(kind.isEmpty() ? " --credential " : " --encrypted-credential ")
-                            .append(Shell.word(Credentials.VAULT_PASSWORD + "=" + file)));
+        for (String id : List.of(Credentials.VAULT_PASSWORD, Credentials.SUDO_PASSWORD)) {
+            for (String kind : List.of("", "Encrypted")) {
+                InstalledService.line(service, "LoadCredential%s=%s:".formatted(kind, id))
+                        .ifPresent(
+                                file -> command.append(kind.isEmpty() ? " --credential " : " --encrypted-credential ")
+                                        .append(Shell.word(id + "=" + file)));
+            }
         }
         return command + (userUnit ? " --user-unit" : "");
     }

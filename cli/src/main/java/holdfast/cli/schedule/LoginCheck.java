@@ -58,12 +58,14 @@ final class LoginCheck implements Prompter {
                         "%s has a local connection, and the timer's sandbox will make many of its results unknown or wrong; schedule its scan on another machine"
                                 .formatted(target.name())));
         // Only the timer can read such a credential, so its first run tests the sudo passwords.
-        boolean isVaultLocked = schedule.credentials().stream()
-                .anyMatch(one -> one.id().equals(Credentials.VAULT_PASSWORD)
-                        && (one.encrypted() || !Files.isReadable(one.file())));
+        boolean skipsSudo = ssh.askBecomePassword
+                || schedule.credentials().stream()
+                        .anyMatch(one -> one.id().equals(Credentials.VAULT_PASSWORD)
+                                && (one.encrypted() || !Files.isReadable(one.file())));
+        ssh.askBecomePassword = false;
         List<Failure> failures;
         try (Sessions sessions = ssh.unattendedSessions(notices, schedule.agentSocket(), this)) {
-            failures = Parallel.map(FORKS, targets, target -> login(sessions, target, isVaultLocked)).stream()
+            failures = Parallel.map(FORKS, targets, target -> login(sessions, target, skipsSudo)).stream()
                     .flatMap(Optional::stream)
                     .toList();
         }
@@ -88,16 +90,16 @@ final class LoginCheck implements Prompter {
                         ? ". A timer cannot use this session's SSH agent: set private_key in holdfast.yml to a key file that the nodes accept, or name a permanent agent with --agent-socket"
                         : "")
                 + (lasting.stream().anyMatch(failure -> failure.phase() == Phase.BECOME)
-                        ? ". If the sudo password is in Ansible Vault, give the timer the vault password with --credential %s=FILE"
-                                .formatted(Credentials.VAULT_PASSWORD)
+                        ? ". Give the timer the sudo password with --credential %s=FILE or, if it is in Ansible Vault, the vault password with --credential %s=FILE"
+                                .formatted(Credentials.SUDO_PASSWORD, Credentials.VAULT_PASSWORD)
                         : ""));
     }
 
     private record Failure(Phase phase, String why) {}
 
-    private static Optional<Failure> login(Sessions sessions, Target target, boolean isVaultLocked) {
+    private static Optional<Failure> login(Sessions sessions, Target target, boolean skipsSudo) {
         try (RootSession session = sessions.open(target)) {
-            if (!isVaultLocked) {
+            if (!skipsSudo) {
                 session.run("true", Duration.ofSeconds(20), 1024);
             }
             return Optional.empty();

@@ -103,7 +103,8 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         Optional<Secret> passphrase =
                 schedule.credentials().stream().anyMatch(one -> one.id().equals(Credentials.PASSPHRASE))
                         ? Optional.empty()
-                        : new LoginCheck(terminal, prompts.enabled() && !options.userUnit).run(scan, schedule, notices);
+                        : new LoginCheck(terminal, prompts.enabled() && !options.userUnit)
+                                .run(planned.scan().parsed(environment, schedule.credentials()), schedule, notices);
         systemd = systemd.elevated(terminal);
         Baseline baseline = new Baseline(scan.store(), notices);
         List<String> sources = scan.inventory().sources;

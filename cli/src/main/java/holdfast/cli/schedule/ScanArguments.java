@@ -192,9 +192,12 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         return new ScanArguments(all);
     }
 
-    /** Returns a copy that reads the vault password from its credential, if there is one. */
-    ScanArguments withVaultPassword(List<Schedule.Credential> credentials) {
+    /** Returns a copy that reads the vault password and the sudo password from their credentials, if there are any. */
+    ScanArguments withPasswords(List<Schedule.Credential> credentials) {
         List<Argument> all = new ArrayList<>(words);
+        if (!has("-K") && credentials.stream().anyMatch(one -> one.id().equals(Credentials.SUDO_PASSWORD))) {
+            all.add(new Argument.Text("-K"));
+        }
         if (!all.contains(VAULT_PASSWORD)
                 && credentials.stream().anyMatch(one -> one.id().equals(Credentials.VAULT_PASSWORD))) {
             all.addAll(List.of(new Argument.Text("--vault-password-file"), VAULT_PASSWORD));

@@ -146,7 +146,7 @@ final class ScheduleOptions {
             ScanArguments scan = (isProject()
                             ? ScanArguments.ofProject(environment, more)
                             : ScanArguments.of(environment, arguments))
-                    .withVaultPassword(given);
+                    .withPasswords(given);
             ScanArguments.Requirements needs = scan.check(environment, given);
             return new Planned(
                     new Schedule(

@@ -6,8 +6,11 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Choice;
+import holdfast.cli.options.Credentials;
+import holdfast.inventory.Host;
 import holdfast.output.schedule.Schedule;
 import holdfast.output.schedule.Units;
+import holdfast.remote.node.Target;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,6 +64,9 @@ final class SchedulePrintCommand implements Callable<Integer> {
     public Integer call() {
         ScheduleOptions.Planned planned = options.planned(environment);
         Schedule schedule = planned.schedule();
+        if (options.isProject()) {
+            noteSudoPassword(planned.scan().parsed(environment, schedule.credentials()));
+        }
         Units units = new Units(new Templates(Units.class.getClassLoader()));
         try {
             switch (format) {
@@ -80,6 +86,25 @@ final class SchedulePrintCommand implements Callable<Integer> {
             throw new UsageError(String.valueOf(e.getMessage()));
         }
         return ExitCode.OK;
+    }
+
+    /** Unlike an installation, this command tests no login. The accounts that a fix creates need no password. */
+    private void noteSudoPassword(ScanArguments.Parsed scan) {
+        for (Host host : scan.inventory().select(scan.inventory().load())) {
+            Target target = host.target(scan.ssh().login());
+            String user = target.user().orElse("");
+            if (target.become()
+                    && !user.equals("root")
+                    && !scan.ssh().askBecomePassword
+                    && host.access().sudoPassword().isEmpty()
+                    && host.policy().host().accounts().stream()
+                            .noneMatch(admin -> admin.name().equals(user))) {
+                note(
+                        "the scan uses sudo, and cannot type a password; if sudo needs one, add --encrypted-credential %s=FILE, or set ansible_become_password in Ansible Vault"
+                                .formatted(Credentials.SUDO_PASSWORD));
+                return;
+            }
+        }
     }
 
     private void note(String text) {

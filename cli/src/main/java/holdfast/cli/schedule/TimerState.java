@@ -2,10 +2,13 @@ package holdfast.cli.schedule;
 
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
+import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.options.RunOptions;
+import holdfast.cli.settings.SettingKey;
+import holdfast.cli.settings.Settings;
 import holdfast.output.schedule.Schedule;
 import holdfast.output.store.RunFilter;
 import holdfast.output.store.Store;
@@ -40,7 +43,15 @@ public record TimerState(
         boolean hasFailed,
         String nextRun,
         String lastRun,
-        Optional<String> reason) {
+        Optional<String> reason,
+        Optional<OldLimit> oldLimit) {
+
+    /**
+     * A limit that the project has changed since the timer was installed.
+     *
+     * @param update the arguments of the command that installs the timer again
+     */
+    public record OldLimit(String pattern, String update) {}
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "EEE uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
@@ -82,7 +93,23 @@ public record TimerState(
                 hasFailed && "3".equals(service.get("ExecMainStatus"))
                         ? reason(installed.history(systemd, environment), service, environment)
                                 .or(() -> logged(systemd, service))
-                        : Optional.empty());
+                        : Optional.empty(),
+                oldLimit(installed, InstalledTimer.read(systemd, name)));
+    }
+
+    private static Optional<OldLimit> oldLimit(InstalledService service, InstalledTimer timer) {
+        try {
+            return service.hasOldLimit(Settings.ofProcess())
+                    ? Optional.of(new OldLimit(
+                            service.values(SettingKey.LIMIT).stream()
+                                    .findFirst()
+                                    .orElse("all"),
+                            timer.installArguments()))
+                    : Optional.empty();
+        } catch (ProblemsException e) {
+            // The commands report an error in the settings, which must not hide the timer.
+            return Optional.empty();
+        }
     }
 
     private static String last(Map<String, String> service) {

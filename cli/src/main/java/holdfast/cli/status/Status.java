@@ -38,7 +38,8 @@ record Status(
         List<TrendPoint> trend,
         OpenWork work,
         List<TimerState> timers,
-        List<String> policyErrors) {
+        List<String> policyErrors,
+        Optional<String> limit) {
 
     /** A nightly scan that is older than this has missed a night. */
     private static final Duration STALE = Duration.ofHours(50);
@@ -151,6 +152,11 @@ record Status(
     Optional<String> next() {
         if (!work.unfinished().isEmpty()) {
             return Optional.of(work.unfinished().getFirst().next());
+        }
+        for (TimerState timer : timers) {
+            if (timer.oldLimit().isPresent()) {
+                return Optional.of(timer.oldLimit().get().update());
+            }
         }
         Optional<String> timer = timers.stream()
                 .filter(one -> !one.isActive() || one.hasFailed() || isStale())

@@ -17,6 +17,7 @@ import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SeriesOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.schedule.TimerState;
+import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.model.policy.Policies;
@@ -91,7 +92,8 @@ public final class StatusCommand implements Callable<Integer> {
                         List.of(),
                         work(Optional.empty()),
                         timers,
-                        policyErrors());
+                        policyErrors(),
+                        limit());
             }
         } catch (JournalException e) {
             throw new UsageError(e.why());
@@ -149,7 +151,19 @@ public final class StatusCommand implements Callable<Integer> {
                 trend.subList(Math.max(0, trend.size() - TREND), trend.size()),
                 work(last),
                 timers,
-                policyErrors());
+                policyErrors(),
+                limit());
+    }
+
+    private Optional<String> limit() {
+        return Settings.limitOf(
+                        fleet.sources.isEmpty()
+                                ? Settings.ofProcess()
+                                        .get(SettingKey.INVENTORY)
+                                        .map(Setting::values)
+                                        .orElse(List.of())
+                                : fleet.sources)
+                .map(Setting::value);
     }
 
     /** The inventory is not loaded, because it may run a program or prompt for a password. */

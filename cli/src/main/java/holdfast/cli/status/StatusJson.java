@@ -95,7 +95,11 @@ final class StatusJson {
                         .put("failed", timer.hasFailed())
                         .put("nextRun", timer.nextRun())
                         .put("lastRun", timer.lastRun())
+                        .put(
+                                "oldLimit",
+                                timer.oldLimit().map(old -> old.pattern()).orElse(null))
                         .put("reason", timer.reason().orElse(null)));
+        status.limit().ifPresent(limit -> root.put("limit", limit));
         status.policyErrors().forEach(root.putArray("policyErrors")::add);
         return root.put("next", next.orElse(null)).toPrettyString();
     }

@@ -54,6 +54,11 @@ record StatusView(Terminal terminal, Status status) {
         rows(
                 "policy",
                 status.policyErrors().stream().map("CANNOT BE LOADED: "::concat).toList());
+        rows(
+                "limit",
+                status.limit().stream()
+                        .map(pattern -> pattern + " (other hosts are not scanned; 'inventory list' names them)")
+                        .toList());
         results();
         trend();
         rows(
@@ -193,9 +198,12 @@ record StatusView(Terminal terminal, Status status) {
     }
 
     private static String timer(TimerState timer) {
-        return "%s: %s; last run: %s%s"
+        return "%s: %s%s; last run: %s%s"
                 .formatted(
                         timer.name(),
+                        timer.oldLimit()
+                                .map(old -> "SCANS WITH THE OLD LIMIT " + old.pattern() + "; ")
+                                .orElse(""),
                         timer.isActive() ? "next run " + timer.nextRun() : "NOT ACTIVE",
                         timer.lastRun().replaceFirst("^.* to ", ""),
                         timer.reason().map(why -> ": " + why).orElse(""));

@@ -112,4 +112,35 @@ final class ProjectInstallTest {
 
         assertThat(installed.output()).contains("pve has a local connection");
     }
+
+    @Test
+    void statusNamesTheOldLimitAndKeepsTheSudoCredential(@TempDir Path home) throws IOException, InterruptedException {
+        Files.setPosixFilePermissions(
+                Files.writeString(home.resolve("systemctl"), SYSTEMCTL), PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path settings = Files.writeString(home.resolve("holdfast.yml"), "inventory: hosts.ini\nlimit: dell\n");
+        Files.writeString(home.resolve("hosts.ini"), "[dell]\npve ansible_connection=local ansible_become=true\n");
+        String credential = "holdfast.sudo-password=" + Files.writeString(home.resolve("sudo"), "secret");
+        Launched installed = Launched.in(
+                home,
+                BEFORE,
+                "schedule",
+                "install",
+                "--user-unit",
+                "--program",
+                "/bin/true",
+                "--trust",
+                "--credential",
+                credential);
+        assertThat(home.resolve("units/holdfast-scan.service"))
+                .as(installed.output())
+                .content()
+                .contains(" -K");
+        assertThat(Launched.in(home, BEFORE, "schedule", "print", "--program", "/bin/true")
+                        .output())
+                .contains("holdfast.sudo-password=FILE");
+
+        Files.writeString(settings, "inventory: hosts.ini\nlimit: pve*\n");
+        assertThat(Launched.in(home, BEFORE, "status").output())
+                .contains("OLD LIMIT dell", "pve*", "schedule install --credential", credential);
+    }
 }
