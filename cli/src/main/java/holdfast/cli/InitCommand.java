@@ -1,9 +1,11 @@
 package holdfast.cli;
 
 import holdfast.base.problem.ExitCode;
+import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.yaml.YamlEditor;
 import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.LoginPrompts;
@@ -21,14 +23,19 @@ import holdfast.cli.init.MailOptions;
 import holdfast.cli.init.NextCommands;
 import holdfast.cli.init.PolicyOptions;
 import holdfast.cli.init.Project;
+import holdfast.cli.init.ProjectReader;
 import holdfast.cli.init.ProjectWriter;
 import holdfast.cli.init.Survey;
 import holdfast.cli.inventory.AddressOption;
-import holdfast.cli.inventory.DiscoverCommand;
+import holdfast.cli.inventory.ClusterReader;
+import holdfast.cli.inventory.MemberAddress;
 import holdfast.cli.options.ColourOption;
+import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
+import holdfast.cli.scan.ScanCommand;
+import holdfast.cli.scan.WaiveCommand;
 import holdfast.cli.settings.PersonalFile;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
@@ -36,6 +43,7 @@ import holdfast.cli.settings.Settings;
 import holdfast.cli.settings.Trust;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.inventory.discovery.Discovered;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +55,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,7 +75,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "init writes policy.yml and holdfast.yml, so that later commands in that directory need no options. Without an existing inventory, it also writes fleet.yml and fleet.known_hosts. A team can share these files; your own settings go into holdfast.local.yml. In a terminal, it suggests policy values based on the nodes and prompts for anything not set by an option. It changes nothing on the nodes. Run it again to continue after an interruption, to add a cluster, or to decide what is still open.",
+            "init writes policy.yml and holdfast.yml, so that later commands in that directory need no options. Without an existing inventory, it also writes fleet.yml and fleet.known_hosts. A team can share these files; your own settings go into holdfast.local.yml. In a terminal, it suggests policy values based on the nodes and prompts for anything not set by an option. It changes nothing on the nodes. Run it again to continue after an interruption, to add a cluster, to decide what is still open, or to add what the options name.",
             "",
             "Examples:",
             "  holdfast init root@pve1.example.com",
@@ -130,7 +137,9 @@ final class InitCommand implements Callable<Integer> {
             description = "Do not prompt; record only the values given as options")
     private boolean yes;
 
-    @Option(names = "--force", description = "Overwrite existing files")
+    @Option(
+            names = "--force",
+            description = "Write the files again, and list the entries that this drops; an existing baseline stays")
     private boolean force;
 
     @Mixin
@@ -149,22 +158,19 @@ final class InitCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
-    /** The settings of an existing project. */
-    private Settings stored = Settings.NONE;
+    @SuppressWarnings("NullAway.Init") // set once the options are valid
+    private ProjectReader existing;
 
-    /** Whether the files that the settings name may run programs. */
-    private boolean isTrusted = true;
-
-    /** Whether a decision could not be offered or recorded. */
+    /** Whether a cluster could not be read completely, or a decision could not be recorded. */
     private boolean isIncomplete;
 
     private final Map<SettingKey, String> personal = new EnumMap<>(SettingKey.class);
-    private final LoginPrompts logins = new LoginPrompts();
+
     private final Environment environment;
     private final Terminal terminal;
 
     InitCommand(Environment environment) {
-        this.environment = environment.with(logins);
+        this.environment = environment.with(new LoginPrompts());
         this.ssh = new SshOptionGroup(this.environment);
         this.terminal = environment.terminal();
         inventory.ansible.vault.promptIn(this.environment);
@@ -182,118 +188,75 @@ final class InitCommand implements Callable<Integer> {
             store.address();
         }
         Project project = new Project(directory == null ? Path.of(".") : directory);
-        members = members.stream().map(String::strip).map(InitCommand::host).toList();
-        if (!members.isEmpty() && (!inventory.sources.isEmpty() || inventory.limit != null)) {
+        List<MemberAddress> seeds =
+                members.stream().map(String::strip).map(InitCommand::member).toList();
+        if (!seeds.isEmpty() && (!inventory.sources.isEmpty() || inventory.limit != null)) {
             throw new UsageError("specify either hosts to discover or an inventory with -i and -l, not both");
         }
-        stored = force || !Files.isRegularFile(project.settings()) ? Settings.NONE : Settings.in(project.directory());
-        List<String> sources = stored(SettingKey.INVENTORY);
-        if (members.isEmpty()
-                && !sources.isEmpty()
-                && !stored(SettingKey.POLICY).isEmpty()) {
-            return repeat(project, sources, prompts);
-        }
-        if (members.isEmpty() && (!inventory.sources.isEmpty() || inventory.ansible.namesInventoryHere())) {
-            return adopt(project, prompts);
-        }
-        if (!stored(SettingKey.LIMIT).isEmpty()
-                || (!sources.isEmpty()
-                        && !project.hasForeignSettings()
-                        && !Files.exists(project.inventory())
-                        && !isOwn(project, sources))) {
-            throw new UsageError(
-                    "this project uses the inventory %s, which init does not edit; add the hosts there and to the limit in %s, then run: holdfast init"
-                            .formatted(String.join(", ", sources), project.settings()));
-        }
-        if (members.isEmpty()) {
-            members = List.of(
+        existing = new ProjectReader(project, inventory, baseline(), force, !seeds.isEmpty());
+        if (seeds.isEmpty() && !existing.isConfigured() && !existing.namesInventory()) {
+            existing.requireOwnInventory();
+            seeds = List.of(
                     prompts.enabled()
-                            ? prompts.value("SSH address of any cluster member ([USER@]HOST)", "", InitCommand::host)
-                            : host(""));
+                            ? prompts.value("SSH address of any cluster member ([USER@]HOST)", "", InitCommand::member)
+                            : member(""));
+            existing = new ProjectReader(project, inventory, baseline(), force, /* namesHosts= */ true);
         }
-        return discoverAll(project, prompts);
+        return switch (existing.state(seeds)) {
+            case NEW -> create(project, seeds, prompts);
+            case NEW_WITH_INVENTORY -> adopt(project, prompts);
+            case INTERRUPTED -> resume(project, seeds, prompts);
+            case COMPLETE -> repeat(project, seeds, prompts);
+            case EXTENDED -> extend(project, seeds, prompts);
+        };
     }
 
-    /** Sets up a project with an inventory of its own, or adds clusters to one. */
-    private int discoverAll(Project project, Prompts prompts) throws IOException, InterruptedException {
+    /** Sets up a project with an inventory of its own. */
+    private int create(Project project, List<MemberAddress> seeds, Prompts prompts)
+            throws IOException, InterruptedException {
         project.create();
-        List<String> sources = List.of(project.inventory().toString());
-        boolean continues = !force && project.isStarted();
-        boolean isComplete = continues && Files.exists(project.policy()) && Files.exists(project.settings());
-        boolean approved =
-                continues && Files.exists(project.policy()) && baseline().exists(sources);
-        List<String> seeds = new ArrayList<>();
-        for (String member : members) {
-            // After a fix, a known member's address may name a user that can no longer log in.
-            if (!approved || !project.hasHost(DiscoverCommand.hostOf(member), load(project, sources))) {
-                seeds.add(member);
-            }
+        new OutputFile("--directory", project.policy()).check(force);
+        new OutputFile("--directory", project.inventory()).check(force);
+        Optional<Discovered> first = discover(project, seeds.getFirst(), force);
+        if (first.isEmpty()) {
+            return ExitCode.INCOMPLETE;
         }
-        // A script can rely on the error to detect a directory that is already set up.
-        boolean replace =
-                force || (continues && (!seeds.isEmpty() || prompts.enabled() || trust != null || !isComplete));
-        new OutputFile("--directory", project.policy()).check(replace);
-        new OutputFile("--directory", project.inventory()).check(replace);
-        int found = continues ? ExitCode.OK : discovery(project).start(seeds.removeFirst(), force);
-        if (found == ExitCode.USAGE || !Files.exists(project.inventory())) {
-            return found;
+        List<YamlEditor.Leaf> before = writer().replaced(project.inventory());
+        writer().write(project.inventory(), discovery(project).inventory(first.get()));
+        project.recordSeed(seeds.getFirst().host());
+        Added added = addClusters(project, seeds.subList(1, seeds.size()), userOf(seeds.getFirst()), prompts);
+        writer().listDropped(project, project.inventory(), before);
+        return writeRemainingFiles(project, seeds.getFirst(), added, prompts);
+    }
+
+    /** Continues after an interruption, and keeps the files that exist. */
+    private int resume(Project project, List<MemberAddress> seeds, Prompts prompts)
+            throws IOException, InterruptedException {
+        Added added = addClusters(project, existing.undiscovered(seeds), userOf(seeds.getFirst()), prompts);
+        return writeRemainingFiles(project, seeds.getFirst(), added, prompts);
+    }
+
+    /** Adds clusters to a complete project. */
+    private int extend(Project project, List<MemberAddress> seeds, Prompts prompts)
+            throws IOException, InterruptedException {
+        Added added = addClusters(
+                project,
+                existing.undiscovered(seeds),
+                existing.stored(SettingKey.USER).stream().findFirst(),
+                prompts);
+        if (added.names().isEmpty()) {
+            return added.hasFailed() ? stop() : repeat(project, seeds, prompts);
         }
-        // The inventory names root, and no other user.
-        Optional<String> user = isComplete ? stored(SettingKey.USER).stream().findFirst() : userOf(members.getFirst());
-        List<String> added = new ArrayList<>();
-        for (String seed : seeds) {
-            ClusterDiscovery.Found cluster = discovery(project).read(seed);
-            Inventory present = load(project, sources);
-            found = Math.max(found, cluster.exitCode());
-            if (cluster.inventory().isEmpty()) {
-                // Clusters that were added to an existing policy still need their decisions.
-                if (!project.hasHost(DiscoverCommand.hostOf(seed), present) && (!isComplete || added.isEmpty())) {
-                    println("next: resolve the error above, then run the same command again to continue");
-                    return cluster.exitCode();
-                }
-            } else if (!project.hasCluster(cluster.inventory(), present)) {
-                added.add(project.add(
-                        cluster.inventory(),
-                        present,
-                        userOf(seed).filter(name -> !user.equals(Optional.of(name))),
-                        policies(project)));
-                project.recordSeed(DiscoverCommand.hostOf(seed));
-                println("added %s to %s".formatted(added.getLast(), project.inventory()));
-            }
-        }
-        if (continues && added.isEmpty()) {
-            writer().kept(project.inventory());
-        }
-        boolean isExtended = !added.isEmpty() && !policies(project).isEmpty();
-        ssh.user = isExtended && isComplete ? null : userOf(members.getFirst()).orElse(null);
+        // The new entries name their user.
+        ssh.user = null;
         writer().useKnownHosts(project, knownHosts);
-        Inventory loaded = load(project, sources);
-        Fleet fleet = fleet(project, sources, loaded.select(), /* isAdopted= */ false);
-        if (isExtended) {
-            decide(project, fleet, survey(loaded.select(String.join(",", added)), prompts), /* isNew= */ true, prompts);
-        } else if (isComplete && prompts.enabled()) {
-            decide(project, fleet, survey(fleet.hosts(), prompts), /* isNew= */ false, prompts);
-        } else if (writer().isMissing(project.policy())) {
-            decide(
-                    project,
-                    fleet,
-                    policy.needsSurvey(prompts) ? survey(fleet.hosts(), prompts) : Survey.NONE,
-                    /* isNew= */ true,
-                    prompts);
-        }
-        if (!isExtended || !isComplete) {
-            writeSettings(
-                    project, fleet, Map.of(SettingKey.KNOWN_HOSTS, project.relative(project.knownHosts())), prompts);
-        } else {
-            writePersonal(project);
-            offerTrust(project, /* isOwn= */ false, prompts);
-            println(
-                    "The baseline is unchanged. After the fix, review the differences of all clusters, and approve them:");
-            println("  %1$s scan --since approved\n  %1$s approve last --why %2$s"
-                    .formatted(RunOptions.program(), Shell.quote("added " + String.join(", ", added))));
-        }
-        int code = finish(project, fleet, !approved && !(isExtended && isComplete));
-        return code == ExitCode.OK && found == ExitCode.INCOMPLETE ? found : code;
+        decideAdded(project, added, prompts);
+        addSettings(project, prompts);
+        offerTrust(project, /* isOwn= */ false, prompts);
+        println("The baseline is unchanged. After the fix, review the differences of all clusters, and approve them:");
+        println("  %1$s scan --since approved\n  %1$s approve last --why %2$s"
+                .formatted(RunOptions.program(), Shell.quote("added " + String.join(", ", added.names()))));
+        return finish(project, existing.ownFleet(), /* needsBaseline= */ false);
     }
 
     /** Sets up a project for an existing inventory. */
@@ -307,12 +270,10 @@ final class InitCommand implements Callable<Integer> {
         project.create();
         new OutputFile("--directory", project.policy()).check(force || project.hasOwnPolicy());
         new OutputFile("--directory", project.settings()).check(force);
-        Inventory loaded = load(project, inventory.sources);
+        Inventory loaded = existing.load(inventory.sources);
         List<Host> selected = inventory.choose(loaded, prompts);
         writer().useKnownHosts(project, knownHosts);
-        if (confirmsHostKeys()) {
-            ssh.confirmHostKeys();
-        }
+        ssh.confirmHostKeys(confirmsHostKeys());
         Survey survey = survey(selected, prompts);
         if (survey.isEmpty()) {
             survey.errors().forEach(error -> terminal.err().println(Clean.line(error, 1000)));
@@ -321,8 +282,7 @@ final class InitCommand implements Callable<Integer> {
                             "holdfast: no Proxmox VE node could be read; correct the selection or the login, then run init again");
             return ExitCode.INCOMPLETE;
         }
-        Fleet fleet = fleet(
-                project,
+        Fleet fleet = existing.fleet(
                 inventory.sources,
                 selected.stream()
                         .filter(host -> !survey.others().contains(host.name()))
@@ -330,105 +290,153 @@ final class InitCommand implements Callable<Integer> {
                 /* isAdopted= */ true);
         String limit = inventory.limitFor(loaded, fleet.hosts());
         println("The project is limited to: " + Clean.line(limit));
-        if (!loaded.groups().containsKey(limit)) {
-            println("No single group has exactly these hosts. Add later nodes to the limit in %s too."
-                    .formatted(project.settings()));
+        if (InventoryChoice.namesOnlyHosts(loaded, limit)) {
+            println("The limit names no group. Add later nodes to it in %s.".formatted(project.settings()));
         }
         survey.partialClusters()
                 .forEach(name -> println(
                         "warning: that omits members of the cluster %s, and a cluster-wide fix needs all of them; add them to the inventory and the limit"
                                 .formatted(name)));
-        if (writer().isMissing(project.policy())) {
-            decide(project, fleet, survey, /* isNew= */ true, prompts);
-        }
+        decideFirst(project, fleet, survey, prompts);
         writeSettings(project, fleet, Map.of(SettingKey.LIMIT, limit), prompts);
-        return finish(project, fleet, force || !baseline().exists(fleet.sources()));
+        return finish(project, fleet, !baseline().exists(fleet.sources()));
     }
 
-    /** Offers the decisions that are still open in a project, and completes its first baseline. */
-    private int repeat(Project project, List<String> sources, Prompts prompts)
+    /** Adds what the options name, offers the decisions that are still open, and completes the first baseline. */
+    private int repeat(Project project, List<MemberAddress> seeds, Prompts prompts)
             throws IOException, InterruptedException {
-        if (!inventory.sources.isEmpty() && !isSame(inventory.sources, sources)) {
+        List<String> sources = seeds.isEmpty() ? existing.stored(SettingKey.INVENTORY) : project.sources();
+        if (!inventory.sources.isEmpty() && !ProjectReader.isSame(inventory.sources, sources)) {
             throw new UsageError(
                     "%s already uses the inventory %s; omit -i, or use --force to write the policy and the settings again"
                             .formatted(project.settings(), String.join(", ", sources)));
         }
-        boolean approved = baseline().exists(sources);
-        if (!prompts.enabled() && trust == null && (approved || inventory.sources.isEmpty())) {
+        boolean needsBaseline = !baseline().exists(sources);
+        boolean decides = prompts.enabled() || policy.isGiven();
+        boolean continues = needsBaseline && !(seeds.isEmpty() && inventory.sources.isEmpty());
+        if (!decides && !continues && trust == null && !mail.isGiven()) {
+            // A script can rely on this error to detect a directory that is already set up.
             throw new UsageError(
-                    "%s already exists; to decide what it leaves open, run init in a terminal without --yes"
-                            .formatted(stored(SettingKey.POLICY).getFirst()));
+                    "%s already exists; name what to add, such as an account for your SSH key with --admin-user NAME, or run init in a terminal without --yes"
+                            .formatted(existing.policyFiles().getFirst()));
         }
-        offerTrust(project, /* isOwn= */ false, prompts);
-        isTrusted = Trust.covers(project.settings());
-        if (!isTrusted && !inventory.sources.isEmpty()) {
-            inventory.confirmPrograms(project, prompts);
-        }
-        Inventory loaded = load(project, sources);
-        Fleet fleet = fleet(
-                project,
-                sources,
-                loaded.select(stored(SettingKey.LIMIT).stream().findFirst().orElse("all")),
-                !stored(SettingKey.LIMIT).isEmpty() || !isOwn(project, sources) || !project.isStarted());
-        if (prompts.enabled()) {
-            List<Host> hosts = inventory.limit == null
-                    ? fleet.hosts()
-                    : loaded.select(inventory.limit).stream()
-                            .filter(fleet.hosts()::contains)
-                            .toList();
-            if (hosts.isEmpty()) {
-                throw new UsageError("--limit selects no host of this project; to add hosts, edit the limit in "
-                        + project.settings());
-            }
-            if (fleet.isAdopted() && confirmsHostKeys()) {
-                ssh.confirmHostKeys();
-            }
-            Survey survey = survey(hosts, prompts);
-            if (hosts.size() < fleet.hosts().size() && !survey.partialClusters().isEmpty()) {
-                throw new UsageError(
-                        "--limit omits members of %s, which need the same policy; select entire clusters, or omit -l"
-                                .formatted(Plural.list(survey.partialClusters(), 6)));
-            }
-            decide(project, fleet, survey, /* isNew= */ false, prompts);
-            writePersonal(project);
+        if (seeds.isEmpty()) {
+            offerTrust(project, /* isOwn= */ false, prompts);
+            existing.confirmStoredFiles(prompts);
         } else {
-            writer().kept(fleet.policies().getFirst());
+            useLoginOf(seeds.getFirst(), project);
         }
-        return finish(project, fleet, !approved);
+        if (decides) {
+            decideOpen(project, sources, prompts);
+        }
+        if (decides || mail.isGiven() || !seeds.isEmpty()) {
+            addSettings(project, prompts);
+        }
+        if (!seeds.isEmpty()) {
+            offerTrust(project, /* isOwn= */ false, prompts);
+        }
+        return finish(project, existing.storedFleet(sources, existing.load(sources)), needsBaseline);
     }
 
-    private List<String> stored(SettingKey key) {
-        return stored.get(key)
-                .filter(setting -> setting.level() == Setting.Level.PROJECT)
-                .map(Setting::values)
-                .orElse(List.of());
+    private void decideOpen(Project project, List<String> sources, Prompts prompts)
+            throws IOException, InterruptedException {
+        Inventory loaded = existing.load(sources);
+        Fleet fleet = existing.storedFleet(sources, loaded);
+        List<Host> hosts = inventory.within(fleet, loaded, project);
+        ssh.confirmHostKeys(fleet.isAdopted() && confirmsHostKeys());
+        Survey survey = survey(hosts, prompts);
+        if (hosts.size() < fleet.hosts().size() && !survey.partialClusters().isEmpty()) {
+            throw new UsageError(
+                    "--limit omits members of %s, which need the same policy; select entire clusters, or omit -l"
+                            .formatted(Plural.list(survey.partialClusters(), 6)));
+        }
+        // The clusters are known from here on, and decide reads the policy file again.
+        decide(project, fleet, survey, /* isNew= */ false, prompts);
     }
 
-    /** Returns the policy files that exist and are kept. */
-    private List<Path> policies(Project project) {
-        List<Path> named = stored(SettingKey.POLICY).stream().map(Path::of).toList();
-        boolean usesNamed = !named.isEmpty() && (members.isEmpty() || isOwn(project, stored(SettingKey.INVENTORY)));
-        List<Path> files = usesNamed ? named : List.of(project.policy());
-        return force || !Files.exists(files.getFirst()) ? List.of() : files;
+    /**
+     * The groups and standalone nodes that were added to the inventory.
+     *
+     * @param hasFailed whether a host that it lacks could not be read
+     */
+    private record Added(List<String> names, boolean hasFailed) {}
+
+    /** The inventory names root, and a user that differs from that of the project. */
+    private Added addClusters(Project project, List<MemberAddress> seeds, Optional<String> projectUser, Prompts prompts)
+            throws IOException, InterruptedException {
+        List<String> names = new ArrayList<>();
+        for (MemberAddress seed : seeds) {
+            Optional<Discovered> found = discover(project, seed, /* replacesKeys= */ false);
+            Inventory present = existing.load(project.sources());
+            if (found.isEmpty() && !project.hasHost(seed.host(), present)) {
+                return new Added(names, /* hasFailed= */ true);
+            }
+            if (found.isPresent() && !project.hasCluster(found.get(), present)) {
+                Discovered.Addition cluster = discovery(project)
+                        .addition(
+                                found.get(),
+                                present,
+                                userOf(seed).filter(name -> !projectUser.equals(Optional.of(name))));
+                project.add(cluster, present, existing.policies(), prompts);
+                project.recordSeed(seed.host());
+                names.add(cluster.name());
+                println("added %s to %s".formatted(cluster.name(), project.inventory()));
+            }
+        }
+        return new Added(names, /* hasFailed= */ false);
     }
 
-    private Inventory load(Project project, List<String> sources) {
-        return inventory.load(sources, policies(project), isTrusted || !inventory.sources.isEmpty());
+    private Optional<Discovered> discover(Project project, MemberAddress seed, boolean replacesKeys)
+            throws IOException, InterruptedException {
+        Optional<Discovered> found = discovery(project).read(seed, replacesKeys);
+        isIncomplete |= found.isEmpty() || found.get().exitCode() == ExitCode.INCOMPLETE;
+        return found;
     }
 
-    private Fleet fleet(Project project, List<String> sources, List<Host> hosts, boolean isAdopted) {
-        return new Fleet(
-                sources, policies(project).isEmpty() ? List.of(project.policy()) : policies(project), hosts, isAdopted);
+    private int stop() {
+        println("next: resolve the error above, then run the same command again to continue");
+        return ExitCode.INCOMPLETE;
     }
 
-    private static boolean isOwn(Project project, List<String> sources) {
-        return isSame(sources, List.of(project.inventory().toString()));
+    private int writeRemainingFiles(Project project, MemberAddress first, Added added, Prompts prompts)
+            throws IOException, InterruptedException {
+        if (added.hasFailed()) {
+            return stop();
+        }
+        useLoginOf(first, project);
+        Fleet fleet = existing.ownFleet();
+        if (added.names().isEmpty() || existing.policies().isEmpty()) {
+            decideFirst(project, fleet, survey(fleet.hosts(), prompts), prompts);
+        } else {
+            decideAdded(project, added, prompts);
+        }
+        writeSettings(project, fleet, Map.of(SettingKey.KNOWN_HOSTS, project.relative(project.knownHosts())), prompts);
+        return finish(project, fleet, !baseline().exists(fleet.sources()));
     }
 
-    private Optional<String> userOf(String member) {
-        return DiscoverCommand.userOf(member)
-                .or(() -> Optional.ofNullable(ssh.user))
-                .filter(user -> !user.equals("root"));
+    private void useLoginOf(MemberAddress member, Project project) {
+        ssh.user = userOf(member).orElse(null);
+        writer().useKnownHosts(project, knownHosts);
+    }
+
+    /** An interrupted run that wrote the policy has completed its prompts. */
+    private void decideFirst(Project project, Fleet fleet, Survey survey, Prompts prompts) throws InterruptedException {
+        if (existing.policies().isEmpty()) {
+            decide(project, fleet, survey, /* isNew= */ true, prompts);
+        } else if (policy.isGiven()) {
+            decide(project, fleet, survey, /* isNew= */ false, new Prompts(terminal, /* enabled= */ false));
+        } else {
+            writer().kept(project.policy());
+        }
+    }
+
+    private void decideAdded(Project project, Added added, Prompts prompts) throws InterruptedException {
+        List<Host> hosts = existing.load(project.sources()).select(String.join(",", added.names()));
+        decide(project, existing.ownFleet(), survey(hosts, prompts), /* isNew= */ true, prompts);
+    }
+
+    private Optional<String> userOf(MemberAddress member) {
+        return member.user().or(() -> Optional.ofNullable(ssh.user)).filter(user -> !user.equals("root"));
     }
 
     private ProjectWriter writer() {
@@ -441,6 +449,7 @@ final class InitCommand implements Callable<Integer> {
 
     private Survey survey(List<Host> hosts, Prompts prompts) throws InterruptedException {
         Survey survey = Survey.of(hosts, ssh, new Notices(environment, false), prompts.enabled());
+        ssh.confirmHostKeys(false);
         if (!survey.others().isEmpty()) {
             println("Not Proxmox VE: " + Plural.list(survey.others(), 12));
         }
@@ -448,9 +457,11 @@ final class InitCommand implements Callable<Integer> {
     }
 
     /** Writes the policy, or adds to it. */
-    private void decide(Project project, Fleet fleet, Survey survey, boolean isNew, Prompts prompts) {
-        Optional<EditedFile> file = policies(project).stream().findFirst().map(EditedFile::read);
-        isIncomplete = !survey.errors().isEmpty() && file.isPresent();
+    private void decide(Project project, Fleet fleet, Survey survey, boolean isNew, Prompts prompts)
+            throws InterruptedException {
+        List<YamlEditor.Leaf> before = writer().replaced(project.policy());
+        Optional<EditedFile> file = existing.policies().stream().findFirst().map(EditedFile::read);
+        isIncomplete |= !survey.errors().isEmpty() && file.isPresent();
         if (file.isPresent() && survey.isEmpty()) {
             survey.errors().forEach(error -> println(Clean.line(error, 1000)));
             return;
@@ -476,34 +487,26 @@ final class InitCommand implements Callable<Integer> {
         // In an Ansible inventory, this setting would replace remote_user before the account exists.
         chosen.administrator()
                 .filter(name -> !fleet.isAdopted()
-                        && (file.isEmpty() || stored(SettingKey.USER).isEmpty()))
+                        && (file.isEmpty() || existing.stored(SettingKey.USER).isEmpty()))
                 .ifPresent(name -> personal.put(SettingKey.USER, name));
-        for (List<String> waive : chosen.waivers()) {
-            if (run(
-                            environment,
-                            Stream.concat(waive.stream(), options(fleet).stream())
-                                    .toList())
-                    != ExitCode.OK) {
-                println(
-                        "warning: the tokens are not waived, so holdfast fix sets their expiry date; resolve the error, then run init again");
-                isIncomplete = true;
-            }
+        isIncomplete |= !chosen.isRecorded() && !isNew;
+        for (PolicyOptions.Waived waived : chosen.waivers()) {
+            waive(fleet, waived);
         }
+        writer().listDropped(project, project.policy(), before);
     }
 
-    /** Returns the options of a command that reads the fleet. */
-    private List<String> options(Fleet fleet) {
-        List<String> words = new ArrayList<>(fleet.arguments());
-        words.addAll(connectionOptions());
-        if (!fleet.isAdopted()) {
-            // The inventory has this option.
-            words.remove("-b");
+    private void waive(Fleet fleet, PolicyOptions.Waived waived) throws InterruptedException {
+        InventoryOptions hosts = inventory.options(environment, fleet, existing.isTrusted());
+        hosts.limit = String.join(",", waived.hosts());
+        try {
+            WaiveCommand.of(environment, hosts, ssh, store, waived.waiver()).call();
+        } catch (UsageError | ProblemsException e) {
+            terminal.err().println("holdfast: " + Clean.line(String.valueOf(e.getMessage()), 1000));
+            println(
+                    "warning: the tokens are not waived, so holdfast fix sets their expiry date; resolve the error, then run init again");
+            isIncomplete = true;
         }
-        words.addAll(inventory.ansible.given());
-        words.addAll(isTrusted ? List.of() : List.of("--untrusted-policy"));
-        words.addAll(isTrusted || !inventory.sources.isEmpty() ? List.of() : List.of("--untrusted-inventory"));
-        words.addAll(store.arguments());
-        return words;
     }
 
     private void offerTrust(Project project, boolean isOwn, Prompts prompts) throws IOException {
@@ -513,8 +516,12 @@ final class InitCommand implements Callable<Integer> {
         }
     }
 
-    private int finish(Project project, Fleet fleet, boolean needsBaseline) {
+    private int finish(Project project, Fleet fleet, boolean needsBaseline) throws InterruptedException {
         println("");
+        if (force && !needsBaseline) {
+            println("The baseline is unchanged. To review the differences: %s scan --since approved"
+                    .formatted(RunOptions.program()));
+        }
         if (needsBaseline
                 && fleet.isAdopted()
                 && !Settings.limitOf(fleet.sources())
@@ -528,8 +535,15 @@ final class InitCommand implements Callable<Integer> {
             return ExitCode.INCOMPLETE;
         }
         int scanned = needsBaseline
-                ? new FirstScan(baseline(), words -> run(environment, words), terminal.out())
-                        .run(fleet, options(fleet), why)
+                ? new FirstScan(
+                                baseline(),
+                                ScanCommand.of(
+                                        environment.with(screen()),
+                                        inventory.options(environment, fleet, existing.isTrusted()),
+                                        ssh,
+                                        store),
+                                terminal.out())
+                        .run(fleet, why)
                 : ExitCode.OK;
         if (scanned != ExitCode.OK
                 && !(scanned == ExitCode.INCOMPLETE && baseline().exists(fleet.sources()))) {
@@ -539,16 +553,15 @@ final class InitCommand implements Callable<Integer> {
             println("warning: the policy has no administrator account, so holdfast fix cannot harden SSH.");
             println("To add one: %s init --admin-user NAME".formatted(RunOptions.program()));
         }
-        new NextCommands(ssh, store, inventory.ansible, terminal.out()).print(project, fleet);
+        new NextCommands(ssh, store, inventory, terminal.out()).print(project, fleet);
         return isIncomplete ? ExitCode.INCOMPLETE : scanned;
     }
 
-    private static String host(String text) {
+    private static MemberAddress member(String text) {
         if (text.isEmpty()) {
             throw new UsageError("specify a cluster member, for example: holdfast init root@pve1.example.com");
         }
-        DiscoverCommand.validateMember(text);
-        return text;
+        return MemberAddress.parse(text);
     }
 
     private void writeSettings(Project project, Fleet fleet, Map<SettingKey, String> more, Prompts prompts)
@@ -570,15 +583,24 @@ final class InitCommand implements Callable<Integer> {
                 }
             });
             settings.keySet().removeAll(personal.keySet());
+            List<YamlEditor.Leaf> before = writer().replaced(project.settings());
             writer().write(project.settings(), project.settingsText(fleet.sources(), settings));
+            writer().listDropped(project, project.settings(), before);
         }
         writePersonal(project);
         offerTrust(project, isOwn, prompts);
     }
 
+    private void addSettings(Project project, Prompts prompts) throws IOException, InterruptedException {
+        if (mail.isGiven()) {
+            personal.putAll(mail.settings(prompts));
+        }
+        writePersonal(project);
+    }
+
     private void writePersonal(Project project) throws IOException {
         Optional.ofNullable(ssh.user)
-                .filter(user -> !stored(SettingKey.USER).contains(user))
+                .filter(user -> !existing.stored(SettingKey.USER).contains(user))
                 .ifPresent(user -> personal.put(SettingKey.USER, user));
         if (!personal.isEmpty()) {
             PersonalFile file = PersonalFile.of(project.settings());
@@ -588,44 +610,21 @@ final class InitCommand implements Callable<Integer> {
         project.ignorePersonalFiles().ifPresent(file -> println("wrote " + file));
     }
 
-    /** Only the first login prompts for a host key. The keys of the other members must match the cluster's. */
     private ClusterDiscovery discovery(Project project) {
-        Environment prompting = environment.with(new LoginPrompts(logins.secrets(), confirmsHostKeys()));
         return new ClusterDiscovery(
                 project,
                 knownHosts,
-                Stream.concat(addresses.arguments().stream(), connectionOptions().stream())
-                        .toList(),
-                terminal,
-                (screen, words) -> run(prompting.with(screen), words));
+                new ClusterReader(ssh, addresses, new Notices(environment, false), screen()),
+                confirmsHostKeys());
+    }
+
+    private Terminal screen() {
+        return colours.off ? terminal.withoutColour() : terminal;
     }
 
     private boolean confirmsHostKeys() {
         return !spec.commandLine().getParseResult().hasMatchedOption("--host-keys")
                 && Prompts.of(terminal, yes).enabled();
-    }
-
-    private static boolean isSame(List<String> sources, List<String> others) {
-        return Settings.real(sources).equals(Settings.real(others));
-    }
-
-    /** Returns the SSH options without the user of the settings, which must not conflict with that of the member. */
-    private List<String> connectionOptions() {
-        List<String> words = new ArrayList<>(ssh.arguments());
-        int user = words.indexOf("-u");
-        if (ssh.user == null && user >= 0) {
-            words.subList(user, user + 2).clear();
-        }
-        return words;
-    }
-
-    private int run(Environment in, List<String> words) {
-        List<String> all = new ArrayList<>(words);
-        if (colours.off) {
-            all.add("--no-color");
-        }
-        terminal.out().flush();
-        return Main.run(in, all.toArray(String[]::new));
     }
 
     private void println(String line) {

@@ -7,11 +7,13 @@ import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -144,7 +146,7 @@ class InitTest extends OwnState {
                                     "n"),
                             words);
             assertThat(continued.code()).as(continued.out() + continued.err()).isZero();
-            assertThat(continued.out()).contains("left " + file + " unchanged", "approved run");
+            assertThat(continued.out()).contains("added nothing to policy.yml", "approved run");
             assertThat(file).hasContent(edited);
             assertThat(Files.readString(directory.resolve("fleet/holdfast.yml")))
                     .contains("inventory: fleet.yml", "policy: policy.yml");
@@ -192,7 +194,7 @@ class InitTest extends OwnState {
             assertThat(made.code()).as(made.output()).isZero();
             assertThat(directory.resolve("hosts.ini")).hasContent(hosts);
             assertThat(directory.resolve("fleet.yml")).doesNotExist();
-            assertThat(directory.resolve("holdfast.yml")).content().contains("inventory: hosts.ini", "limit: proxmox");
+            assertThat(directory.resolve("holdfast.yml")).content().contains("inventory: hosts.ini", "limit: \"pve*\"");
             assertThat(directory.resolve("holdfast.local.yml")).content().doesNotContain("user:");
             assertThat(directory.resolve("policy.yml")).content().contains("192.0.2.7/32", "name: anna");
         }
@@ -291,6 +293,61 @@ class InitTest extends OwnState {
             assertThat(program().run(words).out()).contains("--root-login-from");
             assertThat(program().run("init", "root@127.0.0.1:1", "-d", words[2]).err())
                     .contains("init does not edit");
+        }
+    }
+
+    @Test
+    void repeatedRunAddsItsOptionsAndForceListsWhatItDrops() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            Path policy = directory.resolve("fleet/policy.yml");
+            assertThat(init(cluster, "--yes", "--root-login-from", "192.0.2.7").code())
+                    .isZero();
+            assertThat(init(cluster, "--yes", "--root-login-from", "192.0.2.8", "--admin-user", "ci")
+                            .code())
+                    .isZero();
+            assertThat(policy).content().contains("192.0.2.7", "192.0.2.8", "name: ci");
+
+            Invocation forced = init(cluster, "--yes", "--force", "--root-login-from", "192.0.2.7");
+            assertThat(forced.code()).isZero();
+            assertThat(forced.out()).contains("192.0.2.8", "name: ci").doesNotContain("192.0.2.7", "approved run");
+            assertThat(directory.resolve("fleet/.gitignore")).content().containsOnlyOnce("state/");
+        }
+    }
+
+    @Test
+    void extraVariablesAreUsedButNeitherStoredNorPrinted() throws IOException, InterruptedException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            OrdinaryUser.give(cluster.directory());
+            Path hosts =
+                    Files.writeString(directory.resolve("hosts.ini"), "[proxmox]\ntarget ansible_host=127.0.0.1\n");
+            Launched made = Launched.in(
+                    directory,
+                    "",
+                    "init",
+                    "-i",
+                    hosts.toString(),
+                    "-l",
+                    "proxmox",
+                    "-F",
+                    cluster.sshConfig().toString(),
+                    "-e",
+                    "ansible_host=pve1 ansible_user=root",
+                    "-e",
+                    "pin=zzqx4711",
+                    "--admin-user",
+                    "anna",
+                    "--yes");
+            assertThat(directory.resolve("policy.yml"))
+                    .as(made.output())
+                    .content()
+                    .contains("name: anna");
+            assertThat(made.output()).contains("approved run", "host_vars").doesNotContain("zzqx4711");
+            try (Stream<Path> files = Files.walk(directory)) {
+                assertThat(files.filter(Files::isRegularFile))
+                        .allSatisfy(file -> assertThat(file)
+                                .content(StandardCharsets.ISO_8859_1)
+                                .doesNotContain("zzqx4711"));
+            }
         }
     }
 }

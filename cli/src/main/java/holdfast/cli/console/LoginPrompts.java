@@ -8,11 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * The login prompts that {@code init} shares with the commands that it runs.
  *
  * @param secrets the passwords and passphrases that were entered, by what they unlock
- * @param confirmsHostKeys whether to prompt for an unknown host key
  */
-public record LoginPrompts(Map<String, Secret> secrets, boolean confirmsHostKeys) {
+public record LoginPrompts(Map<String, Secret> secrets) {
 
     public LoginPrompts() {
-        this(new ConcurrentHashMap<>(), false);
+        this(new ConcurrentHashMap<>());
     }
 }

@@ -132,11 +132,6 @@ public record Terminal(
         return new Terminal(out, err, outIsTerminal, errIsTerminal, colour, unicode, columns, Optional.of(other));
     }
 
-    /** Returns a terminal that writes its results to another stream. */
-    public Terminal withOut(PrintStream other) {
-        return new Terminal(other, err, false, errIsTerminal, false, unicode, columns, input);
-    }
-
     public boolean canPrompt() {
         return input.isPresent();
     }

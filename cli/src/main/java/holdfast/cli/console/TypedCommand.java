@@ -35,7 +35,7 @@ public record TypedCommand(String program, String line, String targetOptions, bo
     private static final Pattern SELECTION = Pattern.compile(
             " (?:'--(?:checks|tags|skip-tags)=[^']*+'|(?:--(?:checks|tags|skip-tags)[= ]|-t )(?:'[^']*+'|[^\\s'])++)");
 
-    private static final Pattern NOT_FOR_INIT = Pattern.compile(" (?:-l|-e|--policy) (?:'[^']*+'|\\\\'|[^\\s'])++");
+    private static final Pattern NOT_FOR_INIT = Pattern.compile(" (?:-l|--policy) (?:'[^']*+'|\\\\'|[^\\s'])++");
     private static final Pattern HOST_LIST = Pattern.compile(" -i ('?)([^\\s'/]*,[^\\s'/]*)\\1(?= |$)");
 
     public TypedCommand withoutProject() {
@@ -48,8 +48,13 @@ public record TypedCommand(String program, String line, String targetOptions, bo
 
     /** init takes hosts as arguments, and asks for the selection and the policy. */
     private String initOptions() {
+        String options = NOT_FOR_INIT.matcher(targetOptions).replaceAll("");
+        if (options.contains(" -e ")) {
+            // Variables apply only to an inventory.
+            return options;
+        }
         return HOST_LIST
-                .matcher(NOT_FOR_INIT.matcher(targetOptions).replaceAll(""))
+                .matcher(options)
                 .replaceAll(
                         list -> Matcher.quoteReplacement(Stream.of(list.group(2).split(",", -1))
                                 .filter(host -> !host.isEmpty())

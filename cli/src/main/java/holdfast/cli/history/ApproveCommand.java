@@ -72,6 +72,15 @@ public final class ApproveCommand implements Callable<Integer> {
         this.terminal = environment.terminal();
     }
 
+    /** Returns the command that approves this run in the name of the local user. */
+    public static ApproveCommand of(Environment environment, StoreOptions store, Run run, String why) {
+        ApproveCommand approve = new ApproveCommand(environment);
+        approve.options = store;
+        approve.wanted = run.id();
+        approve.why = why;
+        return approve;
+    }
+
     @Override
     public Integer call() {
         String name = who == null ? Operator.name() : who.strip();

@@ -4,6 +4,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Prompts;
+import holdfast.cli.console.UsageError;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
 import holdfast.operation.access.AccessHistory;
@@ -25,8 +26,17 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
 
     private static final String ADMINS = "host.admins";
 
-    /** What was approved on one cluster. */
-    record Approved(Survey cluster, List<RootAccess.Key> keys, List<String> users, List<Admin> restored) {}
+    /**
+     * What was approved on one cluster.
+     *
+     * @param declined the keys that the user declined at their own prompt
+     */
+    record Approved(
+            Survey cluster,
+            List<RootAccess.Key> keys,
+            List<String> users,
+            List<Admin> restored,
+            List<RootAccess.Key> declined) {}
 
     /** Prompts for each cluster, and restores {@code host.admins}. */
     List<Approved> decide() {
@@ -64,8 +74,39 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
             entries.putIfAbsent(
                     isPersonal ? ADMINS : key.fingerprint(), isPersonal ? "the administrators' keys" : key.comment());
         }
+        if (entries.isEmpty() && startsList(approved)) {
+            entries.put(ADMINS, "the administrators' keys");
+        }
         draft.approve(approved.cluster(), "sshd.authorized_keys", List.copyOf(entries.keySet()), entries);
         draft.approve(approved.cluster(), "host.root_users", approved.users(), Map.of());
+    }
+
+    /** Whether a cluster without a key to approve gets a list, which lets a fix remove every other key. */
+    private boolean startsList(Approved approved) {
+        Survey cluster = approved.cluster();
+        if (hasList(cluster) || !cluster.errors().isEmpty() || !option.orElse(true)) {
+            return false;
+        }
+        List<RootAccess.Key> others = cluster.keys().stream()
+                .filter(key -> !draft.has(cluster, policy -> approves(policy, key)))
+                .toList();
+        if (approved.declined().containsAll(others) && (isNew || option.isPresent())) {
+            return true;
+        }
+        println("%s has no list of approved keys, so a new key with root access is only a low finding."
+                .formatted(cluster.name()));
+        if (!prompts.enabled()) {
+            println("To add one, run init in a terminal, or with --approve-access.");
+            return false;
+        }
+        others.stream()
+                .filter(key -> !found.isLoginKey(key))
+                .forEach(key -> println("  With a list, holdfast fix removes " + describe(key)));
+        return prompts.confirm("Approve only the administrators' keys on %s?".formatted(cluster.name()), true);
+    }
+
+    private boolean hasList(Survey cluster) {
+        return draft.has(cluster, policy -> !policy.sshd().authorizedKeys().isEmpty());
     }
 
     static boolean approves(Policy policy, RootAccess.Key key) {
@@ -94,7 +135,7 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
                                         || policy.loginUsers().contains(user)))
                 .filter(user -> isOffered(user, setup -> setup.history().offboarded(user)))
                 .toList();
-        Approved none = new Approved(cluster, List.of(), List.of(), List.of());
+        Approved none = new Approved(cluster, List.of(), List.of(), List.of(), List.of());
         if (keys.isEmpty() && users.isEmpty()) {
             return none;
         }
@@ -107,19 +148,34 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
         keys.forEach(key -> println("  SSH key        " + describe(key)));
         users.forEach(user -> println("  sudo user      " + user));
         if (prompts.enabled() && option.orElse(true) && (!isNew || !managed.isEmpty())) {
-            return singly(cluster, keys, users, managed);
+            return promptForEach(cluster, keys, users, managed);
         }
-        if (!managed.isEmpty() && !prompts.enabled()) {
+        if (!isNew
+                && option.orElse(false)
+                && draft.knows(cluster)
+                && cluster.hosts().stream()
+                        .anyMatch(host -> !draft.of(host)
+                                        .sshd()
+                                        .authorizedKeys()
+                                        .isEmpty()
+                                || !host.policy().sshd().authorizedKeys().isEmpty())) {
+            // A command that is only repeated must not approve an intruder's key.
+            throw new UsageError(
+                    "--approve-access: the access above was declined, or is newer than the approvals of %s, so the policy is unchanged; omit the option, or decide each entry with init in a terminal"
+                            .formatted(cluster.name()));
+        }
+        if (isNew && !managed.isEmpty() && !prompts.enabled()) {
             println(
                     "holdfast has set up accounts here before. To restore host.admins, run init in a terminal with --force.");
         }
-        return option.orElseGet(() -> prompts.confirm("Approve this access in the policy?", true))
-                ? new Approved(cluster, keys, users, List.of())
-                : none;
+        if (option.orElseGet(() -> prompts.confirm("Approve this access in the policy?", true))) {
+            return new Approved(cluster, keys, users, List.of(), List.of());
+        }
+        return prompts.enabled() && option.isEmpty() ? promptForEach(cluster, keys, users, managed) : none;
     }
 
     /** After a loss of the project, any of the keys may have been lost with it. */
-    private Approved singly(Survey cluster, List<RootAccess.Key> keys, List<String> users, List<Admin> managed) {
+    private Approved promptForEach(Survey cluster, List<RootAccess.Key> keys, List<String> users, List<Admin> managed) {
         List<String> names = managed.stream().map(Admin::name).distinct().toList();
         // In a project with administrators, a missing one has been removed on purpose.
         List<String> lost = names.stream()
@@ -141,7 +197,8 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
                 .filter(key -> lost.contains(key.user()) || !names.contains(key.user()))
                 .filter(key -> answers.computeIfAbsent(
                         key.fingerprint(),
-                        first -> confirm("Approve the key %s?".formatted(describe(key)), found.isLoginKey(key))))
+                        first -> confirm(
+                                cluster, "Approve the key %s?".formatted(describe(key)), found.isLoginKey(key))))
                 .toList();
         List<Admin> restored = lost.stream()
                 .map(name -> new Admin(
@@ -161,15 +218,26 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
         List<String> others = users.stream()
                 .filter(user -> !names.contains(user))
                 .filter(user -> confirm(
+                        cluster,
                         "Approve the sudo user %s?".formatted(user),
                         cluster.nodes().stream()
                                 .anyMatch(node -> node.login().user().equals(user))))
                 .toList();
-        return new Approved(cluster, kept, others, restored);
+        return new Approved(
+                cluster,
+                kept,
+                others,
+                restored,
+                keys.stream()
+                        .filter(key -> !answers.getOrDefault(key.fingerprint(), true))
+                        .toList());
     }
 
-    private boolean confirm(String question, boolean isInUse) {
-        return (isNew && !isInUse) ? prompts.confirm(question) : prompts.confirm(question, isInUse);
+    /** The first decision about access that another person may use has no default. */
+    private boolean confirm(Survey cluster, String question, boolean isInUse) {
+        return ((isNew || !hasList(cluster)) && !isInUse)
+                ? prompts.confirm(question)
+                : prompts.confirm(question, isInUse);
     }
 
     /** The records of all nodes count, because one that was down has none of its own. */

@@ -88,6 +88,8 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
                     cluster.nodes().getFirst().clients().api());
         }
         List<ApiAccounts.Administrator> open = api().flatMap(accounts -> accounts.administrators().stream())
+                .filter(account -> !draft.has(
+                        cluster, policy -> policy.access().administrators().contains(account.id())))
                 .distinct()
                 .toList();
         if (!open.isEmpty()) {

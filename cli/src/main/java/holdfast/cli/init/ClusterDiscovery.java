@@ -1,70 +1,68 @@
 package holdfast.cli.init;
 
-import holdfast.cli.console.Terminal;
+import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.inventory.DiscoverCommand;
-import java.io.ByteArrayOutputStream;
+import holdfast.cli.console.Version;
+import holdfast.cli.inventory.ClusterReader;
+import holdfast.cli.inventory.MemberAddress;
+import holdfast.inventory.Inventory;
+import holdfast.inventory.discovery.Discovered;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.ToIntBiFunction;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes and extends a project's own inventory with {@code inventory discover}.
- *
- * @param options the connection options of that command
- * @param command runs it with the given terminal, and returns its exit code
- */
+/** Discovers clusters for a project's own inventory, and saves their host keys. */
 public record ClusterDiscovery(
-        Project project,
-        @Nullable Path knownHosts,
-        List<String> options,
-        Terminal terminal,
-        ToIntBiFunction<Terminal, List<String>> command) {
+        Project project, @Nullable Path knownHosts, ClusterReader reader, boolean confirmsHostKeys) {
 
     /**
-     * The result of a discovery.
+     * Returns the cluster of a member; empty if that could not be read.
      *
-     * @param inventory empty if the member could not be read
+     * @param replacesKeys whether to discard the host keys that the project has
      */
-    public record Found(int exitCode, String inventory) {}
-
-    /** Writes the inventory of the first cluster, and returns the exit code. */
-    public int start(String member, boolean force) throws IOException {
-        List<String> words = words(member);
-        words.addAll(List.of("-o", project.inventory().toString()));
-        if (force) {
-            words.add("--force");
-        }
-        String before = project.inventoryText();
-        int found = command.applyAsInt(terminal, words);
-        // A failed discovery writes nothing, and may leave the inventory of another cluster.
-        if (!project.inventoryText().equals(before)) {
-            project.recordSeed(DiscoverCommand.hostOf(member));
-        }
+    public Optional<Discovered> read(MemberAddress member, boolean replacesKeys)
+            throws IOException, InterruptedException {
+        OutputFile own = new OutputFile("--known-hosts", keys()).check(true);
+        // Only this login prompts for a host key. The keys of the other members must match the cluster's.
+        reader.ssh().confirmHostKeys(confirmsHostKeys);
+        Optional<Discovered> found = reader.read(member);
+        reader.ssh().confirmHostKeys(false);
+        found.ifPresent(cluster -> {
+            PrintStream out = reader.screen().out();
+            reader.show(cluster, out);
+            out.println(reader.saveKeys(cluster, own, /* replaces= */ false).summary());
+            out.println(reader.saveKeys(cluster, new OutputFile("--directory", project.knownHosts()), replacesKeys)
+                    .summary());
+        });
         return found;
     }
 
-    /** Adds the host keys of a cluster, and leaves the inventory as it is. */
-    public Found read(String member) throws IOException {
-        ByteArrayOutputStream output = new ByteArrayOutputStream();
-        int found = command.applyAsInt(
-                terminal.withOut(new PrintStream(output, true, StandardCharsets.UTF_8)), words(member));
-        return new Found(found, output.toString(StandardCharsets.UTF_8));
+    /** Returns the inventory of a project's first cluster. */
+    public String inventory(Discovered found) {
+        return found.sharedInventory(
+                reader.notices().environment().now(),
+                Version.number(),
+                reader.usesSudo(found),
+                project.relative(project.knownHosts()));
     }
 
-    private List<String> words(String member) throws IOException {
-        List<String> words =
-                new ArrayList<>(List.of("inventory", "discover", member, "--known-hosts", keys().toString()));
-        words.addAll(List.of("--project-keys", project.knownHosts().toString()));
-        words.addAll(options);
-        return words;
+    /** Returns the entry of a further cluster. */
+    public Discovered.Addition addition(Discovered found, Inventory present, Optional<String> user) {
+        Set<String> taken = new HashSet<>(present.groups().keySet());
+        present.hosts().forEach(host -> taken.add(host.name()));
+        return found.addition(
+                reader.notices().environment().now(),
+                Version.number(),
+                reader.usesSudo(found),
+                project.relative(project.knownHosts()),
+                taken,
+                user);
     }
 
     public static Path defaultKnownHosts() {
@@ -78,7 +76,7 @@ public record ClusterDiscovery(
         Path file = defaultKnownHosts();
         Path parent = file.getParent();
         if (parent != null
-                && terminal.canPrompt()
+                && reader.screen().canPrompt()
                 && Files.notExists(parent)
                 && Files.isWritable(parent.resolveSibling(""))) {
             Files.createDirectory(

@@ -4,30 +4,19 @@ import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.history.ApproveCommand;
 import holdfast.cli.history.Baseline;
+import holdfast.cli.scan.ScanCommand;
 import holdfast.remote.session.TimeFactor;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ToIntFunction;
 
-/**
- * Scans a new project, and approves that run as its baseline if it is complete.
- *
- * @param command runs another command of holdfast, and returns its exit code
- */
-public record FirstScan(Baseline baseline, ToIntFunction<List<String>> command, PrintStream out) {
+/** Scans a new project, and approves that run as its baseline if it is complete. */
+public record FirstScan(Baseline baseline, ScanCommand scan, PrintStream out) {
 
     /** Returns the exit code. */
-    public int run(Fleet fleet, List<String> options, String why) {
-        List<String> scan = new ArrayList<>(List.of("scan"));
-        scan.addAll(options);
-        // Suppress the scan's next-step hint; init prints its own.
-        scan.addAll(List.of("--called-as", ""));
-        int scanned = command.applyAsInt(scan);
-        if (scanned == ExitCode.USAGE || scanned > ExitCode.INCOMPLETE) {
-            return scanned;
-        }
+    public int run(Fleet fleet, String why) throws InterruptedException {
+        int scanned = scan.call();
         out.println("");
         Run run = baseline.last(fleet.sources())
                 .orElseThrow(
@@ -38,7 +27,8 @@ public record FirstScan(Baseline baseline, ToIntFunction<List<String>> command, 
                     .formatted(String.join(", ", unreadableNodes)));
             out.println("next: resolve the errors above, then run init again to continue");
             if (fleet.isAdopted()) {
-                out.println("  If one of these hosts is no Proxmox VE node, remove it from the limit in holdfast.yml.");
+                out.println(
+                        "  If one of these hosts is no Proxmox VE node, exclude it with !NAME in the limit in holdfast.yml.");
                 return ExitCode.INCOMPLETE;
             }
             out.println(
@@ -53,9 +43,8 @@ public record FirstScan(Baseline baseline, ToIntFunction<List<String>> command, 
             out.println("next: run init again to continue; " + TimeFactor.ADVICE);
             return ExitCode.INCOMPLETE;
         }
-        List<String> approve = new ArrayList<>(List.of("approve", run.id(), "--why", why));
-        approve.addAll(baseline.store().arguments());
-        int approved = command.applyAsInt(approve);
+        int approved = ApproveCommand.of(baseline.notices().environment(), baseline.store(), run, why)
+                .call();
         out.println("");
         if (scanned == ExitCode.INCOMPLETE) {
             out.println(

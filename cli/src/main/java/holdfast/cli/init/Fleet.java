@@ -18,14 +18,6 @@ import java.util.stream.Stream;
  */
 public record Fleet(List<String> sources, List<Path> policies, List<Host> hosts, boolean isAdopted) {
 
-    /** Returns the options that name these files. */
-    public List<String> arguments() {
-        return Stream.concat(
-                        sources.stream().flatMap(source -> Stream.of("-i", source)),
-                        policies.stream().flatMap(file -> Stream.of("--policy", file.toString())))
-                .toList();
-    }
-
     /** Whether a host is reached as root, and its policy names no other account that a fix of sshd can verify. */
     public boolean dependsOnRoot() {
         Policies written = Policies.read(policies, new Problems());

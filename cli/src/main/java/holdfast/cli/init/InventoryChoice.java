@@ -4,9 +4,11 @@ import holdfast.base.problem.ProblemsException;
 import holdfast.base.process.Subprocess;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.AnsibleOptions;
+import holdfast.cli.options.InventoryOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.InventoryContext;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -41,17 +44,35 @@ public final class InventoryChoice {
     @Option(
             names = {"-l", "--limit"},
             paramLabel = "PATTERN",
-            description = "Hosts of that inventory to connect to; those with Proxmox VE become the project's limit")
+            description =
+                    "Hosts of that inventory to connect to; stored as the project's limit, without the hosts that are not Proxmox VE")
     public @Nullable String limit;
+
+    @Option(
+            names = {"-e", "--extra-vars"},
+            paramLabel = "VARS",
+            description =
+                    "Variables as key=value or @FILE; they override the inventory, and are not stored (repeatable)")
+    public List<String> extraVars = new ArrayList<>();
 
     @Mixin
     public AnsibleOptions ansible = new AnsibleOptions();
 
     public Inventory load(List<String> from, List<Path> policies, boolean isTrusted) {
         InventoryContext context = ansible.inventoryContext(/* forInventory= */ false);
-        Inventory loaded = Inventory.load(from, List.of(), policies, isTrusted ? context : context.untrusted());
+        Inventory loaded = Inventory.load(from, extraVars, policies, isTrusted ? context : context.untrusted());
         ansible.vault.promptFor(loaded, isTrusted ? context.ansible() : AnsibleConfig.NONE);
         return loaded;
+    }
+
+    /** Returns the options of a command that reads the fleet. An inventory that the command line names is trusted. */
+    public InventoryOptions options(Environment environment, Fleet fleet, boolean isTrusted) {
+        InventoryOptions options = new InventoryOptions(environment);
+        options.sources = fleet.sources();
+        options.ansible = ansible;
+        options.use(fleet.policies(), extraVars);
+        options.trust(isTrusted || !sources.isEmpty(), isTrusted);
+        return options;
     }
 
     /** Validates the sources, and prompts before a program of the repository runs. */
@@ -158,12 +179,52 @@ public final class InventoryChoice {
         }
     }
 
-    /** Returns the limit to store for these hosts. It is never {@code all}, which would include the next guest. */
+    /** Returns the limit to store: the user's selection, without its other hosts. */
     public String limitFor(Inventory inventory, List<Host> hosts) {
-        Map<String, List<String>> groups = HostGroups.of(inventory.hosts());
-        return limit != null && names(hosts).equals(groups.get(limit))
-                ? limit
-                : String.join(",", HostGroups.covering(names(hosts), groups));
+        List<String> kept = names(hosts);
+        // A file of names may be missing in a clone, and in the timer's directory.
+        if (limit == null || limit.contains("@") || namesOnlyHosts(inventory, limit)) {
+            return String.join(",", kept);
+        }
+        String separator = limit.contains(",") ? "," : ":";
+        String pattern = limit
+                + names(inventory.select(limit)).stream()
+                        .filter(name -> !kept.contains(name))
+                        .map(name -> separator + "!" + name)
+                        .collect(Collectors.joining());
+        // A name with a colon needs commas, and a host that has the name of a group cannot be excluded.
+        return Stream.of(pattern, pattern.replace(":!", ",!"))
+                .filter(one -> selects(inventory, one, kept))
+                .findFirst()
+                .orElse(String.join(",", kept));
+    }
+
+    /** Whether a pattern cannot select a node that is added later. */
+    public static boolean namesOnlyHosts(Inventory inventory, String pattern) {
+        return names(inventory.hosts()).containsAll(List.of(pattern.split("[\\s,:]+")));
+    }
+
+    private static boolean selects(Inventory inventory, String pattern, List<String> hosts) {
+        try {
+            return names(inventory.select(pattern)).equals(hosts);
+        } catch (ProblemsException e) {
+            return false;
+        }
+    }
+
+    /** Returns the hosts of an existing project that {@code -l} selects. */
+    public List<Host> within(Fleet fleet, Inventory inventory, Project project) {
+        if (limit == null) {
+            return fleet.hosts();
+        }
+        List<Host> hosts =
+                inventory.select(limit).stream().filter(fleet.hosts()::contains).toList();
+        if (hosts.isEmpty()) {
+            throw new UsageError(
+                    "--limit selects no host of this project; add these hosts to the limit in %s, and run init again. An installed timer keeps the old limit until you run: holdfast schedule install"
+                            .formatted(project.settings()));
+        }
+        return hosts;
     }
 
     private static List<String> names(List<Host> hosts) {

@@ -47,6 +47,10 @@ public final class MailOptions {
 
     private @Nullable Boolean summary;
 
+    public boolean isGiven() {
+        return address != null;
+    }
+
     /** Validates the options before any node is contacted. */
     public void validate(Prompts prompts) {
         boolean mails = address != null

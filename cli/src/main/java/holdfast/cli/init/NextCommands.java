@@ -1,7 +1,7 @@
 package holdfast.cli.init;
 
 import holdfast.base.text.Shell;
-import holdfast.cli.options.AnsibleOptions;
+import holdfast.cli.options.Credentials;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** The commands that follow {@code init}, with the options that the settings do not supply. */
-public record NextCommands(SshOptionGroup ssh, StoreOptions store, AnsibleOptions ansible, PrintStream out) {
+public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoice inventory, PrintStream out) {
+
+    private static final String SUDO_CREDENTIAL = "/etc/holdfast-sudo.cred";
 
     public void print(Project project, Fleet fleet) {
         List<String> fix = new ArrayList<>(List.of("fix"));
@@ -24,11 +26,22 @@ public record NextCommands(SshOptionGroup ssh, StoreOptions store, AnsibleOption
         }
         ssh.arguments().stream().filter(word -> word.matches("-[kK]")).forEach(fix::add);
         // The settings have no place for these.
-        List<String> unstored = new ArrayList<>(ansible.given());
-        if (fleet.isAdopted() && ssh.become) {
+        List<String> unstored = new ArrayList<>(inventory.ansible.given());
+        if (fleet.isAdopted() && ssh.become && !ssh.askBecomePassword) {
             unstored.add("-b");
         }
         fix.addAll(unstored);
+        inventory.extraVars.stream()
+                .filter(value -> value.startsWith("@"))
+                .forEach(file -> fix.addAll(List.of("-e", "@" + project.relative(Path.of(file.substring(1))))));
+        if (!inventory.extraVars.isEmpty()) {
+            out.println(
+                    "The values of -e are not stored. Before you schedule the nightly scan, set them in host_vars or group_vars, and encrypt any password with ansible-vault.");
+        }
+        if (ssh.askBecomePassword) {
+            out.println(
+                    "A timer cannot type the sudo password. Store it as shown below, or as ansible_become_password in Ansible Vault.");
+        }
         out.println("next: review and apply the fixes, then schedule a nightly scan:");
         if (!ProjectWriter.isSame(project.directory(), Path.of(""))) {
             out.println("  cd " + Shell.word(project.directory().toString()));
@@ -37,11 +50,25 @@ public record NextCommands(SshOptionGroup ssh, StoreOptions store, AnsibleOption
             out.println("  %s config --trust    # until then, ansible.cfg and the vault are ignored"
                     .formatted(RunOptions.program()));
         }
-        out.println("  %s %s"
-                .formatted(RunOptions.program(), fix.stream().map(Shell::word).collect(Collectors.joining(" "))));
-        out.println("  %s schedule install%s"
+        out.println("  %s %s%s"
                 .formatted(
                         RunOptions.program(),
+                        fix.stream().map(Shell::word).collect(Collectors.joining(" ")),
+                        inventory.extraVars.stream().allMatch(value -> value.startsWith("@"))
+                                ? ""
+                                : "    # add your -e options, until the inventory has their values"));
+        if (ssh.askBecomePassword) {
+            out.println("  sudo sh -c "
+                    + Shell.quote(
+                            "systemd-ask-password -n \"sudo password on the nodes:\" | systemd-creds encrypt --with-key=host --name=%s - %s"
+                                    .formatted(Credentials.SUDO_PASSWORD, SUDO_CREDENTIAL)));
+        }
+        out.println("  %s schedule install%s%s"
+                .formatted(
+                        RunOptions.program(),
+                        ssh.askBecomePassword
+                                ? " --encrypted-credential %s=%s".formatted(Credentials.SUDO_PASSWORD, SUDO_CREDENTIAL)
+                                : "",
                         unstored.isEmpty()
                                 ? ""
                                 : unstored.stream().map(Shell::word).collect(Collectors.joining(" ", " -- ", ""))));

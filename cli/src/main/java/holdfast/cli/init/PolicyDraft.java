@@ -1,28 +1,30 @@
 package holdfast.cli.init;
 
 import holdfast.base.problem.Problems;
+import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.yaml.TextFile;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.YamlEditor;
 import holdfast.base.yaml.YamlWriter;
 import holdfast.cli.console.EditedFile;
+import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
-import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
-import holdfast.model.policy.PrivateService;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The policy file while {@code init} adds its decisions. The keys are documented in docs/reference/policy.md. */
 final class PolicyDraft {
@@ -46,29 +48,15 @@ final class PolicyDraft {
             overrides:
             """;
 
-    /** What was decided for one cluster, and must not apply to one that is added. */
-    private static final List<String> LOCAL_KEYS = List.of(
-            "sshd.authorized_keys",
-            LoginExceptions.ROOT_KEY,
-            LoginExceptions.PASSWORD_KEY,
-            "host.root_users",
-            "host.accepted_sudo_commands",
-            "firewall.public_ports",
-            PrivateService.KEY,
-            "guests.unconfined",
-            "guests.without_firewall",
-            "access.administrators",
-            "access.without_second_factor",
-            "updates.channel",
-            "backup.to",
-            "backup.guests_without");
-
     private final Fleet fleet;
     private final List<String> manual = new ArrayList<>();
+    private final OverrideNames overrides;
+    private final Map<String, String> chosenEntries = new HashMap<>();
     private String text;
     private Policies policies;
 
-    PolicyDraft(Fleet fleet, String text) {
+    PolicyDraft(Fleet fleet, String text, Prompts prompts) {
+        this.overrides = new OverrideNames(fleet, prompts);
         this.fleet = fleet;
         this.text = text;
         this.policies = parse(fleet, text, new Problems());
@@ -108,9 +96,9 @@ final class PolicyDraft {
     /** Like {@link #add(Survey, String, Object)}. A common value also applies to the clusters that were not read. */
     void add(Survey part, String key, Object value, boolean isCommon) {
         if (isCommon || isFleet(part)) {
-            edit(List.of(), part.hosts(), key, value, Map.of());
+            edit(part, /* isCommon= */ true, key, value, Map.of());
         } else {
-            part.clusters().forEach(cluster -> edit(scope(cluster), cluster.hosts(), key, value, Map.of()));
+            part.clusters().forEach(cluster -> edit(cluster, /* isCommon= */ false, key, value, Map.of()));
         }
     }
 
@@ -122,15 +110,16 @@ final class PolicyDraft {
     void approve(Survey cluster, String key, List<?> items, Map<String, String> comments) {
         boolean isOnlyCluster =
                 !fleet.isAdopted() && isFleet(cluster) && policies.overridden().isEmpty();
-        edit(isOnlyCluster ? List.of() : scope(cluster), cluster.hosts(), key, items, comments);
+        edit(cluster, isOnlyCluster, key, items, comments);
     }
 
     /** Limits the decisions about the present clusters to them, before another one is added. */
-    void separate() {
-        String present = String.join(
-                ", ",
-                HostGroups.covering(fleet.hosts().stream().map(Host::name).toList(), HostGroups.of(fleet.hosts())));
-        for (String key : LOCAL_KEYS) {
+    void separate(String present) {
+        List<String> keys = PolicyKeys.all().stream()
+                .filter(key -> key.scope() == PolicyKeys.Scope.CLUSTER)
+                .map(PolicyKeys.Key::path)
+                .toList();
+        for (String key : keys) {
             if (!isEmpty(value(policies.base(), key))) {
                 text = withOverrides()
                         .flatMap(
@@ -139,7 +128,7 @@ final class PolicyDraft {
             }
         }
         policies = parse(fleet, text, new Problems());
-        List<String> left = LOCAL_KEYS.stream()
+        List<String> left = keys.stream()
                 .filter(key -> !isEmpty(value(policies.base(), key)))
                 .toList();
         if (!left.isEmpty()) {
@@ -171,41 +160,60 @@ final class PolicyDraft {
                         >= fleet.hosts().size();
     }
 
-    private List<String> scope(Survey cluster) {
-        List<String> hosts = cluster.hosts().stream().map(Host::name).toList();
-        int members = cluster.errors().isEmpty()
-                ? hosts.size()
-                : cluster.nodes().getFirst().place().members();
-        return List.of(
-                Policies.OVERRIDES,
-                HostGroups.of(fleet.hosts()).entrySet().stream()
-                        .filter(group -> cluster.nodes()
-                                .getFirst()
-                                .place()
-                                .cluster()
-                                .name()
-                                .isPresent())
-                        .filter(group -> group.getValue().size() == members
-                                && group.getValue().containsAll(hosts))
-                        .map(Map.Entry::getKey)
-                        // A group of all Proxmox VE hosts would also get the next cluster.
-                        .filter(group -> !fleet.isAdopted()
-                                || !InventoryChoice.USUAL_GROUP.matcher(group).matches())
-                        .filter(group -> members < fleet.hosts().size()
-                                || !fleet.isAdopted()
-                                || group.equalsIgnoreCase(cluster.name()))
-                        .reduce((general, specific) -> policies.overridden().contains(general) ? general : specific)
-                        .orElse(String.join(", ", hosts)));
+    /** Whether the policy has settings that were decided for this cluster. */
+    boolean knows(Survey cluster) {
+        return isFleet(cluster)
+                || cluster.hosts().stream()
+                        .anyMatch(host -> !of(host).sshd()
+                                .authorizedKeys()
+                                .equals(policies.base().sshd().authorizedKeys()));
     }
 
-    private void edit(List<String> scope, List<Host> hosts, String key, Object value, Map<String, String> comments) {
-        List<String> path = path(scope, key);
+    /** Refuses an option that contradicts the policy, because init only adds to it. */
+    void requireUnsetOrSame(Survey part, String option, String key, @Nullable String wanted) {
+        if (wanted == null || wanted.equalsIgnoreCase(Prompts.NONE)) {
+            return;
+        }
+        for (Host host : part.hosts()) {
+            Object present = value(host.policy(), key);
+            if (!isEmpty(present)
+                    && !present.equals(wanted)
+                    && !value(of(host), key).equals(wanted)) {
+                throw new UsageError(
+                        "%s: %s already has another value for %s, so the policy is unchanged; omit the option, or edit that key in %s"
+                                .formatted(
+                                        option,
+                                        host.name(),
+                                        key,
+                                        fleet.policies().getFirst()));
+            }
+        }
+    }
+
+    private List<String> scope(Survey cluster) {
+        return List.of(
+                Policies.OVERRIDES,
+                chosenEntries.computeIfAbsent(
+                        cluster.hosts().getFirst().name(), first -> overrides.choose(cluster, text)));
+    }
+
+    /** A network has several spellings. */
+    private static boolean contains(List<?> list, Object item) {
+        Optional<Cidr> network = Cidr.parse(item.toString());
+        return list.contains(item)
+                || (network.isPresent()
+                        && list.stream()
+                                .anyMatch(other -> Cidr.parse(other.toString()).equals(network)));
+    }
+
+    private void edit(Survey part, boolean isCommon, String key, Object value, Map<String, String> comments) {
+        List<Host> hosts = part.hosts();
         List<Object> before = hosts.stream().map(host -> value(of(host), key)).toList();
         String yaml = YamlWriter.line(value);
         if (value instanceof List<?> items) {
             List<?> added = items.stream()
                     .filter(item ->
-                            before.isEmpty() || !before.stream().allMatch(list -> ((List<?>) list).contains(item)))
+                            before.isEmpty() || !before.stream().allMatch(list -> contains((List<?>) list, item)))
                     .toList();
             if (added.isEmpty()) {
                 return;
@@ -216,7 +224,7 @@ final class PolicyDraft {
                 .flatMap(host -> Stream.ofNullable(host.vars().get("holdfast")))
                 .flatMap(map -> YamlEditor.find(map, path(List.of(), key)).stream())
                 .findFirst();
-        if (write(path, yaml)
+        if (write(path(isCommon ? List.of() : scope(part), key), yaml)
                 && (inInventory.isPresent()
                         || (!hosts.isEmpty()
                                 && hosts.stream()

@@ -12,7 +12,9 @@ import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.LoginExceptions;
+import holdfast.model.policy.Policy;
 import holdfast.model.policy.RootLogin;
+import holdfast.model.policy.Waiver;
 import java.io.PrintStream;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -21,7 +23,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -33,7 +34,7 @@ public final class PolicyOptions {
             names = "--profile",
             paramLabel = "NAME",
             description = "Policy profile: baseline or enhanced (default: baseline)")
-    private String profile = "baseline";
+    private @Nullable String profile;
 
     @Option(
             names = "--admin-network",
@@ -91,8 +92,8 @@ public final class PolicyOptions {
 
     /** Validates the options before any node is contacted. */
     public void validate() {
-        profile = profile.strip();
-        if (!profile.equals("baseline") && !profile.equals("enhanced")) {
+        profile = profile == null ? null : profile.strip();
+        if (profile != null && !profile.equals("baseline") && !profile.equals("enhanced")) {
             throw new UsageError("--profile must be baseline or enhanced, not '%s'".formatted(profile));
         }
         networks = networks.stream()
@@ -111,19 +112,27 @@ public final class PolicyOptions {
         }
     }
 
-    /** Whether the policy depends on what is on the nodes. */
-    public boolean needsSurvey(Prompts prompts) {
-        return prompts.enabled() || Boolean.TRUE.equals(approveAccess) || adminUser != null;
+    /** Whether an option names something for the policy. */
+    public boolean isGiven() {
+        return Boolean.TRUE.equals(approveAccess)
+                || Stream.of(networks, breakGlass, rootFrom).anyMatch(list -> !list.isEmpty())
+                || profile != null
+                || adminUser != null
+                || backupTo != null
+                || channel != null;
     }
+
+    /** A waiver that the operator chose, and the hosts whose present faults it accepts. */
+    public record Waived(Waiver waiver, List<String> hosts) {}
 
     /**
      * The result of the prompts.
      *
      * @param text the policy file
      * @param administrator the operator's new account in it
-     * @param waivers the arguments of {@code waive} for each waiver that the operator chose
+     * @param isRecorded whether the file has every decision
      */
-    public record Chosen(String text, Optional<String> administrator, List<List<String>> waivers) {}
+    public record Chosen(String text, Optional<String> administrator, List<Waived> waivers, boolean isRecorded) {}
 
     /**
      * Decides what the policy leaves open, by option or by prompt.
@@ -134,8 +143,15 @@ public final class PolicyOptions {
     public Chosen policy(
             Fleet fleet, Survey found, Optional<String> present, boolean isNew, Prompts prompts, LocalDate today) {
         PrintStream out = prompts.terminal().out();
-        PolicyDraft draft =
-                new PolicyDraft(fleet, present.orElse(PolicyDraft.HEADER + "profile: %s\n".formatted(profile)));
+        PolicyDraft draft = new PolicyDraft(
+                fleet,
+                present.orElse(PolicyDraft.HEADER + "profile: %s\n".formatted(profile == null ? "baseline" : profile)),
+                prompts);
+        if (!isNew) {
+            draft.requireUnsetOrSame(found, "--profile", "profile", profile);
+            draft.requireUnsetOrSame(found, "--backup-to", "backup.to", backupTo);
+            draft.requireUnsetOrSame(found, "--update-channel", "updates.channel", channel);
+        }
         withoutAccount(found, draft).ifPresent(part -> requireKey(part, prompts));
         found.errors().forEach(error -> out.println(Clean.line(error, 400)));
         // The operator's own access must also reach a cluster that is down during the first run.
@@ -158,6 +174,11 @@ public final class PolicyOptions {
                         draft,
                         isCommon.test(part),
                         prompts));
+        draft.lacking(found, policy -> hasOwnAccount(found, policy))
+                .filter(part -> part.usesRootKey() && !accounts(part, draft).isEmpty())
+                .ifPresent(
+                        part -> out.println(
+                                "warning: no account in host.admins has your SSH key, so holdfast fix cannot harden SSH with it. To add one, run init with --admin-user and a new name."));
         approved.forEach(access::write);
         setEach(
                 found,
@@ -171,28 +192,30 @@ public final class PolicyOptions {
                 Survey::channel,
                 prompts,
                 part -> channel(part, prompts).ifPresent(name -> draft.add(part, "updates.channel", name)));
-        List<List<String>> waivers = new ArrayList<>();
+        List<Waived> waivers = new ArrayList<>();
         for (Survey cluster : found.clusters()) {
             if (prompts.enabled() && cluster.errors().isEmpty()) {
                 ClientQuestions clients = new ClientQuestions(cluster, draft, prompts);
                 clients.rootLogins(isOwnDecided);
                 clients.apiAdministrators();
                 if (clients.waivesTokenExpiry(today)) {
-                    waivers.add(List.of(
-                            "waive",
-                            ClientQuestions.TOKEN_EXPIRY,
-                            "--on=" + cluster.name(),
-                            "--until",
-                            "365d",
-                            "--why",
-                            "expiry date declined in holdfast init",
-                            "-l",
-                            cluster.hosts().stream().map(Host::name).collect(Collectors.joining(","))));
+                    waivers.add(new Waived(
+                            new Waiver(
+                                    ClientQuestions.TOKEN_EXPIRY,
+                                    List.of(cluster.name()),
+                                    "expiry date declined in holdfast init",
+                                    Operator.name(),
+                                    today.plusDays(365)),
+                            cluster.hosts().stream().map(Host::name).toList()));
                 }
             }
         }
         draft.manual().forEach(text -> out.println("warning: " + text));
-        return new Chosen(draft.text() + (present.isEmpty() ? PolicyDraft.FOOTER : ""), administrator, waivers);
+        return new Chosen(
+                draft.text() + (present.isEmpty() ? PolicyDraft.FOOTER : ""),
+                administrator,
+                waivers,
+                draft.manual().isEmpty());
     }
 
     /** Decides once for the clusters that have the same proposal. */
@@ -217,7 +240,29 @@ public final class PolicyOptions {
                 policy -> adminUser != null
                         ? policy.host().accounts().stream()
                                 .anyMatch(admin -> admin.name().equals(adminUser))
-                        : policy.loginUsers().stream().anyMatch(user -> !user.equals("root")));
+                        : hasOwnAccount(found, policy));
+    }
+
+    /** A fix verifies a login with the operator's key, so another person's account does not help. */
+    private static boolean hasOwnAccount(Survey found, Policy policy) {
+        List<String> breakGlass = policy.sshd().breakGlass().stream()
+                .filter(user -> !user.equals("root"))
+                .toList();
+        List<RootAccess.Key> ofLogin =
+                found.keys().stream().filter(found::isLoginKey).toList();
+        return policy.host().allAdminKeys().stream().anyMatch(found::isOwnKey)
+                || (ofLogin.isEmpty()
+                        ? !breakGlass.isEmpty()
+                        : ofLogin.stream().anyMatch(key -> breakGlass.contains(key.user())));
+    }
+
+    private static List<String> accounts(Survey found, PolicyDraft draft) {
+        return found.hosts().stream()
+                .flatMap(host -> Stream.of(host.policy(), draft.of(host)))
+                .flatMap(policy -> policy.host().accounts().stream())
+                .map(Admin::name)
+                .distinct()
+                .toList();
     }
 
     private void requireKey(Survey found, Prompts prompts) {
@@ -266,7 +311,7 @@ public final class PolicyOptions {
                     .println(
                             prompts.enabled()
                                     ? "The inventory logs in as root. holdfast fix keeps that login only from the addresses that run Ansible."
-                                    : "warning: the inventory logs in as root, and holdfast fix ends that login. To keep it, run init with: --force --root-login-from "
+                                    : "warning: the inventory logs in as root, and holdfast fix ends that login. To keep it, run init with: --root-login-from "
                                             + (part.clients().isEmpty() ? "CIDR" : String.join(",", part.clients())));
             prompts.optional(
                             "Keep root's login with a key from",
@@ -279,7 +324,7 @@ public final class PolicyOptions {
 
     private Optional<String> account(
             Survey found, boolean approved, PolicyDraft draft, boolean isCommon, Prompts prompts) {
-        Optional<String> name = administrator(found, approved, prompts);
+        Optional<String> name = administrator(found, approved, accounts(found, draft), prompts);
         name.ifPresent(user -> AccessQuestions.addAdmins(
                 draft,
                 found,
@@ -392,10 +437,10 @@ public final class PolicyOptions {
         others.forEach(key ->
                 out.println("  " + Clean.line(key.fingerprint() + " " + Clean.line(key.comment(), 60), 200)));
         out.println(
-                "To keep them, add a person to host.admins in policy.yml, and the address of a tool to sshd.root_login_from.");
+                "To keep them, add a person or a CI job that runs holdfast to host.admins in policy.yml, and the address of a tool to sshd.root_login_from.");
     }
 
-    private Optional<String> administrator(Survey found, boolean approved, Prompts prompts) {
+    private Optional<String> administrator(Survey found, boolean approved, List<String> taken, Prompts prompts) {
         boolean hasKey = !found.publicKeys().isEmpty() || !found.ownKeys().isEmpty();
         if (adminUser != null) {
             Optional<String> given = Prompts.unlessNone(adminUser, name -> name);
@@ -403,27 +448,36 @@ public final class PolicyOptions {
                 throw new UsageError(
                         "--admin-user requires a login with an SSH key or a password, not a certificate; install your key with ssh-copy-id, then run init again");
             }
-            given.ifPresent(name -> warnOfOtherKeys(found, prompts.terminal().out()));
+            given.filter(name -> taken.isEmpty())
+                    .ifPresent(name -> warnOfOtherKeys(found, prompts.terminal().out()));
             return given;
         }
         if (!wantsAccount(found, prompts) || !hasKey) {
             return Optional.empty();
         }
         // Prefer an account that already accepts the operator's key.
-        String proposed = Stream.concat(
+        Optional<String> proposed = Stream.concat(
                         found.keys().stream()
                                 .filter(key -> approved && found.isLoginKey(key))
                                 .map(RootAccess.Key::user),
-                        Stream.of(Operator.name()))
-                .filter(name -> Names.isLinuxUser(name) && !name.equals("root"))
-                .findFirst()
-                .orElse("pveadmin");
+                        Stream.of(Operator.name(), "pveadmin"))
+                .filter(name -> Names.isLinuxUser(name) && !name.equals("root") && !taken.contains(name))
+                .findFirst();
         prompts.terminal()
                 .out()
                 .println(
                         "Before holdfast fix restricts root's SSH login, it sets up an account with your key and sudo.");
-        warnOfOtherKeys(found, prompts.terminal().out());
-        return prompts.optional("Administrator account", Optional.of(proposed), answer -> administrator("", answer));
+        if (taken.isEmpty()) {
+            warnOfOtherKeys(found, prompts.terminal().out());
+        }
+        return prompts.optional("Administrator account", proposed, answer -> {
+            if (taken.contains(answer)) {
+                throw new UsageError(
+                        "the account %s has another key; type a new name, or type 'none' and add your key to its entry in the policy"
+                                .formatted(answer));
+            }
+            return administrator("", answer);
+        });
     }
 
     private static String administrator(String option, String name) {

@@ -1,32 +1,32 @@
 package holdfast.cli.init;
 
+import holdfast.base.yaml.YamlEditor;
 import holdfast.base.yaml.YamlWriter;
 import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
+import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.inventory.discovery.Discovered;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The directory that {@code init} sets up. Each file is written atomically, so an existing one is complete. */
 public record Project(Path directory) {
-
-    private static final Pattern AUTHORITY = Pattern.compile("(?m)^# SHA-256 fingerprint of the CA certificate: .*");
 
     private static final String SEED = "# holdfast init started from ";
 
@@ -35,6 +35,11 @@ public record Project(Path directory) {
 
     public Path inventory() {
         return directory.resolve("fleet.yml").normalize();
+    }
+
+    /** Returns the inventory that init writes, as the sources of a command. */
+    public List<String> sources() {
+        return List.of(inventory().toString());
     }
 
     public Path policy() {
@@ -57,7 +62,8 @@ public record Project(Path directory) {
     public Optional<Path> ignorePersonalFiles() throws IOException {
         Path file = directory.resolve(".gitignore").normalize();
         String text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
-        String missing = Stream.of(Settings.PERSONAL, "fleet.ssh_config", "*.db", "*.db-*", "*.secret", "*.password")
+        String missing = Stream.of(
+                        Settings.PERSONAL, "fleet.ssh_config", "*.db", "*.db-*", "*.secret", "*.password", "/state/")
                 .filter(pattern -> text.lines().noneMatch(pattern::equals))
                 .map(pattern -> pattern + "\n")
                 .collect(Collectors.joining());
@@ -86,40 +92,61 @@ public record Project(Path directory) {
     }
 
     /** Whether the inventory has a newly discovered cluster. A cloned node has the CA of its original. */
-    public boolean hasCluster(String discovered, Inventory present) throws IOException {
-        List<String> lines =
-                discovered.lines().map(line -> line.strip().replace("'", "")).toList();
+    public boolean hasCluster(Discovered found, Inventory present) throws IOException {
         boolean hasAuthority =
-                authority(discovered).map(inventoryText()::contains).orElse(true);
-        return present.hosts().stream()
-                .anyMatch(host -> (hasAuthority && lines.contains(host.name() + ":"))
-                        || (lines.contains(
-                                        "ansible_host: " + host.access().host().orElse(host.name()))
-                                && host.access().port().stream()
-                                        .allMatch(port -> port == 22 || lines.contains("ansible_port: " + port))
-                                && (hasAuthority || lines.contains(host.name() + ":"))));
+                found.roster().authority().map(inventoryText()::contains).orElse(true);
+        for (Host host : present.hosts()) {
+            boolean hasName =
+                    found.members().stream().anyMatch(member -> member.name().equals(host.name()));
+            boolean hasAddress = found.members().stream().anyMatch(member -> isAt(host, member));
+            if (hasAuthority ? (hasName || hasAddress) : (hasName && hasAddress)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isAt(Host host, Discovered.Member member) {
+        return member.host().equals(host.access().host().orElse(host.name()))
+                && member.endpoint().stream()
+                        .allMatch(endpoint ->
+                                endpoint.port() == host.access().port().orElse(endpoint.port()));
     }
 
     /**
-     * Adds a discovered cluster to the inventory, and returns the name of its group or host. The policy is edited first,
-     * so that an interruption cannot leave the cluster with another one's approvals.
+     * Adds a discovered cluster to the inventory. The policy is edited first, so that an interruption cannot leave the
+     * cluster with another one's approvals.
      *
      * @param policies the files that are kept
      */
-    public String add(String discovered, Inventory present, Optional<String> user, List<Path> policies) {
+    public void add(Discovered.Addition cluster, Inventory present, List<Path> policies, Prompts prompts) {
         EditedFile file = EditedFile.read(inventory());
-        Set<String> taken = new HashSet<>(present.groups().keySet());
-        present.hosts().forEach(host -> taken.add(host.name()));
-        ClusterEntry entry = ClusterEntry.of(file, taken, discovered, user);
+        String extended = YamlEditor.add(file.text(), cluster.path(), cluster.yaml())
+                .orElseThrow(() -> new UsageError(
+                        "cannot edit %s safely; add the output of 'holdfast inventory discover HOST' to it, then run: holdfast init"
+                                .formatted(file.path())));
         if (!policies.isEmpty()) {
             EditedFile policy = EditedFile.read(policies.getFirst());
             PolicyDraft draft = new PolicyDraft(
-                    new Fleet(List.of(), policies, present.hosts(), /* isAdopted= */ false), policy.text());
-            draft.separate();
+                    new Fleet(List.of(), policies, present.hosts(), /* isAdopted= */ false), policy.text(), prompts);
+            draft.separate(clusters(file.text(), present));
             policy.write(draft.text());
         }
-        file.write(entry.inventory());
-        return entry.name();
+        file.write(extended);
+    }
+
+    /** Names each host by the group that has its entry, as init writes a cluster, and not by one that only lists it. */
+    private static String clusters(String inventory, Inventory present) {
+        Set<List<String>> paths =
+                YamlEditor.leaves(inventory).stream().map(YamlEditor.Leaf::path).collect(Collectors.toSet());
+        return present.hosts().stream()
+                .map(host -> host.groups().stream()
+                        .filter(group ->
+                                paths.contains(List.of("all", "children", group, "hosts", host.name(), "ring0_addr")))
+                        .findFirst()
+                        .orElse(host.name()))
+                .distinct()
+                .collect(Collectors.joining(", "));
     }
 
     /** Whether init wrote the policy. In an Ansible repository, a playbook can have the same name. */
@@ -156,14 +183,6 @@ public record Project(Path directory) {
     /** Returns the text of the inventory; empty if there is none. */
     public String inventoryText() throws IOException {
         return Files.isRegularFile(inventory()) ? Files.readString(inventory(), StandardCharsets.ISO_8859_1) : "";
-    }
-
-    private static Optional<String> authority(String inventory) {
-        return AUTHORITY
-                .matcher(inventory)
-                .results()
-                .map(found -> found.group())
-                .findFirst();
     }
 
     /** Whether holdfast.yml was written by hand. Not even {@code --force} replaces such a file. */

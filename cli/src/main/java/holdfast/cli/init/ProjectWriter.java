@@ -1,5 +1,9 @@
 package holdfast.cli.init;
 
+import holdfast.base.problem.Problems;
+import holdfast.base.text.Clean;
+import holdfast.base.yaml.TextFile;
+import holdfast.base.yaml.YamlEditor;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.history.Baseline;
 import holdfast.cli.options.SshOptionGroup;
@@ -13,6 +17,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the options of {@code init} into the files of a project. */
@@ -59,12 +64,38 @@ public record ProjectWriter(boolean force, SshOptionGroup ssh, PrintStream out) 
     }
 
     public void kept(Path file) {
-        out.println("left %s unchanged; to regenerate it from the options and prompts, use --force".formatted(file));
+        out.println("left %s unchanged".formatted(file));
     }
 
     public void write(Path file, String text) {
         new OutputFile("--directory", file).write(text, force);
         out.println("wrote " + file);
+    }
+
+    /** Returns the values of a file that {@code --force} is about to replace. */
+    public List<YamlEditor.Leaf> replaced(Path file) {
+        return force ? leaves(file) : List.of();
+    }
+
+    /** Lists the earlier values that a file no longer has. Those of the inventory, the settings and vars may be secret. */
+    public void listDropped(Project project, Path file, List<YamlEditor.Leaf> before) {
+        Set<YamlEditor.Leaf> after = Set.copyOf(leaves(file));
+        List<String> dropped = before.stream()
+                .filter(leaf -> !after.contains(leaf))
+                .map(leaf -> String.join(".", leaf.path())
+                        + (file.equals(project.policy()) && !leaf.path().contains("vars") ? ": " + leaf.value() : ""))
+                .distinct()
+                .toList();
+        if (!dropped.isEmpty()) {
+            out.println(
+                    "warning: --force dropped or replaced these entries of %s; restore those that you need before the next fix:"
+                            .formatted(file));
+            dropped.forEach(entry -> out.println("  " + Clean.line(entry, 4000)));
+        }
+    }
+
+    private static List<YamlEditor.Leaf> leaves(Path file) {
+        return TextFile.read(file, new Problems()).map(YamlEditor::leaves).orElse(List.of());
     }
 
     static String absolute(Path file) {

@@ -46,8 +46,6 @@ import java.util.stream.Stream;
  */
 public record Survey(List<Node> nodes, List<String> errors, List<String> others) {
 
-    public static final Survey NONE = new Survey(List.of(), List.of(), List.of());
-
     /** Proxmox VE mounts network storages and additional disks below /mnt/pve. */
     private static final Pattern STORAGE =
             Pattern.compile("(?m)^\\S+ (/mnt/pve/[\\w.-]+) (nfs4?|cifs|smb3|ext4|xfs|btrfs) rw\\b");
@@ -312,6 +310,12 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
 
     boolean isLoginKey(RootAccess.Key key) {
         return nodes.stream().anyMatch(node -> node.login().key().equals(Optional.of(key.fingerprint())));
+    }
+
+    /** Whether the operator logged in with this key, or has it after a password login. */
+    boolean isOwnKey(PublicKeyLine key) {
+        return nodes.stream().anyMatch(node -> node.login().hasAnyOf(List.of(key.fingerprint())))
+                || ownKeys().stream().anyMatch(own -> own.fingerprint().equals(key.fingerprint()));
     }
 
     List<String> publicKeys() {

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The addresses of members that this machine cannot reach at their cluster addresses. */
@@ -30,12 +29,6 @@ public final class AddressOption {
             }
         });
         return addresses;
-    }
-
-    public List<String> arguments() {
-        return byNode().entrySet().stream()
-                .flatMap(entry -> Stream.of("--address", entry.getKey() + "=" + entry.getValue()))
-                .toList();
     }
 
     /** Reports the names that no discovered member has. */

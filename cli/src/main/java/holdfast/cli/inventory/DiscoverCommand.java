@@ -1,12 +1,7 @@
 package holdfast.cli.inventory;
 
-import holdfast.audit.scan.Discovery;
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
-import holdfast.base.text.Names;
-import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
@@ -17,19 +12,12 @@ import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.discovery.Discovered;
 import holdfast.inventory.discovery.KeyCheck;
-import holdfast.remote.node.NodeException;
-import holdfast.remote.node.Target;
-import holdfast.remote.session.Sessions;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,11 +45,6 @@ import picocli.CommandLine.Parameters;
             "  holdfast inventory discover pve1 -o lab.yml --known-hosts ~/.ssh/known_hosts"
         })
 public final class DiscoverCommand implements Callable<Integer> {
-
-    private static final Pattern MEMBER =
-            Pattern.compile("(?:(?<user>[^@]*)@)?(?:\\[(?<six>[^\\]]*)]|(?<host>[^:\\[\\]]*))(?::(?<port>\\d{1,9}))?");
-
-    private static final int FORKS = 50;
 
     @Parameters(
             index = "0",
@@ -99,12 +82,6 @@ public final class DiscoverCommand implements Callable<Integer> {
     @Mixin
     private ScreenOptions view = new ScreenOptions();
 
-    @Option(
-            names = "--project-keys",
-            hidden = true,
-            description = "For init: write a shared inventory, and the host keys to this file too")
-    private @Nullable Path projectKeys;
-
     private final Environment environment;
     private final Terminal terminal;
 
@@ -120,37 +97,23 @@ public final class DiscoverCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Terminal screen = view.on(terminal);
         ssh.validate();
-        Target first = target();
+        MemberAddress first = MemberAddress.parse(member);
         Optional<OutputFile> inventory =
                 Optional.ofNullable(output).map(file -> new OutputFile("--output", file).check(force));
         Optional<KeyFile> keys = keyFile();
-        Notices notices = new Notices(environment, view.quiet);
-        Discovered found;
-        try (Sessions sessions = ssh.sessions(notices);
-                LiveProgress live = notices.progress().start(1)) {
-            found = new Discovery(
-                            sessions, sessions.connector().scanner().orElseThrow(), FORKS, live, addresses.byNode())
-                    .run(first);
-            addresses.reportUnused(found, notices);
-        } catch (NodeException e) {
-            screen.err()
-                    .println("holdfast: %s: %s: %s"
-                            .formatted(Clean.line(first.host(), 100), e.phase().label(), Clean.line(e.why(), 1000)));
-            return ExitCode.INCOMPLETE;
-        }
-        return write(screen, found, inventory, keys);
+        ClusterReader reader = new ClusterReader(ssh, addresses, new Notices(environment, view.quiet), screen);
+        return reader.read(first)
+                .map(found -> write(reader, found, inventory, keys))
+                .orElse(ExitCode.INCOMPLETE);
     }
 
-    private int write(Terminal screen, Discovered found, Optional<OutputFile> inventory, Optional<KeyFile> keys) {
-        Instant now = environment.now();
-        boolean become = (ssh.become || ssh.askBecomePassword) && !found.user().equals("root");
-        String text = projectKeys != null
-                ? found.sharedInventory(now, Version.number(), become, String.valueOf(projectKeys.getFileName()))
-                : found.inventory(
-                        now,
-                        Version.number(),
-                        become,
-                        keys.map(key -> key.file().file().toString()));
+    private int write(ClusterReader reader, Discovered found, Optional<OutputFile> inventory, Optional<KeyFile> keys) {
+        Terminal screen = reader.screen();
+        String text = found.inventory(
+                environment.now(),
+                Version.number(),
+                reader.usesSudo(found),
+                keys.map(key -> key.file().file().toString()));
         // When the inventory goes to standard output, everything else goes to standard error.
         PrintStream messages = inventory.isPresent() ? screen.out() : screen.err();
         if (inventory.isEmpty()) {
@@ -159,29 +122,24 @@ public final class DiscoverCommand implements Callable<Integer> {
         }
         boolean quietly = inventory.isEmpty() && view.quiet;
         if (!quietly) {
-            new DiscoveryView(screen, messages).show(found);
+            reader.show(found, messages);
         }
-        List<String> conflicts = new ArrayList<>();
-        String wrote = keys.map(key -> writeKeys(found, key, now, conflicts)).orElse("");
-        if (projectKeys != null) {
-            OutputFile shared = new OutputFile("--directory", projectKeys);
-            wrote += "\n" + writeKeys(found, new KeyFile(shared, shared.exists() && !force, force), now, conflicts);
-        }
+        Optional<ClusterReader.SavedKeys> saved = keys.map(key -> reader.saveKeys(found, key.file(), key.replaces()));
         inventory.ifPresent(file -> file.write(text, force));
-        conflicts.forEach(conflict -> screen.err().println("holdfast: " + Clean.line(conflict, 1000)));
         if (!quietly) {
             inventory.ifPresent(file -> messages.println("wrote " + file.file()));
-            if (!wrote.isEmpty()) {
-                messages.println(wrote);
-            }
+            saved.ifPresent(file -> messages.println(file.summary()));
             next(messages, found, keys);
         }
         int code = found.exitCode();
-        return code == ExitCode.OK && !conflicts.isEmpty() ? ExitCode.NEGATIVE : code;
+        return code == ExitCode.OK
+                        && saved.filter(ClusterReader.SavedKeys::hasConflicts).isPresent()
+                ? ExitCode.NEGATIVE
+                : code;
     }
 
     private void next(PrintStream messages, Discovered found, Optional<KeyFile> keys) {
-        if (projectKeys != null || found.count(KeyCheck.State.VERIFIED) == 0) {
+        if (found.count(KeyCheck.State.VERIFIED) == 0) {
             return;
         }
         if (keys.isEmpty()) {
@@ -214,80 +172,6 @@ public final class DiscoverCommand implements Callable<Integer> {
         return holdfast.base.text.Shell.word(text);
     }
 
-    // ------------------------------------------------------------------ the member to query
-
-    /**
-     * Validates {@code [USER@]HOST[:PORT]}.
-     *
-     * @throws UsageError if it is invalid
-     */
-    public static void validateMember(String member) {
-        parse(member);
-    }
-
-    /** Returns the host of {@code [USER@]HOST[:PORT]}. */
-    public static String hostOf(String member) {
-        return parse(member).host();
-    }
-
-    /** Returns the user of {@code [USER@]HOST[:PORT]}. */
-    public static Optional<String> userOf(String member) {
-        return Optional.ofNullable(parse(member).user());
-    }
-
-    private record Address(
-            String host, OptionalInt port, @Nullable String user) {}
-
-    private static Address parse(String member) {
-        Matcher parts = MEMBER.matcher(member);
-        boolean six = Names.isIpv6(member.substring(member.indexOf('@') + 1));
-        String host;
-        OptionalInt port = OptionalInt.empty();
-        String user = member.indexOf('@') >= 0 ? member.substring(0, member.indexOf('@')) : null;
-        if (six) {
-            host = member.substring(member.indexOf('@') + 1);
-        } else if (parts.matches()) {
-            host = parts.group("six") != null ? parts.group("six") : String.valueOf(parts.group("host"));
-            user = parts.group("user");
-            if (parts.group("port") != null) {
-                port = OptionalInt.of(Integer.parseInt(parts.group("port")));
-            }
-        } else {
-            throw invalidMember(member, "expected [USER@]HOST[:PORT]");
-        }
-        if (!Names.isHost(host) || (parts.matches() && parts.group("six") != null && !Names.isIpv6(host))) {
-            throw invalidMember(member, "'%s' is not a valid host name or IP address".formatted(host));
-        }
-        if (port.isPresent() && (port.getAsInt() < 1 || port.getAsInt() > 65535)) {
-            throw invalidMember(member, "the port must be between 1 and 65535");
-        }
-        if (user != null && !Names.isLogin(user)) {
-            throw invalidMember(member, "'%s' is not a valid user name".formatted(user));
-        }
-        return new Address(host, port, user);
-    }
-
-    private Target target() {
-        Address address = parse(member);
-        String user = address.user();
-        if (user != null && ssh.user != null && !user.equals(ssh.user)) {
-            throw invalidMember(member, "the user conflicts with -u %s".formatted(ssh.user));
-        }
-        return new Target(
-                address.host(),
-                address.host(),
-                address.port(),
-                Optional.ofNullable(user).or(() -> ssh.login().user()),
-                ssh.key(),
-                ssh.login().become(),
-                false);
-    }
-
-    private static UsageError invalidMember(String member, String why) {
-        return new UsageError("invalid cluster member '%s': %s (example: root@pve1.example.com)"
-                .formatted(Clean.line(member, 100), why));
-    }
-
     // ------------------------------------------------------------------ host keys
 
     private Optional<KeyFile> keyFile() {
@@ -310,17 +194,5 @@ public final class DiscoverCommand implements Callable<Integer> {
     private static Path knownHostsFileFor(Path inventory) {
         String name = String.valueOf(inventory.getFileName()).replaceFirst("\\.(yml|yaml)$", "");
         return inventory.resolveSibling(name + ".known_hosts");
-    }
-
-    private String writeKeys(Discovered found, KeyFile key, Instant now, List<String> conflicts) {
-        Path file = key.file().file();
-        // With --host-keys accept-new, the login may have created the file.
-        if (!key.adds() && !(file.equals(knownHosts) && key.file().exists())) {
-            key.file().write(found.knownHosts(now, Version.number()), key.replaces());
-            return "wrote %s: %s".formatted(file, Plural.count(found.keyLines().size(), "key"));
-        }
-        HostKeyFile existing = new HostKeyFile(key.file());
-        conflicts.addAll(existing.conflicts(found.keyLines()));
-        return "added to %s: %s".formatted(file, Plural.count(existing.add(found.keyLines()), "key"));
     }
 }

@@ -102,6 +102,18 @@ public final class InventoryOptions {
         ansible.vault.promptIn(environment);
     }
 
+    /** Sets the policy files and the variables, in place of a command line. */
+    public void use(List<Path> policyFiles, List<String> variables) {
+        policies = policyFiles;
+        extraVars = variables;
+    }
+
+    /** Sets which of the given files may run programs. */
+    public void trust(boolean inventory, boolean policy) {
+        untrusted = !inventory;
+        untrustedPolicy = !policy;
+    }
+
     /** Copies the policy options that the command line does not set. */
     public void unlessGiven(InventoryOptions other) {
         recorded = true;

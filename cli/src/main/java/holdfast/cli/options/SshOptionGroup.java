@@ -141,9 +141,9 @@ public final class SshOptionGroup {
         return inventoryUser.or(() -> Settings.ofProcess().get(SettingKey.USER).map(Setting::value));
     }
 
-    /** Prompts for every unknown host key. */
-    public void confirmHostKeys() {
-        confirmsHostKeys = true;
+    /** Sets whether to prompt for an unknown host key. */
+    public void confirmHostKeys(boolean confirms) {
+        confirmsHostKeys = confirms;
     }
 
     private Optional<Path> projectKnownHosts() {
@@ -517,7 +517,7 @@ public final class SshOptionGroup {
 
             @Override
             public boolean confirmsHostKeys() {
-                return confirmsHostKeys || loginPrompts().confirmsHostKeys();
+                return confirmsHostKeys;
             }
 
             @Override

@@ -130,12 +130,31 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
+    private boolean suggestsCommands = true;
+
     private final Environment environment;
     private final Terminal terminal;
 
     public ScanCommand(Environment environment) {
         this.environment = environment;
         this.terminal = environment.terminal();
+    }
+
+    /** Returns a scan with the default checks, for a command that prints its own next steps. */
+    public static ScanCommand of(
+            Environment environment, InventoryOptions inventory, SshOptionGroup ssh, StoreOptions store) {
+        ScanCommand scan = new ScanCommand(environment);
+        scan.inventory = inventory;
+        scan.ssh = ssh;
+        scan.store = store;
+        scan.sources = new CheckSources(environment);
+        scan.vulnerabilities = new VulnerabilityOptions(environment);
+        scan.suggestsCommands = false;
+        return scan;
+    }
+
+    private TypedCommand typed() {
+        return suggestsCommands ? options.typed(spec) : new TypedCommand(RunOptions.program(), "", "");
     }
 
     @Override
@@ -218,12 +237,12 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             archive.saveApiUsage(scanned.uses());
             Function<ReportFormat, ReportModel> reported = format -> options.heading.on(
                     ReportData.of(registry, archive, run, format == ReportFormat.JSON ? drift : compared, format)
-                            .withCheckOptions(options.typed(spec).checkOptions()));
+                            .withCheckOptions(typed().checkOptions()));
             if (options.printed().isPresent()) {
                 ReportFormat format = options.printed().get();
                 RunOptions.print(screen, format, reported.apply(format));
             } else {
-                TypedCommand typed = named.asOption(options.typed(spec), spec);
+                TypedCommand typed = named.asOption(typed(), spec);
                 boolean hasPolicy = !inventory.policyFiles().isEmpty()
                         || hosts.stream().anyMatch(host -> host.vars().containsKey("holdfast"));
                 new ConsoleView(

@@ -125,6 +125,26 @@ public final class WaiveCommand implements Callable<Integer> {
         this.environment = environment;
     }
 
+    /** Returns the command that records a waiver which another command has prompted for. */
+    public static WaiveCommand of(
+            Environment environment,
+            InventoryOptions inventory,
+            SshOptionGroup ssh,
+            StoreOptions store,
+            Waiver wanted) {
+        WaiveCommand waive = new WaiveCommand(environment);
+        waive.inventory = inventory;
+        waive.ssh = ssh;
+        waive.store = store;
+        waive.sources = new CheckSources(environment);
+        waive.id = wanted.check();
+        waive.on = wanted.nodes();
+        waive.until = wanted.expires().toString();
+        waive.why = wanted.reason();
+        waive.who = wanted.owner();
+        return waive;
+    }
+
     @Override
     public Integer call() throws InterruptedException {
         Check<?> check = check();
@@ -194,7 +214,7 @@ public final class WaiveCommand implements Callable<Integer> {
         file.write(changes.applyTo(file.text())
                 .orElseThrow(() -> manually(
                         changes,
-                        "cannot edit %s safely, because it uses JSON, inline YAML or anchors, or the reason or owner is not valid; write the lines above manually"
+                        "cannot edit %s safely, because it uses JSON or anchors, or the reason or owner is not valid; write the lines above manually"
                                 .formatted(file.path()))));
     }
 

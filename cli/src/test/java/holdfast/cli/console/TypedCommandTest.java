@@ -3,6 +3,7 @@ package holdfast.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.text.Shell;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,5 +39,13 @@ final class TypedCommandTest {
         assertThat(new TypedCommand("holdfast", "holdfast scan", " -k -i root@a,root@b, -l 'a*' --policy p.yml")
                         .completed("holdfast init"))
                 .isEqualTo("holdfast init -k root@a root@b");
+    }
+
+    @Test
+    void initKeepsTheVariables() {
+        for (String options : List.of(" -i hosts.yml -e ansible_host=192.0.2.1", " -i a, -e @vars.yml")) {
+            assertThat(new TypedCommand("holdfast", "holdfast scan", options).completed("holdfast init"))
+                    .isEqualTo("holdfast init" + options);
+        }
     }
 }

@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +61,7 @@ final class PolicyOptionsTest {
     private boolean isAdopted;
     private List<String> down = List.of();
     private Optional<String> present = Optional.empty();
-    private PolicyOptions.Chosen chosen = new PolicyOptions.Chosen("", Optional.empty(), List.of());
+    private PolicyOptions.Chosen chosen = new PolicyOptions.Chosen("", Optional.empty(), List.of(), true);
 
     @TempDir
     private Path directory;
@@ -180,7 +181,7 @@ final class PolicyOptionsTest {
         assertThat(of("new1").sshd().authorizedKeys()).isEmpty();
         assertThat(chosen.waivers())
                 .singleElement()
-                .satisfies(words -> assertThat(words).contains("--on=ber"));
+                .satisfies(waived -> assertThat(waived.waiver().nodes()).containsExactly("ber"));
     }
 
     @Test
@@ -271,7 +272,7 @@ final class PolicyOptionsTest {
         assertThat(policy(installation(PUBLIC_KEY, "enterprise"), List.of("", "anna", "", "", "")))
                 .contains("name: anna", PUBLIC_KEY, "channel: enterprise");
         assertThat(policy(installation(PUBLIC_KEY, "enterprise"), List.of(), "--approve-access"))
-                .doesNotContain("admins", "channel");
+                .doesNotContain("admins:", "channel");
         assertThat(policy(installation(PUBLIC_KEY), List.of(), "--admin-user", "anna"))
                 .contains(PUBLIC_KEY);
     }
@@ -292,7 +293,7 @@ final class PolicyOptionsTest {
         assertThatThrownBy(() -> policy(installation(""), List.of(""))).hasMessageContaining("no SSH key");
         assertThat(screen.toString(StandardCharsets.UTF_8)).contains("ssh-keygen -t ed25519");
         assertThat(policy(installation(""), List.of("", "", "none"), "--admin-user", "none"))
-                .doesNotContain("admins");
+                .doesNotContain("admins:");
     }
 
     @Test
@@ -338,9 +339,21 @@ final class PolicyOptionsTest {
     @Test
     void declinedProposalsAreNotRecorded() throws IOException {
         Survey survey = survey(List.of(node("root", "nas:/pve /mnt/pve/nas nfs rw 0 0\n")), List.of());
-        assertThat(policy(survey, List.of("n", "192.0.2.1/24", "192.0.2.0/24, 2001:db8::/64", "none", "none", "none")))
+        assertThat(policy(
+                        survey,
+                        List.of(
+                                "n",
+                                "n",
+                                "n",
+                                "n",
+                                "192.0.2.1/24",
+                                "192.0.2.0/24, 2001:db8::/64",
+                                "none",
+                                "none",
+                                "none")))
                 .contains("admin_networks: [\"192.0.2.0/24\", \"2001:db8::/64\"]")
-                .doesNotContain("authorized_keys", "host:", "backup:");
+                .doesNotContain(OWN, OTHER, "host:", "backup:");
+        assertThat(of("pve1").sshd().authorizedKeys()).containsExactly("host.admins");
     }
 
     @Test
@@ -404,25 +417,109 @@ final class PolicyOptionsTest {
     @Test
     void groupOfAllNodesGetsNoApprovalsEvenWithTheClustersName() throws IOException {
         isAdopted = true;
-        Path hosts = Files.writeString(directory.resolve("hosts"), "[pve]\npve1\n");
+        assertThat(policy(inGroups("pve"), List.of(), DECIDED))
+                .contains("  pve1:")
+                .doesNotContain("  pve:");
+    }
+
+    /** Returns the cluster that the last group is named after, with its node in all these groups. */
+    private Survey inGroups(String... groups) throws IOException {
+        return inGroups(groups[groups.length - 1] + "1", List.of(groups));
+    }
+
+    private Survey inGroups(String host, List<String> groups) throws IOException {
+        isAdopted = true;
+        Path hosts = Files.write(
+                directory.resolve("hosts"),
+                groups.stream().map(group -> "[" + group + "]\n" + host).toList());
         Survey.Node node = node("anna", "");
         Survey.Place place = new Survey.Place(
                 Inventory.load(List.of(hosts.toString())).hosts().getFirst(),
-                node.place().cluster(),
+                place(host).cluster(),
                 1);
-        Survey.Node grouped = new Survey.Node(
-                place,
-                node.login(),
-                node.publicKey(),
-                node.access(),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                node.earlier(),
-                NO_CLIENTS);
-        assertThat(policy(survey(List.of(grouped), List.of()), List.of(), DECIDED))
-                .contains("  pve1:")
-                .doesNotContain("  pve:");
+        return survey(
+                List.of(new Survey.Node(
+                        place,
+                        node.login(),
+                        node.publicKey(),
+                        node.access(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        node.earlier(),
+                        NO_CLIENTS)),
+                List.of());
+    }
+
+    @Test
+    void approvalsGoToTheClustersGroupOrAChosenOne() throws IOException {
+        down = List.of("lab1");
+        assertThat(policy(inGroups("dell", "zfs", "prod"), List.of(), DECIDED))
+                .contains("  prod:")
+                .doesNotContain("zfs", "dell");
+        Survey unnamed = inGroups("prod1", List.of("berlin", "zfs"));
+        assertThat(policy(unnamed, List.of(), DECIDED)).contains("  prod1:").doesNotContain("zfs", "berlin");
+        assertThat(policy(unnamed, List.of(""), DECIDED)).contains("  prod1:").doesNotContain("zfs", "berlin");
+        assertThat(policy(unnamed, List.of("all", "berlin"), DECIDED))
+                .contains("  berlin:")
+                .doesNotContain("prod1");
+    }
+
+    @Test
+    void laterApprovalsJoinTheClustersEntry() throws IOException {
+        for (String entry : List.of("berlin", "gone,prod1")) {
+            present = Optional.of("overrides:\n  %s:\n    sshd: {authorized_keys: ['%s']}\n".formatted(entry, OWN));
+            assertThat(policy(inGroups("berlin", "prod"), List.of("y", "y"), DECIDED))
+                    .containsOnlyOnce("authorized_keys")
+                    .contains(OTHER, "root_users")
+                    .doesNotContain("  prod:");
+        }
+    }
+
+    @Test
+    void clusterWithoutKeysGetsAList() throws IOException {
+        policy(installation(PUBLIC_KEY), List.of());
+        assertThat(of("pve1").sshd().authorizedKeys()).containsExactly("host.admins");
+        assertThat(policy(installation(PUBLIC_KEY), List.of(), "--no-approve-access"))
+                .doesNotContain("authorized_keys");
+    }
+
+    @Test
+    void repeatedRunProposesTheListAfterEveryKey() throws IOException {
+        present = Optional.of("host: {admins: [{name: anna, keys: ['%s']}]}\n".formatted(PUBLIC_KEY));
+        Survey site = inGroups("ber1", List.of("proxmox"));
+        String[] options = Arrays.copyOf(DECIDED, DECIDED.length - 1);
+        assertThat(policy(site, List.of(), options)).doesNotContain("authorized_keys");
+        assertThat(policy(site, List.of("n", "n"), options)).doesNotContain("authorized_keys");
+        // The key has no default, and the list has.
+        policy(site, List.of("", "n", ""), options);
+        assertThat(of("ber1").sshd().authorizedKeys()).containsExactly("host.admins");
+        assertThat(of("ams1").sshd().authorizedKeys()).isEmpty();
+    }
+
+    @Test
+    void operatorWithoutAnAccountIsOfferedOne() throws IOException {
+        present = Optional.of(
+                "host: {admins: [{name: alice, keys: ['%s']}]}\n".formatted(PUBLIC_KEY.replace("GKJl", "GKJm")));
+        Survey survey = survey(List.of(node("root", "")), List.of());
+        policy(survey, List.of(), "--admin-user", "alice");
+        assertThat(screen.toString(StandardCharsets.UTF_8)).contains("--admin-user and a new name");
+        present = Optional.of(policy(survey, List.of("none", "alice", "bob", "", "none"), "--no-approve-access"));
+        assertThat(of("pve1").host().admins()).hasSize(2).contains(new Admin("bob", PublicKeyLine.in(PUBLIC_KEY)));
+        assertThat(policy(survey, List.of("none", "", "none"), "--no-approve-access"))
+                .isEqualTo(present.orElseThrow());
+    }
+
+    @Test
+    void repeatedOptionsAddButNeitherReplaceNorApproveALaterKey() throws IOException {
+        present = Optional.of("sshd: {authorized_keys: [host.admins], root_login_from: [192.0.2.7]}\n");
+        Survey survey = survey(List.of(node("root", "")), List.of());
+        policy(survey, List.of(), "--root-login-from", "192.0.2.7/32,192.0.2.8/32");
+        assertThat(of("pve1").sshd().exceptions().rootFrom()).hasSize(2);
+        assertThatThrownBy(() -> policy(survey, List.of(), "--approve-access"))
+                .hasMessageContaining("--approve-access");
+        assertThatThrownBy(() -> policy(survey, List.of(), "--profile", "enhanced"))
+                .hasMessageContaining("--profile");
     }
 }

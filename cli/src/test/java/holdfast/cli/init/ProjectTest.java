@@ -2,13 +2,26 @@ package holdfast.cli.init;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.cli.console.Prompts;
+import holdfast.cli.console.Terminal;
+import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.inventory.discovery.Discovered;
+import holdfast.inventory.discovery.KeyCheck;
+import holdfast.inventory.discovery.Roster;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.PolicyKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ProjectTest {
 
@@ -24,5 +37,98 @@ final class ProjectTest {
         assertThat(project.hasHost("pve1.example.com", present)).isTrue();
         assertThat(project.hasHost("pve1.example.org", present)).isFalse();
         assertThat(project.hasHost("192.0.2.1", present)).isFalse();
+    }
+
+    private static Discovered cluster(int number) {
+        String address = "192.0.2." + number;
+        Roster.Entry entry = new Roster.Entry("pve1", Optional.of(address), List.of(address), List.of(), "", List.of());
+        return new Discovered(
+                new Roster(
+                        "pve1",
+                        Optional.of("lab"),
+                        Optional.of(String.valueOf(number).repeat(64)),
+                        List.of(entry),
+                        List.of()),
+                address,
+                "ops",
+                List.of(new Discovered.Member(
+                        entry,
+                        address,
+                        Optional.empty(),
+                        new KeyCheck(KeyCheck.State.VERIFIED, List.of(), List.of(), false))));
+    }
+
+    @Test
+    void addedClusterGetsFreeNamesAndNoApprovals(@TempDir Path directory) throws IOException {
+        Project project = new Project(directory);
+        List<String> sources = List.of(Files.writeString(
+                        project.inventory(),
+                        (cluster(1).sharedInventory(Instant.EPOCH, "1", false, "keys")
+                                        + "    dell: {hosts: {pve1: {}}}\n# mine\n")
+                                .replace("\n", "\r\n"))
+                .toString());
+        List<Path> policies = List.of(
+                Files.writeString(
+                        project.policy(),
+                        "access:\n  administrators: [ci@pve]  # ticket\n  unused_days: 7\npveproxy: {addresses: [192.0.2.1]}\ncertificates:\n  names: [lab.example.com]\n"));
+        assertThat(project.hasCluster(cluster(1), Inventory.load(sources))).isTrue();
+        assertThat(project.hasCluster(cluster(2), Inventory.load(sources))).isFalse();
+
+        project.add(
+                cluster(2).addition(Instant.EPOCH, "1", false, "keys", Set.of("lab", "pve1"), Optional.of("bob")),
+                Inventory.load(sources),
+                policies,
+                new Prompts(Terminal.ofProcess(), false));
+        Inventory after = Inventory.load(sources, List.of(), policies);
+        assertThat(project.hasCluster(cluster(2), after)).isTrue();
+        Host added = after.select("lab_2").getFirst();
+        assertThat(added.policy().pveproxy().addresses()).isEmpty();
+        assertThat(added.policy().certificates().names()).isEmpty();
+        assertThat(added.name()).isEqualTo("pve1-2");
+        assertThat(added.access().user()).contains("bob");
+        assertThat(added.policy().access().administrators()).isEmpty();
+        assertThat(added.policy().access().unusedDays()).isEqualTo(7);
+        assertThat(after.select("lab").getFirst().policy().access().administrators())
+                .containsExactly("ci@pve");
+        assertThat(project.inventory()).content().contains("# mine\r\n").doesNotContainPattern("[^\r]\n");
+        assertThat(project.policy()).content().contains("# ticket");
+        assertThat(Inventory.load(List.of("other,"), List.of(), policies).notices())
+                .singleElement()
+                .asString()
+                .contains("'lab'");
+    }
+
+    @Test
+    void keysOfOneClusterHaveNoDefault() {
+        for (String profile : PolicyKeys.PROFILES) {
+            assertThat(PolicyKeys.all())
+                    .filteredOn(key -> key.scope() == PolicyKeys.Scope.CLUSTER)
+                    .isNotEmpty()
+                    .allSatisfy(key -> assertThat(
+                                    key.get().apply(Policies.builtIn(profile).base()))
+                            .isIn("", List.of()));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "proxmox|proxmox:!backup1",
+                "proxmox:!backup1|proxmox:!backup1",
+                "proxmox,dell|proxmox,dell,!backup1",
+                "pve*|pve*",
+                "all|all:!backup1:!web",
+                "!web|!web:!backup1",
+                "pve1,pve2,web|pve1,pve2"
+            })
+    void limitIsTheSelectionWithoutOtherHosts(String selection, String stored, @TempDir Path directory)
+            throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("hosts"), "[dell]\npve[1:2]\n[proxmox]\npve[1:2]\nbackup1\n[guests]\nweb\n");
+        Inventory inventory = Inventory.load(List.of(file.toString()));
+        InventoryChoice choice = new InventoryChoice();
+        choice.limit = selection;
+        assertThat(choice.limitFor(inventory, inventory.select("dell"))).isEqualTo(stored);
     }
 }

@@ -13,8 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A discovered cluster: the member list from one member, and the host keys that each member presented.
@@ -156,7 +158,8 @@ public record Discovered(Roster roster, String address, String user, List<Member
      * @param keysIn the file with the verified keys; empty if they are not saved
      */
     public String inventory(Instant now, String version, boolean become, Optional<String> keysIn) {
-        return inventory(now, version, become, keysIn, /* isShared= */ false);
+        return header(now, version, keysIn, " as " + Clean.line(user, 64))
+                + document(body(name -> name, Optional.of(user), Optional.empty(), become));
     }
 
     /**
@@ -164,11 +167,59 @@ public record Discovered(Roster roster, String address, String user, List<Member
      * replaces that login host by host.
      */
     public String sharedInventory(Instant now, String version, boolean become, String keysIn) {
-        return inventory(now, version, become, Optional.of(keysIn), /* isShared= */ true);
+        return header(now, version, Optional.of(keysIn), "")
+                + document(body(name -> name, Optional.empty(), root(), become));
     }
 
-    private String inventory(Instant now, String version, boolean become, Optional<String> keysIn, boolean isShared) {
-        boolean hasRoot = isShared && user.equals("root");
+    /**
+     * What a cluster or standalone node adds to a shared inventory.
+     *
+     * @param name its group, or the host's name
+     * @param path the keys that the YAML belongs below
+     */
+    public record Addition(String name, List<String> path, String yaml) {}
+
+    /**
+     * Returns the entry for an existing shared inventory. Names that are taken get a number, because many nodes are named pve.
+     *
+     * @param login the user of these hosts, if the project's setting names another one
+     */
+    public Addition addition(
+            Instant now, String version, boolean become, String keysIn, Set<String> taken, Optional<String> login) {
+        List<String> names = Stream.concat(
+                        roster.cluster().map(cluster -> group()).stream(),
+                        members.stream().map(Member::name))
+                .toList();
+        Map<String, String> free = new LinkedHashMap<>();
+        for (String wanted : names) {
+            String separator = roster.cluster().isPresent() && free.isEmpty() ? "_" : "-";
+            String name = wanted;
+            for (int number = 2; taken.contains(name) || free.containsValue(name); number++) {
+                name = wanted + separator + number;
+            }
+            free.put(wanted, name);
+        }
+        UnaryOperator<String> renamed = name -> free.getOrDefault(name, name);
+        return new Addition(
+                renamed.apply(names.getFirst()),
+                List.of("all", section()),
+                header(now, version, Optional.of(keysIn), "")
+                        + body(renamed, Optional.empty(), login.or(this::root), become));
+    }
+
+    private Optional<String> root() {
+        return Optional.of(user).filter("root"::equals);
+    }
+
+    private String section() {
+        return roster.cluster().isEmpty() ? "hosts" : "children";
+    }
+
+    private String document(String body) {
+        return "all:\n  " + section() + ":\n" + body.indent(4);
+    }
+
+    private String header(Instant now, String version, Optional<String> keysIn, String login) {
         StringBuilder text = new StringBuilder();
         comment(
                 text,
@@ -179,11 +230,7 @@ public record Discovered(Roster roster, String address, String user, List<Member
                 text,
                 "",
                 "Written by holdfast %s on %s, read from %s%s."
-                        .formatted(
-                                version,
-                                time(now),
-                                Clean.line(address, 100),
-                                isShared ? "" : " as " + Clean.line(user, 64)));
+                        .formatted(version, time(now), Clean.line(address, 100), login));
         roster.authority().ifPresent(id -> comment(text, "", "SHA-256 fingerprint of the CA certificate: " + id));
         comment(
                 text,
@@ -195,20 +242,27 @@ public record Discovered(Roster roster, String address, String user, List<Member
                                 keysIn.map(file -> ", saved in " + Clean.line(file, 300))
                                         .orElse(", not saved")));
         roster.warnings().forEach(warning -> comment(text, "", "Warning: " + warning));
-        text.append("all:\n");
+        return text.toString();
+    }
+
+    private String body(
+            UnaryOperator<String> renamed, Optional<String> groupUser, Optional<String> hostUser, boolean become) {
+        StringBuilder text = new StringBuilder();
         if (roster.cluster().isEmpty()) {
             // Variables of the "all" group would also apply to other files of the same inventory.
-            text.append("  hosts:\n");
-            members.forEach(member -> host(text, member, "    ", 22, !isShared || hasRoot, become));
+            members.forEach(member ->
+                    host(text, member, renamed.apply(member.name()), 22, hostUser.or(() -> groupUser), become));
             return text.toString();
         }
         int port = commonPort();
-        String variables = (isShared ? "" : "        ansible_user: %s\n".formatted(scalar(user)))
-                + (port == 22 ? "" : "        ansible_port: %d\n".formatted(port))
-                + (become ? "        ansible_become: true\n" : "");
-        text.append("  children:\n    ").append(scalar(group())).append(":\n");
-        text.append(variables.isEmpty() ? "" : "      vars:\n" + variables).append("      hosts:\n");
-        members.forEach(member -> host(text, member, "        ", port, hasRoot, false));
+        String variables = groupUser
+                        .map(name -> "    ansible_user: %s\n".formatted(scalar(name)))
+                        .orElse("")
+                + (port == 22 ? "" : "    ansible_port: %d\n".formatted(port))
+                + (become ? "    ansible_become: true\n" : "");
+        text.append(scalar(renamed.apply(group()))).append(":\n");
+        text.append(variables.isEmpty() ? "" : "  vars:\n" + variables).append("  hosts:\n");
+        members.forEach(member -> host(text, member, renamed.apply(member.name()), port, hostUser, false));
         return text.toString();
     }
 
@@ -230,7 +284,9 @@ public record Discovered(Roster roster, String address, String user, List<Member
      *
      * @param common the port already set in the group's variables
      */
-    private void host(StringBuilder text, Member member, String indent, int common, boolean login, boolean become) {
+    private void host(
+            StringBuilder text, Member member, String name, int common, Optional<String> login, boolean become) {
+        String indent = roster.cluster().isEmpty() ? "" : "    ";
         KeyCheck check = member.check();
         String keys = check.keys().stream().map(HostKey::toString).collect(Collectors.joining(", "));
         comment(
@@ -246,7 +302,7 @@ public record Discovered(Roster roster, String address, String user, List<Member
                                 : "did not respond; unverified key stored in the cluster: " + keys;
                 });
         check.remarks().forEach(remark -> comment(text, indent, "  " + remark));
-        text.append(indent).append(scalar(member.name())).append(":\n");
+        text.append(indent).append(scalar(name)).append(":\n");
         String deeper = indent + "  ";
         text.append(deeper)
                 .append("ansible_host: ")
@@ -256,8 +312,11 @@ public record Discovered(Roster roster, String address, String user, List<Member
         if (port != common) {
             text.append(deeper).append("ansible_port: ").append(port).append('\n');
         }
-        if (login) {
-            text.append(deeper).append("ansible_user: ").append(scalar(user)).append('\n');
+        if (login.isPresent()) {
+            text.append(deeper)
+                    .append("ansible_user: ")
+                    .append(scalar(login.get()))
+                    .append('\n');
         }
         if (become) {
             text.append(deeper).append("ansible_become: true\n");
