@@ -39,12 +39,31 @@ public final class YamlEditor {
      * @return empty if the edit would have any other effect, as with anchors
      */
     public static Optional<String> add(String text, List<String> path, String addition) {
+        return add(text, path, addition, /* isFirst= */ false);
+    }
+
+    private static Optional<String> add(String text, List<String> path, String addition, boolean isFirst) {
         String complete = text.isEmpty() || text.endsWith("\n") ? text : text + "\n";
         String added = nested(path, addition);
         return parse(added)
                 .flatMap(valid -> parse(complete))
-                .map(document -> insert(complete, document, path, addition))
+                .map(document -> insert(complete, document, path, addition, isFirst))
                 .filter(edited -> parse(edited).isPresent() && allLeaves(edited).equals(allLeaves(complete, added)));
+    }
+
+    /** Like {@link #add(String, List, String)}, before the present items. */
+    public static Optional<String> addFirst(String text, List<String> path, String addition) {
+        return add(text, path, addition, /* isFirst= */ true);
+    }
+
+    /** A scalar or a list item in flow style, and the keys above it. */
+    public record Leaf(List<String> path, String value, boolean isItem) {}
+
+    /** Returns the values of a document; none if it is invalid. */
+    public static List<Leaf> leaves(String text) {
+        return parse(text).stream()
+                .flatMap(value -> leavesBelow(List.of(), value))
+                .toList();
     }
 
     /**
@@ -104,27 +123,24 @@ public final class YamlEditor {
                         .replaceFirst(
                                 "^(.{%d})([\"']?)%s\\2".formatted(at.column() - 1, Pattern.quote(key)),
                                 "$1" + Matcher.quoteReplacement(YamlWriter.line(renamed))));
-        String path = parent.stream().map(name -> YamlWriter.line(name) + ": ").collect(Collectors.joining());
-        String from = path + YamlWriter.line(key) + ": ";
-        List<String> expected = allLeaves(text).stream()
-                .map(leaf -> leaf.startsWith(from)
-                        ? path + YamlWriter.line(renamed) + ": " + leaf.substring(from.length())
-                        : leaf)
-                .sorted()
-                .toList();
-        return Optional.of(String.join("\n", lines))
-                .filter(edited -> allLeaves(edited).equals(expected));
-    }
+List<Leaf> expected = new ArrayList<>();
+for (Leaf leaf : leaves(text)) {
+List<String> path = new ArrayList<>(leaf.path());
+if (path.size() > parent.size() && path.subList(0, parent.size()).equals(parent) && path.get(parent.size()).equals(key)) {
+path.set(parent.size(), renamed);
+}
+expected.add(new Leaf(path, leaf.value(), leaf.isItem()));
+}
+return Optional.of(String.join("\n", lines)).filter(edited -> leaves(edited).equals(expected));
+}
 
-    private static List<String> allLeaves(String... documents) {
+    private static Map<Leaf, Long> allLeaves(String... documents) {
         return Stream.of(documents)
-                .flatMap(text -> parse(text).stream())
-                .flatMap(value -> leaves("", value))
-                .sorted()
-                .toList();
+                .flatMap(text -> leaves(text).stream())
+                .collect(Collectors.groupingBy(leaf -> leaf, Collectors.counting()));
     }
 
-    private static String insert(String text, Value document, List<String> path, String addition) {
+    private static String insert(String text, Value document, List<String> path, String addition, boolean isFirst) {
         Value.Entry entry = new Value.Entry(document.where(), document);
         int depth = 0;
         while (depth < path.size()
@@ -161,7 +177,7 @@ public final class YamlEditor {
         } else {
             String block =
                     isInline(rest) ? items(added).stream().map("- "::concat).collect(Collectors.joining("\n")) : rest;
-            lines.add(end(lines, entry.where()), indented(block, head.length()));
+            lines.add(isFirst ? entry.where().line() : end(lines, entry.where()), indented(block, head.length()));
         }
         return String.join("\n", lines);
     }
@@ -217,16 +233,19 @@ public final class YamlEditor {
                 : (value instanceof Value.Sequence ? "[%s]" : "{ %s }").formatted(String.join(", ", items(value)));
     }
 
-    private static Stream<String> leaves(String path, Value value) {
+    private static Stream<Leaf> leavesBelow(List<String> path, Value value) {
         return switch (value) {
             case Value.Mapping map ->
                 map.entries().entrySet().stream()
-                        .flatMap(entry -> leaves(
-                                path + YamlWriter.line(entry.getKey()) + ": ",
+                        .flatMap(entry -> leavesBelow(
+                                Stream.concat(path.stream(), Stream.of(entry.getKey()))
+                                        .toList(),
                                 entry.getValue().value()));
-            case Value.Sequence list -> items(list).stream().map(item -> path + "- " + item);
+            case Value.Sequence list -> items(list).stream().map(item -> new Leaf(path, item, /* isItem= */ true));
             case Value.Scalar scalar ->
-                scalar.isNull() || scalar.text().isEmpty() ? Stream.empty() : Stream.of(path + flow(scalar));
+                scalar.isNull() || scalar.text().isEmpty()
+                        ? Stream.empty()
+                        : Stream.of(new Leaf(path, flow(scalar), /* isItem= */ false));
         };
     }
 
