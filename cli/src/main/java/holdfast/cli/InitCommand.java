@@ -29,6 +29,8 @@ import holdfast.cli.init.Survey;
 import holdfast.cli.inventory.AddressOption;
 import holdfast.cli.inventory.ClusterReader;
 import holdfast.cli.inventory.MemberAddress;
+import holdfast.cli.inventory.OverrideRepair;
+import holdfast.cli.operation.Confirmation;
 import holdfast.cli.options.ColourOption;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.RunOptions;
@@ -350,7 +352,8 @@ final class InitCommand implements Callable<Integer> {
                     "--limit omits members of %s, which need the same policy; select entire clusters, or omit -l"
                             .formatted(Plural.list(survey.partialClusters(), 6)));
         }
-        // The clusters are known from here on, and decide reads the policy file again.
+        new OverrideRepair(prompts.terminal(), loaded, survey.clusterHosts(loaded))
+                .run(new Confirmation(/* isDryRun= */ false, /* isGiven= */ !prompts.enabled()), List.of());
         decide(project, fleet, survey, /* isNew= */ false, prompts);
     }
 

@@ -13,14 +13,14 @@ import java.util.stream.Stream;
  * @param read what the hosts that were read report, by host name
  * @param hosts by name, including those that were not selected or not reachable
  */
-public record ClusterHosts(String name, Map<String, Membership> read, List<Host> hosts) {
+public record ClusterHosts(Map<String, Membership> read, List<Host> hosts) {
 
     /**
      * Finds the hosts.
      *
      * @param allRead all hosts that were read, also those of other clusters
      */
-    public static ClusterHosts of(String name, Map<String, Membership> read, Set<String> allRead, Inventory inventory) {
+    public static ClusterHosts of(Map<String, Membership> read, Set<String> allRead, Inventory inventory) {
         List<String> present = read.values().stream().map(Membership::nodeName).toList();
         Stream<Host> unread = read.values().stream()
                 .flatMap(view -> view.memberAddresses().entrySet().stream())
@@ -33,7 +33,6 @@ public record ClusterHosts(String name, Map<String, Membership> read, List<Host>
                                 .filter(host -> !allRead.contains(host.name()))
                                 .toList()));
         return new ClusterHosts(
-                name,
                 read,
                 Stream.concat(read.keySet().stream(), unread.map(Host::name))
                         .distinct()

@@ -15,7 +15,9 @@ import holdfast.checks.sshd.RootAccess;
 import holdfast.checks.updates.EnabledChannels;
 import holdfast.cli.console.Notices;
 import holdfast.cli.options.SshOptionGroup;
+import holdfast.inventory.ClusterHosts;
 import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeFacts;
@@ -30,7 +32,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -83,7 +87,11 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
      *
      * @param members the size of that cluster
      */
-    record Place(Host host, ClusterKey cluster, int members) {}
+    record Place(Host host, ClusterKey cluster, int members, Optional<Membership> view) {
+        Place(Host host, ClusterKey cluster, int members) {
+            this(host, cluster, members, Optional.empty());
+        }
+    }
 
     /** What else uses a node. */
     record Clients(Reading<List<RecentLogins.Login>> logins, Reading<ApiAccounts> api) {}
@@ -148,7 +156,8 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
                                 Membership.PROBE
                                         .read(readings)
                                         .map(known -> known.memberNames().size())
-                                        .orElse(0)),
+                                        .orElse(0),
+                                Membership.PROBE.read(readings).toOptional()),
                         session.login(),
                         session.publicKey(),
                         access,
@@ -160,6 +169,22 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
                         new Clients(logins.read(readings), api.read(readings).then(known -> known)))),
                 access instanceof Reading.Unknown<RootAccess>(var why) ? List.of(host.name() + ": " + why) : List.of(),
                 List.of());
+    }
+
+    /** Returns the hosts of the entire inventory for each cluster and standalone node. */
+    public List<ClusterHosts> clusterHosts(Inventory inventory) {
+        Set<String> read = views().keySet();
+        return clusters().stream()
+                .map(cluster -> ClusterHosts.of(cluster.views(), read, inventory))
+                .toList();
+    }
+
+    private Map<String, Membership> views() {
+        Map<String, Membership> views = new LinkedHashMap<>();
+        nodes.forEach(node -> node.place()
+                .view()
+                .ifPresent(view -> views.put(node.place().host().name(), view)));
+        return views;
     }
 
     /** Returns the clusters and standalone nodes. Only one that was not read completely has the errors. */

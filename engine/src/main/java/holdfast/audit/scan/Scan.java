@@ -150,7 +150,6 @@ public final class Scan {
                     .ifKnown(known -> read.put(node.assignment().target().name(), known)));
             return clusters.stream()
                     .map(cluster -> ClusterHosts.of(
-                            cluster.name(),
                             cluster.members().stream()
                                     .collect(Collectors.toMap(
                                             host -> host, host -> Objects.requireNonNull(read.get(host)))),
