@@ -175,7 +175,8 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
                         Advice.block(
                                 "load the file, as root on " + access.node(),
                                 List.of("wg-quick strip %1$s | wg addconf %1$s /dev/stdin"
-                                        .formatted(Shell.word(tunnel)))));
+                                        .formatted(Shell.word(tunnel)))),
+                        "if a peer's address can change, also set a ListenPort in that file; the fix then prints its rule");
         if (user.isEmpty()) {
             reason.orDropping("IN DROP -p udp -dport " + socket.port());
         }
