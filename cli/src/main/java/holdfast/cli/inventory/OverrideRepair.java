@@ -58,15 +58,14 @@ public final class OverrideRepair {
                             added.stream())
                     .toList();
             boolean isSynced = synced.containsAll(added) && synced.containsAll(gap.unmatched());
-            boolean isChange =
-                    !proposed.isEmpty() && !proposed.equals(gap.override().names());
-            view.gap(
-                    gap,
-                    isChange ? proposed : List.of(),
-                    added.size() < gap.unmatched().size() && !isSynced);
-            Optional<List<String>> names = !isChange
+            // A name that no member replaces may have left, or belong to a standalone node or a group that was renamed.
+            boolean isKnown = !proposed.isEmpty()
+                    && !proposed.equals(gap.override().names())
+                    && (isSynced || added.size() >= gap.unmatched().size());
+            view.gap(gap, isKnown ? proposed : List.of());
+            Optional<List<String>> names = !isKnown
                     ? prompts.optional(
-                            "Groups or hosts that it is for, separated by commas", Optional.empty(), this::parse)
+                            "All groups and hosts that it is for now, with new names", Optional.empty(), this::parse)
                     : Optional.of(proposed)
                             .filter(list -> (prompts.enabled() || isSynced)
                                     && confirmation.confirmsAction(terminal, "change the override"));
@@ -102,19 +101,7 @@ public final class OverrideRepair {
                                 && cluster.hosts().stream()
                                         .anyMatch(witness -> OverrideGap.covers(gap.override(), witness)
                                                 && cluster.confirms(witness, host))));
-        return Stream.concat(members, gap.unmatched().stream().flatMap(name -> renamed(name).stream()))
-                .filter(host -> !OverrideGap.covers(gap.override(), host))
-                .map(Host::name)
-                .distinct()
-                .toList();
-    }
-
-    /** Returns the one host whose name has only gained a domain, or lost it. */
-    private Optional<Host> renamed(String name) {
-        List<Host> hosts = inventory.hosts().stream()
-                .filter(host -> host.name().startsWith(name + ".") || name.startsWith(host.name() + "."))
-                .toList();
-        return hosts.stream().findFirst().filter(host -> hosts.size() == 1);
+        return members.map(Host::name).toList();
     }
 
     private List<String> parse(String answer) {

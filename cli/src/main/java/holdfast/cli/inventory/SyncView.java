@@ -110,9 +110,8 @@ record SyncView(Terminal terminal) {
      * Shows an override with what it approves.
      *
      * @param proposed its new names; empty if they are not known
-     * @param dropsName whether a name is removed without a replacement, although its host may only have been renamed
      */
-    void gap(OverrideGap gap, List<String> proposed, boolean dropsName) {
+    void gap(OverrideGap gap, List<String> proposed) {
         print("", "%s %s".formatted(gap.override(), gap.problem()));
         gap.override().approvals().stream()
                 .filter(entry -> !entry.equals(ApprovedAccess.ENFORCED_KEYS))
@@ -120,9 +119,6 @@ record SyncView(Terminal terminal) {
         gap.override().access().ifPresent(rules -> print("  * ", "its section access, for users and tokens"));
         if (!proposed.isEmpty()) {
             print("  ~ ", "change it to '%s'".formatted(String.join(", ", proposed)));
-            if (dropsName) {
-                print("  ! ", "if a host or group was only renamed, decline, and write its new name there");
-            }
         }
     }
 

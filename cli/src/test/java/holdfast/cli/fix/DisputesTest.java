@@ -99,6 +99,11 @@ final class DisputesTest extends OwnState {
                     .contains(BACKUP)
                     .doesNotContain("198.51.100.77", "203.0.113.5");
 
+            run(cluster, 1, override.replace(BACKUP, "198.51.100.0/24"), fix);
+            assertThat(cluster.node(1).read(FixBench.ROOT_LOGIN))
+                    .contains(BACKUP)
+                    .doesNotContain("100.0/24");
+
             // The settings of one existing host are not meant for another.
             run(cluster, 0, override.replace("NAME", "pve2"), fix);
             assertThat(cluster.node(1).read(FixBench.ROOT_LOGIN)).doesNotContain(BACKUP);
@@ -117,6 +122,31 @@ final class DisputesTest extends OwnState {
 
             assertThat(run(cluster, 1, policy, fix)).contains("policy of pve2", "firewall.admin_networks: " + BACKUP);
             assertThat(cluster.node(1).read(file)).contains("203.0.113.0/28").doesNotContain(BACKUP);
+        }
+    }
+
+    @Test
+    void disputeNeverEnablesAFurtherChange() throws IOException {
+        try (SimulatedCluster cluster = withRootKeys().withDemoFaults()) {
+            cluster.node(2).file("/home/ops/.ssh/authorized_keys", keys(1, 2)).file("/state/sudo", "ops\n");
+            String policy =
+                    "overrides: { pve1: { sshd: { authorized_keys: ['%s', '%s'] } }, pve2: { firewall: { admin_networks: [127.0.0.1, %s] } } }"
+                            .formatted(fingerprint(1), fingerprint(2), BACKUP);
+
+            assertThat(run(cluster, 1, policy, "fix --check --checks sshd.authorized-keys,firewall.enabled"))
+                    .contains("firewall.admin_networks: " + BACKUP, "in sshd.authorized_keys")
+                    .doesNotContain("edit /");
+        }
+    }
+
+    @Test
+    void keyThatOtherMembersWaiveStays() throws IOException {
+        try (SimulatedCluster cluster = withRootKeys()) {
+            String waiver =
+                    "\nwaivers: [{check: sshd.authorized-keys, nodes: [pve1, pve2], reason: r, owner: o, expires: 2099-01-01}]";
+            assertThat(run(cluster, 1, approving("all") + waiver, "fix --yes --checks sshd.authorized-keys"))
+                    .contains("waives it on pve1, pve2");
+            assertThat(cluster.node(1).read(ROOT_KEYS)).isEqualTo(keys(1, 2, 3));
         }
     }
 

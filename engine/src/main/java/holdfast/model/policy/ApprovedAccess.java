@@ -19,6 +19,7 @@ public record ApprovedAccess(String key, Object value) {
     private static final String ADMINS = "host.admins";
     private static final String BREAK_GLASS = "sshd.break_glass";
     private static final String ROOT_LOGIN = "sshd.root_login";
+    private static final String PEERS = "sshd.root_login_from_peers";
     private static final String PASSWORDS = "sshd.password_authentication";
     private static final String FIREWALL = "firewall.enabled";
     private static final String INPUT_POLICY = "firewall.input_policy";
@@ -44,6 +45,7 @@ public record ApprovedAccess(String key, Object value) {
                         each(
                                 LoginExceptions.PASSWORD_KEY,
                                 sshd.exceptions().passwords().stream().flatMap(ApprovedAccess::split)),
+                        each(PEERS, Stream.of(sshd.rootLoginFromPeers()).filter(RootLogin.YES::equals)),
                         each(BREAK_GLASS, sshd.breakGlass().stream()),
                         each(FIREWALL, Stream.of(firewall.enabled()).filter(enabled -> !enabled)),
                         each(INPUT_POLICY, Stream.of(firewall.inputPolicy()).filter(InputPolicy.ACCEPT::equals)),
@@ -76,6 +78,18 @@ public record ApprovedAccess(String key, Object value) {
                 entry.from().stream().map(source -> new PrivateService(entry.protocol(), port, List.of(source))));
     }
 
+    /** Whether a node can allow a part of this access, as some addresses of a network. */
+    public boolean isDivisible() {
+        return switch (value) {
+            case Cidr source -> !source.equals(Cidr.of(source.address()));
+            case PrivateService service ->
+                new ApprovedAccess(key, service.from().getFirst()).isDivisible()
+                        || service.ports().stream()
+                                .anyMatch(ports -> PrivateService.first(ports) != PrivateService.last(ports));
+            default -> true;
+        };
+    }
+
     /** Returns the policy with this entry. An account is only tolerated with its keys, and so is never created. */
     public Policy addTo(Policy policy) {
         Policy.Sshd sshd = policy.sshd();
@@ -89,14 +103,16 @@ public record ApprovedAccess(String key, Object value) {
         }
         return policy.with(
                 new Policy.Sshd(
-                        value instanceof RootLogin login && login.compareTo(sshd.rootLogin()) > 0
+                        key.equals(ROOT_LOGIN)
+                                        && value instanceof RootLogin login
+                                        && login.compareTo(sshd.rootLogin()) > 0
                                 ? login
                                 : sshd.rootLogin(),
-                        sshd.rootLoginFromPeers(),
+                        key.equals(PEERS) ? RootLogin.YES : sshd.rootLoginFromPeers(),
                         sshd.passwordAuthentication() || key.equals(PASSWORDS),
                         sshd.maxAuthTries(),
                         sshd.breakGlass(),
-                        // The first entry would make the fix remove all other keys.
+                        // The first entry would make the fix remove all other keys. The same applies to users.
                         sshd.authorizedKeys().isEmpty() && !equals(ENFORCED_KEYS) ? List.of() : keys,
                         new LoginExceptions(
                                 extended(sshd.exceptions().rootFrom(), LoginExceptions.ROOT_KEY, Cidr.class),
@@ -111,7 +127,7 @@ public record ApprovedAccess(String key, Object value) {
                         extended(firewall.publicPorts(), PORTS, Integer.class),
                         extended(firewall.privateServices(), PrivateService.KEY, PrivateService.class)),
                 new Policy.Host(
-                        users,
+                        host.rootUsers().isEmpty() ? List.of() : users,
                         extended(host.acceptedSudoCommands(), COMMANDS, String.class),
                         host.adminUser(),
                         host.adminKeys(),

@@ -28,6 +28,12 @@ import java.util.stream.Stream;
  */
 final class DisputedAccess {
 
+    /** Its fix writes every entry as a new rule, also into the IP set that the members share. */
+    private static final String ACTIVATION = "firewall.enabled";
+
+    /** Its fix only adds rules. */
+    private static final String ADMISSION = "firewall.admin-networks";
+
     private final Host host;
     private final List<Host> members;
     private final Source source;
@@ -58,7 +64,7 @@ final class DisputedAccess {
                 && members.stream()
                         .anyMatch(member ->
                                 !member.policy().sshd().authorizedKeys().isEmpty());
-        base = lacksKeys ? ApprovedAccess.ENFORCED_KEYS.addTo(assigned) : assigned;
+        base = lacksKeys ? enforcingKeys(assigned) : assigned;
         policy = base;
         Map<ApprovedAccess, Dispute.Origin> elsewhere = new LinkedHashMap<>();
         gaps.stream()
@@ -76,6 +82,24 @@ final class DisputedAccess {
         elsewhere.remove(ApprovedAccess.ENFORCED_KEYS);
         elsewhere.forEach(this::keep);
         assigned.firewall().adminNetworks().forEach(this::withhold);
+    }
+
+    /** The other members' list applies only to the shared file, never to this node's own files. */
+    private Policy enforcingKeys(Policy assigned) {
+        Policy enforcing = ApprovedAccess.ENFORCED_KEYS.addTo(assigned);
+        for (Check.OfNode<?> check : checks) {
+            Verdict with = Evaluator.node(check, source, enforcing);
+            if (!effect(with, false).equals(effect(with, true))
+                    && !effect(with, false).equals(effect(Evaluator.node(check, source, assigned), false))) {
+                disputes.add(new Dispute(
+                        host.name(),
+                        check.id(),
+                        ApprovedAccess.KEYS,
+                        amongMembers(ApprovedAccess.ENFORCED_KEYS),
+                        /* blocks= */ true));
+            }
+        }
+        return disputes.isEmpty() ? enforcing : assigned;
     }
 
     /** Returns the policy for the plan, with which the disputed entries stay as they are. */
@@ -108,18 +132,22 @@ final class DisputedAccess {
             Verdict without = own(check);
             Verdict with = Evaluator.node(check, source, wider);
             boolean grants = !gains(without).containsAll(gains(with));
+            boolean enablesFix =
+                    effect(without, false).isEmpty() && !effect(with, false).isEmpty();
             onlyKeeps &= !grants
+                    && !enablesFix
                     && (with instanceof Verdict.Pass
                             || with instanceof Verdict.NotApplicable
                             || with.getClass() == without.getClass());
-            if (!grants
+            if ((!grants || (entry.isDivisible() && !check.id().equals(ADMISSION)))
                     && without instanceof Verdict.Fail
                     && !effect(without, isShared).equals(effect(with, isShared))) {
                 ending.add(check.id());
             }
         }
         for (String check : ending) {
-            disputes.add(new Dispute(host.name(), check, entry.toString(), origin, !onlyKeeps));
+            disputes.add(
+                    new Dispute(host.name(), check, entry.toString(), origin, !onlyKeeps || check.equals(ACTIVATION)));
         }
         if (onlyKeeps && !ending.isEmpty()) {
             policy = entry.addTo(policy);
@@ -137,7 +165,11 @@ final class DisputedAccess {
         boolean isLast =
                 policy.withoutAdminNetwork(network).firewall().adminNetworks().isEmpty();
         for (Check.OfNode<?> check : checks) {
-            if (!gains(Evaluator.node(check, source, narrower)).containsAll(gains(own(check)))) {
+            Verdict without = Evaluator.node(check, source, narrower);
+            if (check.id().equals(ACTIVATION) && !effect(without, true).containsAll(effect(own(check), true))) {
+                disputes.add(new Dispute(
+                        host.name(), check.id(), entry.toString(), amongMembers(entry), /* blocks= */ true));
+            } else if (!gains(without).containsAll(gains(own(check)))) {
                 disputes.add(new Dispute(host.name(), check.id(), entry.toString(), amongMembers(entry), isLast));
                 policy = isLast ? policy : policy.withoutAdminNetwork(network);
             }

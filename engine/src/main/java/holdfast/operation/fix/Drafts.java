@@ -235,6 +235,7 @@ final class Drafts {
                                                             .formatted(node.name())
                                                     : "fix %s first, then try again".formatted(node.name())))))
                     .findFirst()
+                    .or(() -> waivedElsewhere(scanned, cluster, check))
                     .or(() -> needsCommandsElsewhere(cluster, check, proposals))
                     .ifPresent(refusal -> {
                         proposals.removeIf(
@@ -242,6 +243,28 @@ final class Drafts {
                         refusals.add(refusal);
                     });
         }
+    }
+
+    /** A waiver that names the earlier members must not lose its effect when a node joins. */
+    private static Optional<Refusal> waivedElsewhere(Scan.Result scanned, ClusterResult cluster, String check) {
+        List<String> members = scanned.nodes().stream()
+                .filter(node -> cluster.members().contains(node.name()))
+                .filter(node -> node.findings().stream()
+                        .anyMatch(finding -> finding.check().equals(check)
+                                && finding.status() == Finding.Status.WAIVED
+                                && finding.remedy().orElse(null) instanceof Remedy.Steps steps
+                                && FixObstacles.isForCluster(steps)))
+                .map(NodeResult::name)
+                .sorted()
+                .toList();
+        return members.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Refusal(
+                        "cluster " + cluster.name(),
+                        check,
+                        "the change affects every cluster member, and the policy waives it on "
+                                + String.join(", ", members),
+                        List.of("add the other members to the waiver's nodes, or delete the waiver")));
     }
 
     /** The commands of a cluster change run on one member only, so other members must be prepared first. */

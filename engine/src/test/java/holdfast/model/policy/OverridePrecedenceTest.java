@@ -40,6 +40,16 @@ final class OverridePrecedenceTest {
     }
 
     @Test
+    void disputedEntryDoesNotMakeAnEmptyListEnforced() {
+        Policy without = Policies.builtIn().base();
+        List<ApprovedAccess> entries =
+                ApprovedAccess.of(forHost("{host: {root_users: [bak]}, sshd: {break_glass: [ops]}}")
+                        .base());
+
+        assertThat(entries).hasSize(2).allMatch(entry -> entry.addTo(without).equals(without));
+    }
+
+    @Test
     void emptyListRemovesNothingAndGetsANote() {
         Policies policies = forHost(
                 "sshd: { root_login_from: [192.0.2.1] }\noverrides: { pve1: { sshd: { root_login_from: [] } } }");
