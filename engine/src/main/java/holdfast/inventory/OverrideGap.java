@@ -82,7 +82,10 @@ public record OverrideGap(PolicyOverride override, List<String> unmatched, List<
                     .formatted(missed.size() == 1 ? "" : "s", Plural.list(missedNames(), 8)));
         }
         if (!unmatched.isEmpty()) {
-            parts.add("matches no host with '%s'".formatted(String.join("', '", unmatched)));
+            parts.add(
+                    unmatched.equals(override.names())
+                            ? "matches no host"
+                            : "names '%s', which the inventory lacks".formatted(String.join("', '", unmatched)));
         }
         return Clean.line(String.join(", and ", parts), 400);
     }

@@ -4,6 +4,7 @@ import holdfast.audit.result.AppliedChange;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
+import holdfast.base.text.Advice;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.PlannedCommand;
@@ -39,11 +40,14 @@ final class Changes {
 
     /** A scan cannot know that a query of the plan will refuse a fix. */
     private static Finding asPlanned(Finding finding, List<String> targets, Plan plan) {
-        return !finding.fixable()
+        return finding.status() != Finding.Status.FAIL
                 ? finding
                 : plan.refusals().stream()
                         .filter(refusal -> targets.contains(refusal.target())
                                 && refusal.check().equals(finding.check()))
+                        // The finding's own advice would approve a disputed entry for all hosts.
+                        .filter(refusal ->
+                                finding.fixable() || refusal.instead().stream().anyMatch(Advice::isSync))
                         .findFirst()
                         .map(refusal -> finding.refused(refusal.why(), refusal.instead()))
                         .orElse(finding);

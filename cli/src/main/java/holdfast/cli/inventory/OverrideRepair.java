@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 /** Extends or corrects the names of the overrides that have not followed a change of the fleet. */
 public final class OverrideRepair {
 
+    private static final String SKIP = "skip";
+
     private final Terminal terminal;
     private final SyncView view;
     private final Inventory inventory;
@@ -64,12 +66,11 @@ public final class OverrideRepair {
                     && (isSynced || added.size() >= gap.unmatched().size());
             view.gap(gap, isKnown ? proposed : List.of());
             Optional<List<String>> names = !isKnown
-                    ? prompts.optional(
-                            "All groups and hosts that it is for now, with new names", Optional.empty(), this::parse)
+                    ? ask(prompts, proposed)
                     : Optional.of(proposed)
                             .filter(list -> (prompts.enabled() || isSynced)
                                     && confirmation.confirmsAction(terminal, "change the override"));
-            if (names.isEmpty() || !rename(gap.override(), names.get())) {
+            if (names.isEmpty() || names.get().equals(gap.override().names()) || !rename(gap.override(), names.get())) {
                 view.line(
                         "the override was not changed, so fix ends no access that it approves; %sedit its names, or delete it"
                                 .formatted(
@@ -104,15 +105,24 @@ public final class OverrideRepair {
         return members.map(Host::name).toList();
     }
 
+    private Optional<List<String>> ask(Prompts prompts, List<String> remaining) {
+        if (!prompts.enabled()) {
+            return Optional.empty();
+        }
+        view.line("If a host or group was renamed, include its new name. The groups are "
+                + Plural.list(List.copyOf(inventory.groups().keySet()), 20));
+        return prompts.value(
+                "Hosts and groups that get this override, or '%s'".formatted(SKIP),
+                remaining.isEmpty() ? SKIP : String.join(", ", remaining),
+                answer -> answer.equals(SKIP) ? Optional.empty() : Optional.of(parse(answer)));
+    }
+
     private List<String> parse(String answer) {
         List<String> names = List.of(answer.strip().split("[\\s,]+", -1));
         for (String name : names) {
             if (inventory.hosts().stream()
                     .noneMatch(host -> host.name().equals(name) || host.groups().contains(name))) {
-                throw new UsageError("'%s' matches no host; the groups are %s"
-                        .formatted(
-                                Clean.line(name, 80),
-                                Plural.list(List.copyOf(inventory.groups().keySet()), 20)));
+                throw new UsageError("'%s' matches no host of the inventory".formatted(Clean.line(name, 80)));
             }
         }
         return names;

@@ -63,6 +63,11 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
             }
             return lines;
         }
+        if (run.findings()
+                .anyMatch(finding -> finding.refusal().isPresent()
+                        && finding.advice().stream().anyMatch(Advice::isSync))) {
+            return List.of("next: " + typed.completed(Advice.SYNC));
+        }
         // Do not suggest re-running a fix just to see evidence.
         boolean fixed = typed.line().matches("\\S+ fix\\b.*");
         run.findings()

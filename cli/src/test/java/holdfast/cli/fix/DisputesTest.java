@@ -56,7 +56,7 @@ final class DisputesTest extends OwnState {
                     .contains(
                             "misses the cluster member pve3",
                             "sshd.authorized_keys: " + fingerprint(2),
-                            "inventory sync");
+                            "next: holdfast inventory sync");
             assertThat(cluster.node(1).read(ROOT_KEYS)).isEqualTo(keys(1, 2));
         }
     }

@@ -137,7 +137,8 @@ public final class Scan {
             return entire.overrides().isEmpty()
                     ? List.of()
                     : OverrideGap.all(entire, clusterHosts(entire)).stream()
-                            .filter(gap -> !gap.missed().isEmpty())
+                            // The inventory has a note for an unmatched name.
+                            .filter(gap -> gap.unmatched().isEmpty())
                             .map(gap -> "%s %s; to extend it: holdfast inventory sync"
                                     .formatted(gap.override(), gap.problem()))
                             .toList();

@@ -17,6 +17,9 @@ public record Advice(String instruction, String command) {
     /** The command of a step that the set-up of a project performs. */
     public static final String INIT = "holdfast init";
 
+    /** The command that corrects the inventory and the overrides. */
+    public static final String SYNC = "holdfast inventory sync";
+
     /** Starts an alternative that includes all later steps. */
     public static final String MANUALLY = "or manually: ";
 
@@ -76,6 +79,10 @@ public record Advice(String instruction, String command) {
 
     public static boolean isInit(String step) {
         return of(step).command().equals(INIT);
+    }
+
+    public static boolean isSync(String step) {
+        return of(step).command().equals(SYNC);
     }
 
     /** Turns a policy snippet into the lines of its section, because a policy cannot have a section twice. */

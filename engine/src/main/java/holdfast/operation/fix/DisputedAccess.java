@@ -79,7 +79,11 @@ final class DisputedAccess {
                 .flatMap(other -> ApprovedAccess.of(other).stream())
                 .forEach(entry -> elsewhere.computeIfAbsent(entry, this::amongMembers));
         ApprovedAccess.of(base).forEach(elsewhere::remove);
-        elsewhere.remove(ApprovedAccess.ENFORCED_KEYS);
+        // Without any list, the fix removes no key anyway, but its refusal would not name the cause.
+        if (elsewhere.remove(ApprovedAccess.ENFORCED_KEYS) instanceof Dispute.OfOverride origin) {
+            disputes.add(
+                    new Dispute(host.name(), "sshd.authorized-keys", ApprovedAccess.KEYS, origin, /* blocks= */ true));
+        }
         elsewhere.forEach(this::keep);
         assigned.firewall().adminNetworks().forEach(this::withhold);
     }
