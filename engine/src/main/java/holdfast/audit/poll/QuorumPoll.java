@@ -275,7 +275,7 @@ public final class QuorumPoll {
                 group.members().stream()
                         .sorted(Comparator.comparing(QueriedNode::name))
                         .map(node -> node.assignment().policy())
-                        .max(Comparator.comparing(policy -> policy.cluster().minMargin()))
+                        .max(Comparator.comparingInt(policy -> policy.cluster().minMargin()))
                         .orElseThrow(),
                 state,
                 loads,
