@@ -70,7 +70,7 @@ final class DisputedUsers {
                                             .toList()))));
         });
         Variant least =
-                variants.stream().min(Comparator.comparing(Variant::size)).orElseThrow();
+                variants.stream().min(Comparator.comparingInt(Variant::size)).orElseThrow();
         access = least.policy().access();
         for (Check<?> check : checks) {
             for (Variant other : variants) {
