@@ -172,7 +172,8 @@ public final class FixCommand implements Callable<Integer> {
         review.load(
                 fixing.confirmation().isDryRun(),
                 resume != null,
-                hosts.stream().map(Host::name).toList());
+                hosts.stream().map(Host::name).toList(),
+                host -> inventory.limit != null && loaded.host(host).isPresent());
         CheckRegistry registry = selection.withFrameworks(available, hosts, sources);
         List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
         List<String> quorumOverrides = fixing.overrides(screen);
@@ -228,8 +229,10 @@ public final class FixCommand implements Callable<Integer> {
         InventoryEditor editor =
                 new InventoryEditor(in.inventory(), fleet.hostNames(), inventory::load, ssh.personalUser());
         Scan.Result before = fleet.withProgress(size, () -> scan.run(in.nodes()));
+        review.requireEntire(before, in.inventory());
         before.missedMembers(in.inventory()).forEach(fleet.notices());
-        Planner planner = new Planner(fleet.sessions(), in.checks(), in.templates(), options.forks.changes());
+        Planner planner = new Planner(
+                fleet.sessions(), in.checks(), in.templates(), options.forks.changes(), in.quorumOverrides());
         List<String> unreachable = before.nodes().stream()
                 .filter(node -> node.state() != NodeResult.State.OK)
                 .map(NodeResult::name)
@@ -272,7 +275,7 @@ public final class FixCommand implements Callable<Integer> {
         Confirmation confirmation = differs ? new Confirmation(true, false) : fixing.confirmation();
         Optional<String> saved = review.save(document);
         if (confirmation.isDryRun()) {
-            report.include(document);
+            report.include(document.with(PlanRemarks.of(plan, in.registry(), advice, unknownResults(before))));
         }
         if (!confirmation.isDryRun()) {
             report.plan(plan, unreachable, unknownResults(before), advice);
@@ -309,7 +312,7 @@ public final class FixCommand implements Callable<Integer> {
                         ? review.exitCode(document, before, result, selection.namesChecks(), isDryRun)
                         : result.exitCode(options.failOn);
         int code = report.finish(done, result, done.exitCode(ofState), archive, in.files(), console);
-        saved.ifPresent(fleet.notices());
+        saved.or(review::rest).ifPresent(fleet.notices());
         new AnsibleAdvice(applied(done), before, shared, ansible).notices().forEach(fleet.notices());
         return code;
     }

@@ -138,7 +138,7 @@ final class FixOptions {
             names.add(
                     name.equals(PROMPT_FOR_NAME)
                             ? terminal.readLine(
-                                    "Changing a cluster without quorum can break it. Type the cluster name to continue: ")
+                                    "With --ignore-quorum, a failed change can leave the cluster without quorum. Type the cluster name to continue: ")
                             : name);
         }
         return names;

@@ -70,8 +70,13 @@ record PlanComparison(
                 .filter(target -> target.stage().equals(same.stage())
                         && target.hosts().equals(same.hosts())
                         && (!same.stage().equals(Stage.CLUSTER.label())
-                                || target.name().equals(same.name())))
+                                || unqualified(target).equals(unqualified(same))))
                 .findFirst();
+    }
+
+    /** A cluster's name has a member added only if another selected cluster has the same name. */
+    private static String unqualified(Target target) {
+        return target.name().replaceFirst("^(\\S+ \\S+) of \\S+", "$1");
     }
 
     private static List<PlanLine> compare(Target before, Target target) {

@@ -16,6 +16,8 @@ import holdfast.base.yaml.Json;
 import holdfast.base.yaml.TextFile;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
 import holdfast.output.report.json.PlanJson;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,7 +35,10 @@ import picocli.CommandLine.Option;
 /** The options of {@code fix} for a review and for CI: the saved plan, and the exit codes about changes. */
 final class PlanOptions {
 
-    private static final int MAX_MIB = 64;
+    private static final int MAX_MIB = 24;
+
+    /** Many short values need more memory than their size suggests. A plan has about one token for every 20 bytes. */
+    private static final int MAX_TOKENS = 1_300_000;
 
     private static final String SAVE = "to save a new one: holdfast fix --check --out FILE";
 
@@ -54,8 +59,18 @@ final class PlanOptions {
 
     private Optional<PlanDocument> saved = Optional.empty();
 
-    /** Validates the options and reads the saved plan, before any node is contacted. */
-    void load(boolean isDryRun, boolean resumes, List<String> hosts) {
+    /** The hosts that the saved plan has read, and that {@code --limit} leaves out. */
+    private List<String> omitted = List.of();
+
+    /** Those of them for which it has changes. */
+    private List<String> pending = List.of();
+
+    /**
+     * Validates the options and reads the saved plan, before any node is contacted.
+     *
+     * @param isLimitedOut whether a host that is not selected exists, and was left out on purpose
+     */
+    void load(boolean isDryRun, boolean resumes, List<String> hosts, Predicate<String> isLimitedOut) {
         if (out != null && (!isDryRun || plan != null)) {
             throw new UsageError("--out saves the plan of a dry run; use it with --check and without --plan");
         }
@@ -68,13 +83,49 @@ final class PlanOptions {
         saved = Optional.ofNullable(plan).map(PlanOptions::read);
         List<String> missing = saved.stream()
                 .flatMap(one -> one.hosts().stream())
-                .filter(host -> !hosts.contains(host))
+                .filter(host -> !hosts.contains(host) && !isLimitedOut.test(host))
                 .toList();
         if (!missing.isEmpty()) {
             throw new UsageError(
                     "--plan: %s is for hosts that are not selected (%s); use the inventory and options of its dry run; %s"
                             .formatted(plan, Clean.line(Plural.list(missing, 5), 300), SAVE));
         }
+        saved.ifPresent(all -> {
+            omitted = all.hosts().stream()
+                    .filter(host -> !hosts.contains(host) && !all.unread().contains(host))
+                    .toList();
+            pending = all.targets().stream()
+                    .flatMap(target -> target.hosts().stream())
+                    .filter(omitted::contains)
+                    .distinct()
+                    .toList();
+        });
+        saved = saved.map(all -> all.forHosts(hosts));
+    }
+
+    /** The changes to the members of a cluster depend on each other, and were reviewed together. */
+    void requireEntire(Scan.Result scan, Inventory inventory) {
+        List<String> members = omitted.isEmpty()
+                ? List.of()
+                : scan.clusterHosts(inventory).stream()
+                        .flatMap(cluster -> cluster.hosts().stream())
+                        .map(Host::name)
+                        .filter(omitted::contains)
+                        .toList();
+        if (!members.isEmpty()) {
+            throw new UsageError(
+                    "--plan applies only entire clusters, so nothing was changed; add %s to --limit, or leave out the other members too"
+                            .formatted(Clean.line(Plural.list(members, 10), 600)));
+        }
+    }
+
+    /** Returns a note on the part of the saved plan that was not selected. */
+    Optional<String> rest() {
+        return Optional.of(pending)
+                .filter(hosts -> !hosts.isEmpty())
+                .map(hosts ->
+                        "--limit left out the changes to %s in %s; to apply what remains, repeat the command without it"
+                                .formatted(Clean.line(Plural.list(hosts, 20), 1000), plan));
     }
 
     private static PlanDocument read(Path file) {
@@ -85,7 +136,7 @@ final class PlanOptions {
             }
             Problems problems = new Problems();
             return PlanJson.read(TextFile.decode(bytes, file.toString(), problems)
-                    .flatMap(text -> Json.read(file.toString(), text, problems))
+                    .flatMap(text -> Json.read(file.toString(), text, MAX_TOKENS, problems))
                     .orElseThrow(() -> new IllegalArgumentException(
                             problems.list().getFirst().message())));
         } catch (IOException e) {

@@ -52,6 +52,7 @@ record FindingGroup(Finding finding, List<String> where) {
                 finding.check(),
                 finding.status(),
                 finding.message(),
+                finding.fixable(),
                 everything ? List.of(finding.evidence(), finding.snippet()) : "");
         reasons.computeIfAbsent(key, unused -> new FindingGroup(finding, new ArrayList<>()))
                 .where()

@@ -154,7 +154,7 @@ final class SavedPlanTest {
     void adviceAfterARefusalAndAPartialRunCanBeFollowed(@TempDir Path directory) throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             assertThat(custom(cluster, directory, FIX, "--yes").out())
-                    .containsIgnoringWhitespaces("site.notice: if the", "keeps_vote: true");
+                    .containsIgnoringWhitespaces("would lose quorum", "keeps_vote: true");
 
             String plan = directory.resolve("plan.json").toString();
             String declared = FIX.replace("false", "true");
@@ -173,6 +173,77 @@ final class SavedPlanTest {
     }
 
     @Test
+    void reportsHaveTheCommandsOfOwnChecksWithTheirUndo(@TempDir Path directory) throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            custom(
+                    cluster,
+                    directory,
+                    "fix: [{run: touch stamp, undo: rm stamp, name: refresh the banner}]",
+                    "--check",
+                    "--report",
+                    "markdown=" + directory.resolve("md"),
+                    "--report",
+                    "html=" + directory.resolve("html"));
+
+            assertThat(directory.resolve("md"))
+                    .content()
+                    .contains("    run:\n      touch stamp\n    undo:\n      rm stamp\n");
+            assertThat(directory.resolve("html")).content().contains("touch stamp", "rm stamp");
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void checkThatASmallClusterRefusesDoesNotStopOtherNodes(@TempDir Path directory) throws IOException {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(2, 1).withoutTcpDelays()) {
+            Path report = directory.resolve("md");
+            custom(fleet, directory, FIX, "--check", "--report", "markdown=" + report);
+            assertThat(report).content().contains("would lose quorum", "--ignore-quorum");
+            assertThat(FixBench.run(
+                                    fleet,
+                                    "scan",
+                                    "--checks",
+                                    "site.notice",
+                                    "--checks-dir",
+                                    directory.resolve("checks").toString())
+                            .out())
+                    .containsSubsequence("c1n1, c1n2:", "--ignore-quorum", "c2n1:", "holdfast fix");
+
+            assertThat(custom(fleet, directory, FIX, "--yes").code()).isEqualTo(1);
+            assertThat(fleet.nodes()).map(node -> node.has("/etc/notice")).containsExactly(false, false, true);
+
+            String name = Files.readString(report).replaceFirst("(?s).*--ignore-quorum (\\S+).*", "$1");
+            assertThat(custom(fleet, directory, FIX, "--yes", "--ignore-quorum", name)
+                            .code())
+                    .isZero();
+            assertThat(fleet.nodes()).allMatch(node -> node.has("/etc/notice"));
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void limitAppliesEntireClustersAndNamesTheRest(@TempDir Path directory) throws IOException {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(2, 1).withoutTcpDelays()) {
+            String plan = directory.resolve("plan.json").toString();
+            String steps = FIX.replace("false", "true");
+            custom(fleet, directory, steps, "--check", "--out", plan);
+
+            Invocation part = custom(fleet, directory, steps, "--plan", plan, "--yes", "-l", "c1n1");
+            assertThat(part.code()).isEqualTo(2);
+            assertThat(part.err()).contains("add c1n2");
+
+            Invocation first = custom(fleet, directory, steps, "--plan", plan, "--yes", "-l", "!c2n1");
+            assertThat(first.code()).as(first.out() + first.err()).isZero();
+            assertThat(first.err()).contains("changes to c2n1");
+            assertThat(fleet.nodes()).map(node -> node.has("/etc/notice")).containsExactly(true, true, false);
+
+            assertThat(custom(fleet, directory, steps, "--plan", plan, "--yes").code())
+                    .isZero();
+            assertThat(fleet.node(3).has("/etc/notice")).isTrue();
+        }
+    }
+
+    @Test
     void invalidFileIsRejectedBeforeAnyLogin(@TempDir Path directory) throws IOException {
         String foreign =
                 PlanJson.render(new PlanDocument("run", "1", List.of("other"), List.of(), List.of(), List.of()));
@@ -186,8 +257,10 @@ final class SavedPlanTest {
                             "holdfast.plan/2",
                             foreign.replace("targets", "x"),
                             "'targets'",
-                            " ".repeat(65 << 20),
-                            "64 MiB")
+                            " ".repeat(25 << 20),
+                            "24 MiB",
+                            "[" + "1,".repeat(4 << 20) + "1]",
+                            "Token count")
                     .entrySet()) {
                 Invocation run = fix(
                         Program.of(cluster),

@@ -49,7 +49,7 @@ final class ConsequencesTest {
         Replay replay = Replay.of(Replay.PVE8_FAULTY, directory);
         assertThat(replay.run("scan", "--format", "csv").out().lines())
                 .anyMatch(line -> line.contains("firewall.exposure") && line.endsWith("\"decision\",\"\""))
-                .anyMatch(line -> line.contains("firewall.enabled") && line.endsWith("\"fixable\",\"\""));
+                .anyMatch(line -> line.contains("access.expired-tokens") && line.endsWith("\"fixable\",\"\""));
         assertThat(replay.run("scan", "--format", "markdown").out()).contains("| needs a decision |");
         String json = replay.run("scan", "--format", "json").out();
         assertThat(JsonSchemas.at(JsonReport.SCHEMA_RESOURCE).validate(json, InputFormat.JSON))

@@ -1,5 +1,6 @@
 package holdfast.audit.result;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
@@ -17,7 +18,44 @@ public record PlanDocument(
         List<String> hosts,
         List<String> unread,
         List<Target> targets,
-        List<Refusal> refusals) {
+        List<Refusal> refusals,
+        List<Remark> remarks) {
+
+    public PlanDocument(
+            String run,
+            String version,
+            List<String> hosts,
+            List<String> unread,
+            List<Target> targets,
+            List<Refusal> refusals) {
+        this(run, version, hosts, unread, targets, refusals, List.of());
+    }
+
+    public PlanDocument with(List<Remark> shown) {
+        return new PlanDocument(run, version, hosts, unread, targets, refusals, shown);
+    }
+
+    /** Returns this plan without the targets that have none of these hosts. */
+    public PlanDocument forHosts(List<String> selected) {
+        return new PlanDocument(
+                run,
+                version,
+                hosts,
+                unread,
+                targets.stream()
+                        .filter(target -> !Collections.disjoint(target.hosts(), selected))
+                        .toList(),
+                refusals,
+                remarks);
+    }
+
+    /**
+     * Text for the reviewer that is neither saved nor compared.
+     *
+     * @param target empty if it concerns the entire plan
+     * @param isBlock whether it has commands or other lines that must stay as they are
+     */
+    public record Remark(String label, String text, String target, boolean isBlock) {}
 
     /** Whether this plan also refuses that check on that target. */
     public boolean refuses(Refusal other) {

@@ -1,8 +1,13 @@
 package holdfast.audit.scan;
 
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
+import holdfast.model.quorum.MemberState;
+import holdfast.model.quorum.QuorumAssessment;
 import holdfast.remote.probe.LoginUsed;
+import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.FixRisk;
 import holdfast.remote.remedy.Lockout;
@@ -92,6 +97,39 @@ public final class FixObstacles {
                         "the change would also affect %s, where this run cannot verify access"
                                 .formatted(String.join(", ", missing)),
                         "select all cluster members and make sure that each is reachable"));
+    }
+
+    /**
+     * Returns the refusal of a fix that risks a member's vote, if the cluster cannot spare it even with all votes present.
+     * A vote that is only missing now may be back when the change starts.
+     */
+    public static Optional<Remedy.Refused> tooSmall(Source source, boolean lacksVoteKey) {
+        return MemberState.PROBE
+                .read(source)
+                .toOptional()
+                .filter(QuorumAssessment::isAlwaysNeeded)
+                .flatMap(state -> state.membership().clusterName())
+                .map(cluster -> Remedy.refused(
+                        "the fix can cost a member its vote, and the cluster would lose quorum without that vote",
+                        (lacksVoteKey ? DECLARE_VOTE + "; otherwise " : "")
+                                + "add a QDevice, or accept the risk with the option --ignore-quorum "
+                                + Shell.word(Clean.line(cluster, 100))));
+    }
+
+    /**
+     * Whether the quorum gate requires a spare vote for a fix.
+     *
+     * @param ofCluster whether it is applied once for a cluster
+     */
+    public static boolean needsSpareVote(Remedy.Steps steps, boolean ofCluster) {
+        boolean onlyWrites = ofCluster
+                && steps.risk() != FixRisk.GUARDED
+                && steps.changes().stream()
+                        .noneMatch(change -> change instanceof Change.Reload
+                                || change.paths().findAny().isPresent());
+        return !onlyWrites
+                && !steps.needs().contains(Remedy.Need.ADMIN_KEY)
+                && steps.changes().stream().anyMatch(FixObstacles::risksVote);
     }
 
     /** Whether a step can cost a member its vote. A command can, unless it declares otherwise. */

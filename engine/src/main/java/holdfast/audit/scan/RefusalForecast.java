@@ -30,6 +30,7 @@ final class RefusalForecast {
             boolean changesSshd,
             boolean isShared,
             boolean risksVote,
+            boolean risksVoteOfCluster,
             boolean lacksVoteKey) {}
 
     /**
@@ -54,8 +55,8 @@ final class RefusalForecast {
                         steps.risk() == FixRisk.GUARDED,
                         FixObstacles.changesSshd(steps),
                         FixObstacles.isForCluster(steps),
-                        !steps.needs().contains(Remedy.Need.ADMIN_KEY)
-                                && steps.changes().stream().anyMatch(FixObstacles::risksVote),
+                        FixObstacles.needsSpareVote(steps, false),
+                        FixObstacles.needsSpareVote(steps, true),
                         steps.changes().stream().anyMatch(FixObstacles::lacksVoteKey)));
     }
 
@@ -68,6 +69,7 @@ final class RefusalForecast {
                                 .flatMap(fix -> node.login()
                                         .flatMap(login -> byLogin(fix, node, login))
                                         .or(() -> byMembers(fix, finding.check(), home))
+                                        .or(() -> bySize(fix, node, home, ofCluster))
                                         .or(() -> byQuorum(
                                                 fix, node, home, !fix.isGuarded() && (ofCluster || fix.isShared()))))
                                 .map(refusal -> interner.intern(
@@ -110,6 +112,13 @@ final class RefusalForecast {
                         "resolve the result of this check on %s first".formatted(name))));
     }
 
+    private static Optional<Remedy.Refused> bySize(Fix fix, ScannedNode node, Home home, boolean ofCluster) {
+        return home.count()
+                .filter(count -> count.margin() < 1 && (ofCluster ? fix.risksVoteOfCluster() : fix.risksVote()))
+                .flatMap(count -> node.source(ApiUsageHistory.NONE).toOptional())
+                .flatMap(source -> FixObstacles.tooSmall(source, fix.lacksVoteKey()));
+    }
+
     private static Optional<Remedy.Refused> byQuorum(Fix fix, ScannedNode node, Home home, boolean onlyWrites) {
         return home.count()
                 .filter(count -> !count.quorate() || count.margin() < 1)
@@ -117,7 +126,8 @@ final class RefusalForecast {
                         .then(MemberState.PROBE::read)
                         .toOptional())
                 // A scan of selected checks can read too little for this decision.
-                .filter(state -> state.votes().isKnown() && state.files().isKnown())
+                .filter(state -> (state.votes().isKnown() || !state.count().isKnown())
+                        && state.files().isKnown())
                 .flatMap(state -> onlyWrites
                         ? QuorumAssessment.againstWriting(state)
                         : fix.risksVote()

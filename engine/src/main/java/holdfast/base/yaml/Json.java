@@ -39,12 +39,23 @@ public final class Json {
 
     /** Returns the document's value, or empty after adding at least one problem. */
     public static Optional<Value> read(String file, String text, Problems problems) {
-        return new Json(file, problems).document(text);
+        return new Json(file, problems).document(FACTORY, text);
     }
 
-    private Optional<Value> document(String text) {
+    /** Also reports a document with more than this many tokens, before it fills the memory. */
+    public static Optional<Value> read(String file, String text, int maxTokens, Problems problems) {
+        JsonFactory limited = FACTORY.rebuild()
+                .streamReadConstraints(FACTORY.streamReadConstraints()
+                        .rebuild()
+                        .maxTokenCount(maxTokens)
+                        .build())
+                .build();
+        return new Json(file, problems).document(limited, text);
+    }
+
+    private Optional<Value> document(JsonFactory factory, String text) {
         int before = problems.size();
-        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
+        try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), text)) {
             if (parser.nextToken() == null) {
                 problems.add(SourceLocation.in(file), "the document is empty; expected a JSON object");
                 return Optional.empty();

@@ -82,6 +82,13 @@ public record Quorum(
         return flags.contains("2Node");
     }
 
+    /** Whether the other voters alone have too few votes, and no tie breaker could help them. */
+    public boolean needsLocalVote() {
+        return members.size() > 1
+                && !flags.contains("AutoTieBreaker")
+                && members.stream().anyMatch(voter -> voter.local() && total - voter.votes() < needed);
+    }
+
     /** Whether a QDevice is registered. The flag remains after {@code pvecm qdevice remove} until corosync restarts. */
     public boolean device() {
         return flags.contains("Qdevice");

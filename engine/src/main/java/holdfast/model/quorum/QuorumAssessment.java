@@ -55,6 +55,17 @@ public final class QuorumAssessment {
         return againstWriting(member).or(() -> shuttingDown(member)).or(() -> againstLosing(member, peers));
     }
 
+    /** Whether the cluster cannot spare a member although all votes are present. Few checks read more than the count. */
+    public static boolean isAlwaysNeeded(MemberState member) {
+        return member.count()
+                .matches(count -> count.quorate()
+                        && count.total() >= count.highestExpected()
+                        && member.votes()
+                                .map(votes -> votes.total() >= votes.configured()
+                                        && againstLosing(member, Map.of()).isPresent())
+                                .orElse(count.needsLocalVote()));
+    }
+
     private static Optional<String> shuttingDown(MemberState member) {
         return member.system().equals(Reading.known(SystemState.STOPPING))
                 ? Optional.of("this node is shutting down")

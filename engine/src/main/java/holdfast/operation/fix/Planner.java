@@ -48,14 +48,18 @@ public final class Planner {
     private final Templates templates;
 
     private final int forks;
+    private final List<String> ignoreQuorum;
 
     /**
      * Creates a planner.
      *
      * @param checks the selected checks
      * @param forks how many nodes are queried in parallel
+     * @param ignoreQuorum the clusters for which the operator disabled the quorum check
      */
-    public Planner(Sessions sessions, List<Check<?>> checks, Templates templates, int forks) {
+    public Planner(
+            Sessions sessions, List<Check<?>> checks, Templates templates, int forks, List<String> ignoreQuorum) {
+        this.ignoreQuorum = List.copyOf(ignoreQuorum);
         this.sessions = sessions;
         this.checks = List.copyOf(checks);
         this.templates = templates;
@@ -104,7 +108,7 @@ public final class Planner {
 
     private List<TargetPlan> make(List<Draft> drafts, Map<String, AdminHandover> handovers, List<Refusal> refusals)
             throws InterruptedException {
-        Preconditions preconditions = new Preconditions(sessions, handovers);
+        Preconditions preconditions = new Preconditions(sessions, handovers, ignoreQuorum);
         List<TargetPlan> targets = new ArrayList<>();
         for (PlanResult result : Parallel.map(forks, drafts, draft -> make(draft, preconditions))) {
             result.plan().ifPresent(targets::add);

@@ -31,13 +31,15 @@ final class Preconditions {
 
     private final Sessions sessions;
     private final Map<String, AdminHandover> handovers;
+    private final List<String> ignoreQuorum;
 
     /**
      * Creates an instance.
      *
      * @param handovers the state of the administrator account, by node
      */
-    Preconditions(Sessions sessions, Map<String, AdminHandover> handovers) {
+    Preconditions(Sessions sessions, Map<String, AdminHandover> handovers, List<String> ignoreQuorum) {
+        this.ignoreQuorum = ignoreQuorum;
         this.sessions = sessions;
         this.handovers = handovers;
         this.logins = new Logins(sessions);
@@ -58,6 +60,8 @@ final class Preconditions {
                             .findFirst());
             PlanQueries.Result result =
                     problem.isPresent() ? PlanQueries.Result.refused(problem.get()) : query(proposal, draft, session);
+            tooSmall(result.steps().orElse(proposal.steps()), draft)
+                    .ifPresent(reason -> refused.merge(proposal.finding().check(), reason, RefusalReason::and));
             if (result.refusal().isPresent()) {
                 refused.merge(proposal.finding().check(), result.refusal().get(), RefusalReason::and);
             } else {
@@ -87,6 +91,21 @@ final class Preconditions {
             });
         }
         return kept;
+    }
+
+    /** The quorum gate would refuse the node's other fixes too, and end the run. */
+    private Optional<RefusalReason> tooSmall(Remedy.Steps steps, Draft draft) {
+        return draft.executor()
+                .source()
+                .toOptional()
+                .filter(source ->
+                        FixObstacles.needsSpareVote(steps, draft.cluster().isPresent()))
+                .filter(source -> QuorumGuard.cluster(source)
+                        .filter(ignoreQuorum::contains)
+                        .isEmpty())
+                .flatMap(source ->
+                        FixObstacles.tooSmall(source, steps.changes().stream().anyMatch(FixObstacles::lacksVoteKey)))
+                .map(RefusalReason::of);
     }
 
     /** Runs the queries of a proposal on its own node, which need not be the one that applies a cluster's change. */

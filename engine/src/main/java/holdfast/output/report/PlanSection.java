@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 final class PlanSection {
 
     /** Who loses and gains access comes first, so that a limit on the length cuts it last. */
-    private static final List<String> ORDER =
-            List.of("not read", "ends", "grants", "refused", "risk", "fixes", "file", "run", "note");
+    private static final List<String> ORDER = List.of(
+            "not read", "ends", "grants", "ansible", "refused", "unknown", "risk", "fixes", "file", "run", "note");
 
     private static final int MAX_TEXT = 8_000;
 
@@ -23,12 +23,18 @@ final class PlanSection {
 
     private final Map<Row, Set<String>> rows = new LinkedHashMap<>();
     private final Map<String, Set<String>> diffs = new LinkedHashMap<>();
+    private final Map<Row, Set<String>> blocks = new LinkedHashMap<>();
     private final boolean isEmpty;
 
     PlanSection(PlanDocument plan) {
         isEmpty = plan.targets().isEmpty();
         plan.unread().forEach(host -> add(rows, new Row("not read", "nothing is planned for these hosts"), host));
         plan.refusals().forEach(one -> add(rows, new Row("refused", one.check() + ": " + one.reason()), one.target()));
+        plan.remarks()
+                .forEach(one -> add(
+                        one.isBlock() ? blocks : rows,
+                        new Row(one.label(), one.text()),
+                        one.target().isEmpty() ? "all" : one.target()));
         for (PlanDocument.Target target : plan.targets()) {
             add(rows, new Row("risk", target.risk()), target.name());
             target.checks().forEach(check -> add(rows, new Row("fixes", check), target.name()));
@@ -54,18 +60,27 @@ final class PlanSection {
     /** Returns the section, and says so if it does not fit into this many characters. */
     String markdown(int maxLength) {
         StringBuilder body = new StringBuilder(rows.isEmpty() ? "" : "| | what | where |\n| --- | --- | --- |\n");
-        List<String> parts = Stream.concat(
+        List<String> parts = Stream.of(
                         sorted().map(row -> "| %s | %s | %s |\n"
                                 .formatted(
                                         row.getKey().label(),
                                         MarkdownText.inline(row.getKey().text(), MAX_TEXT),
                                         names(row.getValue()))),
                         // Unlike a fence, an indented block cannot be closed by its content.
+                        blocks.entrySet().stream()
+                                .map(block -> "\nOn %s, %s:\n\n%s"
+                                        .formatted(
+                                                names(block.getValue()),
+                                                MarkdownText.inline(
+                                                        block.getKey().label(), 200),
+                                                Clean.block(block.getKey().text())
+                                                        .indent(4))),
                         diffs.entrySet().stream()
                                 .map(diff -> "\nOn %s:\n\n%s"
                                         .formatted(
                                                 names(diff.getValue()),
                                                 Clean.block(diff.getKey()).indent(4))))
+                .flatMap(part -> part)
                 .toList();
         int shown = 0;
         while (shown < parts.size() && body.length() + parts.get(shown).length() <= maxLength) {
@@ -83,7 +98,7 @@ final class PlanSection {
         return MarkdownText.code(Plural.list(targets, 30), MAX_TEXT);
     }
 
-    /** The diffs and commands are in the report's list of actions. */
+    /** The diffs and built-in commands are in the report's list of actions. */
     void write(Html page) {
         page.section("plan", "Plan");
         page.raw(isEmpty ? "<p>Nothing to change.</p>\n" : "");
@@ -100,6 +115,13 @@ final class PlanSection {
                     .raw("</td></tr>\n"));
             page.raw("</tbody></table></div>\n");
         }
+        blocks.forEach((block, targets) -> {
+            page.raw("<p>")
+                    .text("On %s, %s:".formatted(Plural.list(targets, 100), block.label()), MAX_TEXT)
+                    .raw("</p><pre tabindex=\"0\">");
+            block.text().lines().forEach(line -> page.text(line, MAX_TEXT).raw("\n"));
+            page.raw("</pre>\n");
+        });
         page.raw("</section>\n");
     }
 }
