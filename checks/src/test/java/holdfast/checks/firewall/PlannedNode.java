@@ -118,29 +118,30 @@ final class PlannedNode {
     }
 
     CheckBench scan(Check<?> check) {
+        return bench(check, source()).under(policy);
+    }
+
+    FakeSource source() {
         String services =
                 "Id=pve-firewall.service\nActiveState=active\nUnitFileState=enabled\n\nId=proxmox-firewall.service\nActiveState=active\nUnitFileState=enabled";
-        return bench(
-                        check,
-                        new FakeSource()
-                                .among(read.toArray(FakeSource[]::new))
-                                .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
-                                .outputs("cluster.members", members)
-                                .outputs("proxmox.services", section("uptime", "1000.00") + section("units", services))
-                                .outputs(
-                                        "firewall.state",
-                                        section("cluster.fw", (enabled ? "[OPTIONS]\nenable: 1\n" : "") + clusterFw)
-                                                + (hostFw.isEmpty() ? absent("host.fw") : section("host.fw", hostFw))
-                                                + section("now", "1795400000")
-                                                + section("connection", "%s 50122 %s 22".formatted(controller, address))
-                                                + section("self", address + " STREAM pve1")
-                                                + section("networks", datacenter)
-                                                + section("storage", storage)
-                                                + section("names", "")
-                                                + section("back-end", "", hostFw.contains("nftables: 1") ? 0 : 1)
-                                                + section("finished", ""))
-                                .outputs("firewall.rules", kernel()))
-                .under(policy);
+        return new FakeSource()
+                .among(read.toArray(FakeSource[]::new))
+                .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
+                .outputs("cluster.members", members)
+                .outputs("proxmox.services", section("uptime", "1000.00") + section("units", services))
+                .outputs(
+                        "firewall.state",
+                        section("cluster.fw", (enabled ? "[OPTIONS]\nenable: 1\n" : "") + clusterFw)
+                                + (hostFw.isEmpty() ? absent("host.fw") : section("host.fw", hostFw))
+                                + section("now", "1795400000")
+                                + section("connection", "%s 50122 %s 22".formatted(controller, address))
+                                + section("self", address + " STREAM pve1")
+                                + section("networks", datacenter)
+                                + section("storage", storage)
+                                + section("names", "")
+                                + section("back-end", "", hostFw.contains("nftables: 1") ? 0 : 1)
+                                + section("finished", ""))
+                .outputs("firewall.rules", kernel());
     }
 
     /** Returns the fix after all queries that plan it again. */

@@ -1,8 +1,10 @@
 package holdfast.cli.init;
 
+import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
 import holdfast.base.text.Plural;
+import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.access.ApiAccounts;
 import holdfast.checks.sshd.RecentLogins;
 import holdfast.checks.sshd.RootAccess;
@@ -40,7 +42,8 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
         Set<List<?>> seen = new HashSet<>();
         List<RecentLogins.Login> open = cluster.nodes().stream()
                 .flatMap(node -> node.clients().logins().orElse(List.of()).stream())
-                .filter(login -> !login.source().isLoopback() && !draft.has(cluster, policy -> keeps(policy, login)))
+                .filter(login -> !login.source().isLoopback()
+                        && !draft.has(cluster, policy -> keeps(policy, login.source(), login.byPassword())))
                 .filter(login -> !isOwn(login) || !(isOwnDecided || login.byPassword()))
                 .filter(login -> login.byPassword() || key(login).isPresent())
                 .sorted(Comparator.comparing(RecentLogins.Login::last).reversed())
@@ -77,6 +80,30 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
         if (open.size() > MAX_LOGINS) {
             println("To show the %d older ones, run on a node: journalctl -g '^Accepted .* root'"
                     .formatted(open.size() - MAX_LOGINS));
+        }
+    }
+
+    /** Offers to keep root's password for this machine. If holdfast needed it with an existing inventory, so does Ansible. */
+    void ansiblePassword() {
+        List<String> from = cluster.clients().stream()
+                .flatMap(text -> Cidr.parse(text).stream())
+                .filter(source -> !draft.has(cluster, policy -> keeps(policy, source, /* byPassword= */ true)))
+                .map(Cidr::shortest)
+                .toList();
+        if (!cluster.usesRootPassword() || from.isEmpty()) {
+            return;
+        }
+        println("%s inventory logs in to %s with root's password. holdfast fix ends that login, for Ansible too."
+                .formatted(prompts.enabled() ? "The" : "warning: the", cluster.name()));
+        println("To use a key instead, install it with ssh-copy-id, then run init with: --root-login-from "
+                + String.join(",", from));
+        if (!prompts.enabled()) {
+            println("To keep the password, add to %s in the policy: { user: root, from: %s }"
+                    .formatted(LoginExceptions.PASSWORD_KEY, YamlWriter.line(from)));
+        } else if (prompts.confirm(
+                "Keep root's password login from this machine at %s?".formatted(String.join(", ", from)), false)) {
+            draft.approve(
+                    cluster, LoginExceptions.PASSWORD_KEY, List.of(Map.of("user", "root", "from", from)), Map.of());
         }
     }
 
@@ -152,11 +179,11 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
                 .contains(login.source().shortest() + "/" + login.source().prefix());
     }
 
-    private static boolean keeps(Policy policy, RecentLogins.Login login) {
-        RootLogin needed = login.byPassword() ? RootLogin.YES : RootLogin.PROHIBIT_PASSWORD;
-        return policy.sshd().exceptions().rootLogin(login.source()).compareTo(needed) >= 0
+    private static boolean keeps(Policy policy, Cidr source, boolean byPassword) {
+        RootLogin needed = byPassword ? RootLogin.YES : RootLogin.PROHIBIT_PASSWORD;
+        return policy.sshd().exceptions().rootLogin(source).compareTo(needed) >= 0
                 || (policy.sshd().rootLogin().compareTo(needed) >= 0
-                        && (!login.byPassword() || policy.sshd().passwordAuthentication()));
+                        && (!byPassword || policy.sshd().passwordAuthentication()));
     }
 
     private void reportUnknown(Survey.Node node, String what, Reading<?> reading) {

@@ -307,6 +307,16 @@ final class PolicyDraft {
         return policies.forHost(host.name(), host.groups()).base();
     }
 
+    /** Returns a host's policy with the settings of the inventory. Only the loaded policy has the values of templates. */
+    Policy effective(Host host) {
+        Problems problems = new Problems();
+        Value own = host.vars().get("holdfast");
+        Policy merged = own == null
+                ? of(host)
+                : policies.forHost(host.name(), host.groups()).merge(own, problems);
+        return problems.isEmpty() ? merged : host.policy();
+    }
+
     private static Policies parse(Fleet fleet, String text, Problems problems) {
         Path edited = fleet.policies().getFirst();
         return Policies.of(

@@ -99,7 +99,7 @@ public final class PolicyOptions {
         networks = networks.stream()
                 .map(network -> network("--admin-network: ", network))
                 .toList();
-        rootFrom = rootSources("--root-login-from: ", rootFrom);
+        rootFrom = sources("--root-login-from: ", rootFrom);
         breakGlass.forEach(user -> user("--break-glass: ", user));
         if (adminUser != null) {
             Prompts.unlessNone(adminUser, name -> administrator("--admin-user: ", name));
@@ -194,9 +194,13 @@ public final class PolicyOptions {
                 part -> channel(part, prompts).ifPresent(name -> draft.add(part, "updates.channel", name)));
         List<Waived> waivers = new ArrayList<>();
         for (Survey cluster : found.clusters()) {
+            ClientQuestions clients = new ClientQuestions(cluster, draft, prompts);
+            if (fleet.isAdopted()) {
+                clients.ansiblePassword();
+            }
             if (prompts.enabled() && cluster.errors().isEmpty()) {
-                ClientQuestions clients = new ClientQuestions(cluster, draft, prompts);
                 clients.rootLogins(isOwnDecided);
+                new ServiceQuestions(cluster, draft, prompts).ask();
                 clients.apiAdministrators();
                 if (clients.waivesTokenExpiry(today)) {
                     waivers.add(new Waived(
@@ -316,7 +320,7 @@ public final class PolicyOptions {
             prompts.optional(
                             "Keep root's login with a key from",
                             Optional.of(String.join(", ", part.clients())).filter(text -> !text.isEmpty()),
-                            answer -> rootSources("", words(answer)))
+                            answer -> sources("", words(answer)))
                     .ifPresent(sources -> draft.add(part, LoginExceptions.ROOT_KEY, sources, isCommon.test(part)));
         });
         return open.isPresent();
@@ -450,6 +454,12 @@ public final class PolicyOptions {
             }
             given.filter(name -> taken.isEmpty())
                     .ifPresent(name -> warnOfOtherKeys(found, prompts.terminal().out()));
+            given.flatMap(name -> ExistingAccounts.passwordLoss(found, name))
+                    .ifPresent(loss -> prompts.terminal()
+                            .out()
+                            .println(
+                                    "warning: %s To keep that password, change the name in host.admins to a new one before you run holdfast fix."
+                                            .formatted(loss)));
             return given;
         }
         if (!wantsAccount(found, prompts) || !hasKey) {
@@ -466,9 +476,14 @@ public final class PolicyOptions {
         prompts.terminal()
                 .out()
                 .println(
-                        "Before holdfast fix restricts root's SSH login, it sets up an account with your key and sudo.");
+                        "Before holdfast fix restricts root's SSH login, it sets up an account with your key and sudo without a password.");
         if (taken.isEmpty()) {
             warnOfOtherKeys(found, prompts.terminal().out());
+        }
+        Optional<String> announced = proposed.flatMap(name -> ExistingAccounts.passwordLoss(found, name));
+        if (announced.isPresent()) {
+            prompts.terminal().out().println(announced.get() + " A separate account leaves it unchanged.");
+            proposed = proposed.map(name -> ExistingAccounts.separate(found, name, taken));
         }
         return prompts.optional("Administrator account", proposed, answer -> {
             if (taken.contains(answer)) {
@@ -476,7 +491,16 @@ public final class PolicyOptions {
                         "the account %s has another key; type a new name, or type 'none' and add your key to its entry in the policy"
                                 .formatted(answer));
             }
-            return administrator("", answer);
+            String name = administrator("", answer);
+            Optional<String> loss = ExistingAccounts.passwordLoss(found, name);
+            if (loss.isPresent() && !loss.equals(announced)) {
+                prompts.terminal().out().println(loss.get());
+                if (!prompts.confirm("Let %s use sudo without a password?".formatted(name), false)) {
+                    throw new UsageError("type the name of a separate account, such as "
+                            + ExistingAccounts.separate(found, name, taken));
+                }
+            }
+            return name;
         });
     }
 
@@ -507,7 +531,14 @@ public final class PolicyOptions {
         return List.of(answer.split("[\\s,]+"));
     }
 
-    private static List<String> rootSources(String option, List<String> texts) {
+    /** Parses the addresses of clients in an answer. */
+    static List<Cidr> sources(String answer) {
+        return sources("", words(answer)).stream()
+                .flatMap(text -> Cidr.parse(text).stream())
+                .toList();
+    }
+
+    private static List<String> sources(String option, List<String> texts) {
         List<String> sources = texts.stream().map(text -> network(option, text)).toList();
         List<Cidr> all =
                 sources.stream().flatMap(text -> Cidr.parse(text).stream()).toList();

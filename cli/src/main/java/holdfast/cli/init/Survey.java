@@ -9,6 +9,7 @@ import holdfast.base.text.Plural;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.checks.access.ApiAccounts;
 import holdfast.checks.firewall.LocalSubnet;
+import holdfast.checks.firewall.OwnerServices;
 import holdfast.checks.host.ManagedAccounts;
 import holdfast.checks.sshd.RecentLogins;
 import holdfast.checks.sshd.RootAccess;
@@ -18,6 +19,8 @@ import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.ClusterHosts;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.model.accounts.Accounts;
+import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeFacts;
@@ -94,7 +97,11 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
     }
 
     /** What else uses a node. */
-    record Clients(Reading<List<RecentLogins.Login>> logins, Reading<ApiAccounts> api) {}
+    record Clients(
+            Reading<List<RecentLogins.Login>> logins,
+            Reading<ApiAccounts> api,
+            Function<Policy, OwnerServices.Closed> closedBy,
+            ExistingAccounts accounts) {}
 
     /**
      * Reads the hosts.
@@ -139,11 +146,22 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
         Probe<List<RecentLogins.Login>> logins = forPrompts ? RecentLogins.OF_ROOT : Probe.constant(List.of());
         Probe<Reading<ApiAccounts>> api =
                 forPrompts ? ApiAccounts.probe(host.policy()) : Probe.constant(Reading.unknown("not read"));
-        var readings =
-                session.read(Stream.of(probe, subnets, channels, logins, api, ManagedAccounts.PROBE, Certificates.PROBE)
-                        .flatMap(Probe::commands)
-                        .distinct()
-                        .toList());
+        Probe<Function<Policy, OwnerServices.Closed>> services =
+                forPrompts ? OwnerServices.probe(host.policy()) : Probe.constant(policy -> OwnerServices.Closed.NONE);
+        Probe<Accounts> accounts = Accounts.probe(host.policy());
+        var readings = session.read(Stream.of(
+                        probe,
+                        subnets,
+                        channels,
+                        logins,
+                        api,
+                        services,
+                        accounts,
+                        ManagedAccounts.PROBE,
+                        Certificates.PROBE)
+                .flatMap(Probe::commands)
+                .distinct()
+                .toList());
         Reading<EarlierSetup> earlier = EarlierSetup.read(session, ManagedAccounts.PROBE.read(readings), forPrompts);
         Reading<RootAccess> access = earlier.then(setup -> probe.read(readings)).then(known -> known);
         String mounts = session.run("sed -n '\\| /mnt/pve/|p' /proc/self/mounts", Duration.ofSeconds(10), 1 << 20)
@@ -166,7 +184,13 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
                         session.refusedPublicKeys(),
                         channels.read(readings).orElse(List.of()),
                         earlier.orElse(EarlierSetup.NONE),
-                        new Clients(logins.read(readings), api.read(readings).then(known -> known)))),
+                        new Clients(
+                                logins.read(readings),
+                                api.read(readings).then(known -> known),
+                                services.read(readings).orThrow(),
+                                accounts.read(readings)
+                                        .map(ExistingAccounts::of)
+                                        .orElse(ExistingAccounts.NONE)))),
                 access instanceof Reading.Unknown<RootAccess>(var why) ? List.of(host.name() + ": " + why) : List.of(),
                 List.of());
     }
@@ -325,6 +349,12 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
 
     boolean logsInAsRoot() {
         return nodes.stream().anyMatch(node -> node.login().user().equals("root"));
+    }
+
+    boolean usesRootPassword() {
+        return nodes.stream()
+                .map(Node::login)
+                .anyMatch(login -> !login.byKey() && login.user().equals("root"));
     }
 
     boolean usesRootKey() {

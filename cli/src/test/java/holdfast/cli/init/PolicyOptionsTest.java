@@ -8,11 +8,13 @@ import holdfast.base.problem.Problems;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.checks.access.ApiAccounts;
+import holdfast.checks.firewall.OwnerServices;
 import holdfast.checks.sshd.RecentLogins;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.inventory.Inventory;
+import holdfast.model.accounts.SudoRules;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
@@ -31,6 +33,8 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +49,7 @@ final class PolicyOptionsTest {
 
     private static final LocalDate DAY = LocalDate.of(2027, 1, 1);
     private static final Survey.Clients NO_CLIENTS =
-            new Survey.Clients(Reading.known(List.of()), Reading.known(new ApiAccounts(List.of(), List.of())));
+            clients(policy -> OwnerServices.Closed.NONE, ExistingAccounts.NONE);
     private static final String[] DECIDED = {
         "--admin-network",
         "192.0.2.0/24",
@@ -156,7 +160,9 @@ final class PolicyOptionsTest {
                         new RecentLogins.Login("root", Cidr.parse("192.0.2.9").orElseThrow(), "password", DAY),
                         new RecentLogins.Login("root", Cidr.parse("192.0.2.2").orElseThrow(), "SHA256:member", DAY))),
                 Reading.known(new ApiAccounts(
-                        List.of(new ApiAccounts.Administrator("ci@pve", "ci@pve", "")), List.of("ci@pve!t"))));
+                        List.of(new ApiAccounts.Administrator("ci@pve", "ci@pve", "")), List.of("ci@pve!t"))),
+                NO_CLIENTS.closedBy(),
+                ExistingAccounts.NONE);
         return survey(
                 Stream.of(hosts)
                         .map(host -> node(host, "root", "", EarlierSetup.NONE, clients))
@@ -182,6 +188,139 @@ final class PolicyOptionsTest {
         assertThat(chosen.waivers())
                 .singleElement()
                 .satisfies(waived -> assertThat(waived.waiver().nodes()).containsExactly("ber"));
+    }
+
+    private static Survey.Clients clients(Function<Policy, OwnerServices.Closed> closedBy, ExistingAccounts accounts) {
+        return new Survey.Clients(
+                Reading.known(List.of()), Reading.known(new ApiAccounts(List.of(), List.of())), closedBy, accounts);
+    }
+
+    private static Survey with(Survey.Clients clients, String... hosts) {
+        return survey(
+                Stream.of(hosts)
+                        .map(host -> node(host, "root", "", EarlierSetup.NONE, clients))
+                        .toList(),
+                List.of());
+    }
+
+    private static Survey withServices(String... hosts) {
+        return with(
+                clients(
+                        policy -> new OwnerServices.Closed(
+                                Reading.known(List.of(
+                                        new OwnerServices.Service("tcp", 2049, "tcp 2049 (NFS)", List.of()),
+                                        new OwnerServices.Service(
+                                                "tcp",
+                                                443,
+                                                "tcp 443 (nginx)",
+                                                List.of(new OwnerServices.Source(
+                                                        policy.firewall()
+                                                                .adminNetworks()
+                                                                .getFirst(),
+                                                        "administrators"))))),
+                                Reading.known(List.of(new OwnerServices.ApiClient(
+                                        Cidr.parse("10.9.0.7").orElseThrow(), "mon@pve!t", DAY)))),
+                        ExistingAccounts.NONE),
+                hosts);
+    }
+
+    private List<String> services(String host) {
+        return of(host).firewall().privateServices().stream()
+                .map(entry -> entry.ports() + " "
+                        + entry.from().stream().map(Cidr::shortest).toList())
+                .toList();
+    }
+
+    @Test
+    void servicesAreKeptOnlyAtTheirPromptAndForTheirCluster() throws IOException {
+        assertThat(policy(withServices("ams1"), List.of(), DECIDED)).doesNotContain("private_services");
+        assertThat(policy(withServices("ams1", "ams2"), List.of(""), DECIDED)).doesNotContain("private_services");
+        assertThat(screen.toString(StandardCharsets.UTF_8))
+                .containsOnlyOnce("mon@pve!t")
+                .containsOnlyOnce("reverse proxy");
+        policy(withServices("ams1", "ams2", "ber1"), List.of("1, 2", ""), DECIDED);
+        assertThat(services("ams2")).containsExactlyInAnyOrder("[8006] [10.9.0.7]", "[443] [192.0.2.0/24]");
+        assertThat(services("ber1")).isEmpty();
+    }
+
+    @Test
+    void invalidChoiceOfServicesIsPromptedAgain() throws IOException {
+        policy(
+                withServices("ams1"),
+                List.of(
+                        "y",
+                        "0",
+                        "4",
+                        ",",
+                        "all",
+                        "2=",
+                        "2=nas",
+                        "2=0.0.0.0/0",
+                        "3=10.8.0.0/24, fd00::/64,2=10.7.0.1 all"),
+                DECIDED);
+        assertThat(services("ams1"))
+                .containsExactlyInAnyOrder("[8006] [10.9.0.7]", "[443] [10.7.0.1]", "[2049] [10.8.0.0/24, fd00::/64]");
+    }
+
+    @Test
+    void unreadableServicesAreReported() throws IOException {
+        isAdopted = true;
+        policy(
+                with(
+                        clients(
+                                policy -> new OwnerServices.Closed(
+                                        Reading.unknown("ss failed"), Reading.known(List.of())),
+                                ExistingAccounts.NONE),
+                        "ams1"),
+                List.of(""),
+                DECIDED);
+        assertThat(screen.toString(StandardCharsets.UTF_8))
+                .contains("ams1 could not be read: ss failed")
+                .doesNotContain("blocks");
+    }
+
+    @Test
+    void accountLosesItsSudoPasswordOnlyByChoice() throws IOException {
+        Survey survey = with(
+                clients(
+                        NO_CLIENTS.closedBy(),
+                        new ExistingAccounts(Set.of("anna", "bob", "bob-admin"), Set.of("anna", "bob"))),
+                "pve1");
+        assertThat(policy(survey, List.of("", "", "", "", "none"))).contains("name: anna-admin", "root_users: [anna]");
+        assertThat(screen.toString(StandardCharsets.UTF_8)).contains("anna exists on pve1");
+        assertThat(policy(survey, List.of("", "", "anna", "", "none"))).contains("name: anna\n");
+        assertThat(policy(survey, List.of("", "", "bob", "", "bob", "y", "", "none")))
+                .contains("name: bob\n");
+        policy(survey, List.of(), "--admin-user", "bob");
+        assertThat(screen.toString(StandardCharsets.UTF_8)).contains("such as pveadmin1", "warning: bob exists");
+    }
+
+    @Test
+    void lastSudoRuleForAllCommandsDecidesOnThePassword() {
+        var asks = new SudoRules.Rule("ops", List.of("root"), Optional.of("ops"), SudoRules.Kind.SHELL, "ALL");
+        var free = new SudoRules.Rule("ops", List.of("root"), Optional.empty(), SudoRules.Kind.SHELL, "ALL");
+        var one = new SudoRules.Rule("ops", List.of("root"), Optional.empty(), SudoRules.Kind.COMMAND, "/usr/bin/apt");
+        assertThat(ExistingAccounts.needsPassword(List.of(free, asks, one))).isTrue();
+        assertThat(ExistingAccounts.needsPassword(List.of(asks, free))).isFalse();
+        assertThat(ExistingAccounts.needsPassword(List.of())).isFalse();
+    }
+
+    @Test
+    void adoptedInventoryKeepsRootsPasswordOnlyAtItsPrompt() throws IOException {
+        Survey survey = installation(PUBLIC_KEY);
+        policy(survey, List.of(), DECIDED);
+        assertThat(screen.toString(StandardCharsets.UTF_8)).doesNotContain("Ansible");
+        isAdopted = true;
+        assertThat(policy(survey, List.of(), DECIDED)).doesNotContain("password_logins");
+        assertThat(screen.toString(StandardCharsets.UTF_8)).contains("sshd.password_logins");
+        assertThat(policy(survey, List.of(""), DECIDED)).doesNotContain("password_logins");
+        present = Optional.of(policy(survey, List.of("y"), DECIDED));
+        assertThat(of("pve1").sshd().exceptions().passwordFrom("root"))
+                .map(Cidr::shortest)
+                .containsExactly("203.0.113.7");
+        screen.reset();
+        policy(survey, List.of(), DECIDED);
+        assertThat(screen.toString(StandardCharsets.UTF_8)).doesNotContain("Ansible");
     }
 
     @Test

@@ -81,7 +81,7 @@ public record ListeningSocket(
                 && address.map(endpoint.address()::equals).orElse(true);
     }
 
-    boolean publishesContainer() {
+    public boolean publishesContainer() {
         return PUBLISHERS.contains(program);
     }
 

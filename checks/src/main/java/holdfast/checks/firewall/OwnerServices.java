@@ -1,0 +1,254 @@
+package holdfast.checks.firewall;
+
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.checks.firewall.ReachModel.Decision;
+import holdfast.model.access.AccessLog;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.policy.InputPolicy;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Finds the added services and the API clients that reach a node now, and that the firewall fixes would block. */
+public final class OwnerServices {
+
+    public static final int API = 8006;
+
+    /** The kernel assigns the ports from here on to clients, and to RPC services without a fixed port. */
+    private static final int DYNAMIC = 32_768;
+
+    /** DHCP, VPNs and tunnels need other rules than a list of clients. The fix adds or names those. */
+    private static final Set<Integer> NETWORK_UDP = Set.of(67, 68, 500, 546, 547, 1194, 4500, 4789);
+
+    private static final int MAX_NETWORKS = 64;
+
+    private static final Probe<List<String>> CLIENTS = Probe.command(
+            "firewall.known-clients",
+            KnownClient.QUERY,
+            Duration.ofSeconds(30),
+            output -> output.stdout().lines().toList());
+
+    /**
+     * A listening service.
+     *
+     * @param name its protocol, port and program
+     * @param from the proposed sources; empty if only the operator can name them
+     */
+    public record Service(String protocol, int port, String name, List<Source> from) {}
+
+    /** A network, and why it is proposed. */
+    public record Source(Cidr network, String why) {}
+
+    /** One day's use of the API by a user or token. */
+    public record ApiClient(Cidr address, String user, LocalDate day) {}
+
+    /** What a policy does not keep. */
+    public record Closed(Reading<List<Service>> services, Reading<List<ApiClient>> api) {
+        public static final Closed NONE = new Closed(Reading.known(List.of()), Reading.known(List.of()));
+    }
+
+    private final RequiredAccess access;
+    private final PacketFilter filter;
+    private final ReachModel reach;
+    private final Policy policy;
+
+    private OwnerServices(RequiredAccess access, PacketFilter filter, InputPolicy configured) {
+        this.access = access;
+        this.filter = filter;
+        this.policy = access.policy();
+        InputPolicy wanted = policy.firewall().inputPolicy();
+        this.reach = access.reach(Enabled.weaker(configured, wanted) ? wanted : configured);
+    }
+
+    /** Reads a node. The result takes the policy again, because {@code init} decides on the admin networks afterwards. */
+    public static Probe<Function<Policy, Closed>> probe(Policy present) {
+        return Probe.both(
+                Probe.attempt(new Exposure().probe(present)),
+                Probe.both(Probe.attempt(CLIENTS), Probe.attempt(AccessLog.PROBE), Map::entry),
+                (facts, use) -> policy -> closed(facts, use.getKey(), use.getValue(), policy));
+    }
+
+    private static Closed closed(
+            Reading<Exposure.Facts> read, Reading<List<String>> clients, Reading<AccessLog> log, Policy policy) {
+        if (!policy.firewall().enabled()) {
+            return Closed.NONE;
+        }
+        Reading<OwnerServices> node = read.then(facts -> RequiredAccess.of(facts.firewall(), policy)
+                .then(access -> facts.filter()
+                        .map(filter -> new OwnerServices(
+                                access, filter, facts.firewall().configured()))));
+        Reading<Traffic> connections = read.then(facts -> facts.firewall().traffic());
+        return new Closed(
+                node.then(one -> connections.then(traffic -> clients.then(lines -> one.services(traffic, lines)))),
+                node.then(one -> log.then(one::apiClients)));
+    }
+
+    private Reading<List<ApiClient>> apiClients(AccessLog log) {
+        List<AddressSet> callers = callers("tcp", API);
+        List<ApiClient> found = new ArrayList<>();
+        try {
+            List<Cidr> kept = access.sshClients();
+            for (AccessLog.Use use : log.uses()) {
+                Optional<Cidr> address = Cidr.address(use.address())
+                        .map(Cidr::of)
+                        .filter(one -> use.isAuthenticated() && reaches(one, callers) && !one.isWithin(kept));
+                if (address.isPresent() && ends(new Opening("tcp", API, address.get()))) {
+                    found.add(new ApiClient(address.get(), Clean.line(use.who(), 80), use.day()));
+                }
+            }
+        } catch (Refusal refusal) {
+            return Reading.unknown("%s", String.valueOf(refusal.getMessage()));
+        }
+        return Reading.known(found);
+    }
+
+    private Reading<List<Service>> services(Traffic traffic, List<String> lines) {
+        List<KnownClient> known = new ArrayList<>();
+        traffic.clients()
+                .forEach(client -> known.add(new KnownClient(
+                        false, "tcp", client.port(), client.address().shortest(), "")));
+        List<Service> found = new ArrayList<>();
+        try {
+            for (String line : lines) {
+                known.add(KnownClient.parse(line));
+            }
+            for (Listener listener : access.environment().listeners()) {
+                List<KnownClient> clients = known.stream()
+                        .filter(client ->
+                                client.protocol().equals(listener.protocol()) && client.port() == listener.port())
+                        .toList();
+                if (isAdded(listener)
+                        && clients.stream().noneMatch(client -> client.origin().equals("WireGuard"))) {
+                    service(listener, clients).ifPresent(found::add);
+                }
+            }
+        } catch (Refusal refusal) {
+            return Reading.unknown("%s", String.valueOf(refusal.getMessage()));
+        }
+        return Reading.known(found);
+    }
+
+    private Optional<Service> service(Listener listener, List<KnownClient> clients) throws Refusal {
+        List<AddressSet> callers = callers(listener.protocol(), listener.port());
+        List<KnownClient> configured =
+                clients.stream().filter(KnownClient::allowed).toList();
+        // The fix keeps the members, and the configured clients that need no approval.
+        List<Cidr> kept = new ArrayList<>(access.memberList());
+        List<Source> from = new ArrayList<>();
+        for (KnownClient client : clients) {
+            for (Cidr network : client.network().filter(one -> reaches(one, callers)).stream()
+                    .toList()) {
+                if (client.allowed() && !needsApproval(opening(listener, network))) {
+                    kept.add(network);
+                } else if (ends(opening(listener, network))) {
+                    from.add(new Source(network, client.allowed() ? "allowed by " + client.origin() : "recent client"));
+                }
+            }
+        }
+        boolean isDecided = policy.firewall().privateServices().stream()
+                        .anyMatch(entry -> entry.isFor(listener.protocol(), listener.port()))
+                || (!configured.isEmpty()
+                        && configured.stream()
+                                .allMatch(client -> client.network().isPresent()));
+        boolean losesOthers = false;
+        for (AddressSet family : isDecided ? List.<AddressSet>of() : callers) {
+            List<Cidr> lost = new ArrayList<>();
+            for (Cidr network : family.networks(MAX_NETWORKS)) {
+                if (reaches(network, callers) && !network.isWithin(kept) && ends(opening(listener, network))) {
+                    lost.add(network);
+                }
+            }
+            losesOthers |= !lost.isEmpty();
+            if (!ExposedPorts.isLargeShare(family)) {
+                lost.forEach(network -> from.add(new Source(network, "has access now")));
+            } else if (!lost.isEmpty() && !isEssential(listener)) {
+                access.administrators().stream()
+                        .filter(network -> reaches(network, List.of(family)))
+                        .filter(network -> !ExposedPorts.isLargeShare(AddressSet.of(network)))
+                        .forEach(network -> from.add(new Source(network, "administrators")));
+            }
+        }
+        from.removeIf(source -> source.network().isWithin(kept));
+        return from.isEmpty() && !losesOthers
+                ? Optional.empty()
+                : Optional.of(new Service(listener.protocol(), listener.port(), listener.describeByProgram(), from));
+    }
+
+    /** Storage and the QDevice serve other hosts than the administrators, and any entry ends the fix's refusal. */
+    private boolean isEssential(Listener listener) {
+        return new ServicesInUse(access, reach, new Obstacles(access))
+                .isEssential(listener.protocol(), listener.port());
+    }
+
+    /** Whether the owner added it, and a rule for its port can keep it. */
+    private boolean isAdded(Listener listener) {
+        NetworkEnvironment environment = access.environment();
+        int port = listener.port();
+        if (listener.isStandard()
+                || (listener.program().startsWith("ceph-")
+                        && !environment.storageNetworks().isEmpty())
+                || environment.guestServices().stream()
+                        .anyMatch(path -> path.connection().port() == port)) {
+            return false;
+        }
+        return listener.protocol().equals("udp")
+                ? port < DYNAMIC && !NETWORK_UDP.contains(port)
+                : !reach.managed(port)
+                        && !environment.sshPorts().contains(port)
+                        && (port < DYNAMIC || !listener.program().matches("|kvm|rpc\\..*"));
+    }
+
+    /** Returns who reaches a port now, for each address family. A container's port is forwarded, and stays open. */
+    private List<AddressSet> callers(String protocol, int port) {
+        return Stream.of(false, true)
+                .map(ipv6 -> filter.sockets().stream()
+                        .filter(socket -> socket.transport().word().equals(protocol)
+                                && socket.port() == port
+                                && !socket.publishesContainer())
+                        .flatMap(socket -> filter.callers(socket, ipv6).stream())
+                        .map(callers -> callers.possible())
+                        .reduce(AddressSet.none(ipv6), AddressSet::or))
+                .toList();
+    }
+
+    private boolean reaches(Cidr source, List<AddressSet> callers) {
+        return !source.isLoopback()
+                && !source.isLinkLocal()
+                && callers.stream()
+                        .anyMatch(family -> family.isIpv6() == source.isIpv6()
+                                && !ExposedPorts.withoutOwn(family.and(AddressSet.of(source)), filter)
+                                        .isEmpty());
+    }
+
+    /** A rule that blocks this port or source is the owner's decision. One that allows too much is disabled by a fix. */
+    private boolean ends(Opening opening) throws Refusal {
+        return access.openings().stream().noneMatch(approved -> approved.covers(opening))
+                && switch (reach.decide(opening)) {
+                    case Decision.Allowed() -> needsApproval(opening);
+                    case Decision.Blocked block -> !block.definite() || !(block.namesPort() || block.namesSource());
+                    case Decision.NoMatch() -> true;
+                };
+    }
+
+    private boolean needsApproval(Opening opening) throws Refusal {
+        return ExposedPorts.examines(opening.protocol(), opening.first())
+                && !access.isApproved(opening.source())
+                && !policy.firewall().publicPorts().contains(opening.first());
+    }
+
+    private static Opening opening(Listener listener, Cidr source) {
+        return new Opening(listener.protocol(), listener.port(), source);
+    }
+}
