@@ -2,6 +2,12 @@ package holdfast.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.model.accounts.AccessComparison;
+import holdfast.model.accounts.AccessEffect;
+import holdfast.model.accounts.NodeUse;
+import holdfast.model.accounts.PlannedLoss;
+import holdfast.model.accounts.SshFilter;
+import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.remedy.Change;
@@ -22,6 +28,8 @@ public final class Queries {
     public static List<Change> actions(Remedy.Steps steps) {
         return steps.changes().stream()
                 .filter(change -> !(change instanceof Precondition
+                        || change instanceof Change.Caveat
+                        || change instanceof AccessEffect
                         || change instanceof Change.Verify
                         || change instanceof Change.Lifetime))
                 .toList();
@@ -29,9 +37,37 @@ public final class Queries {
 
     /** The accesses that end, as far as the scan knows their users. */
     public static List<String> ends(Remedy.Steps steps) {
-        return all(steps)
-                .filter(query -> query.command().isEmpty())
-                .map(Precondition::why)
+        return Stream.concat(
+                        all(steps).filter(query -> query.command().isEmpty()).map(Precondition::why),
+                        ends(compared(steps)).stream())
+                .toList();
+    }
+
+    public static List<String> ends(AccessComparison access) {
+        return access.ends(true).stream().map(PlannedLoss::text).toList();
+    }
+
+    /** The comparison of access without recent clients. */
+    public static AccessComparison compared(Remedy.Steps steps) {
+        AccessEffect change = AccessEffect.in(steps.changes().stream());
+        return new AccessComparison("pve1", change, change, NodeUse.UNKNOWN, SshFilter.UNKNOWN);
+    }
+
+    /** The same with the clients of the {@link ScriptNode} in this directory. */
+    public static AccessComparison compared(Remedy.Steps steps, Path root) {
+        AccessEffect change = compared(steps).change();
+        return new AccessComparison(
+                "pve1",
+                change,
+                change,
+                NodeUse.parse(String.join("\n", run(NodeUse.query(change), root)), change, new LoginUsed("ops", true)),
+                SshFilter.UNKNOWN);
+    }
+
+    /** The notes that only a verbose plan shows. */
+    public static List<String> caveats(Remedy.Steps steps) {
+        return steps.changes().stream()
+                .flatMap(change -> change instanceof Change.Caveat(var text) ? Stream.of(text) : Stream.empty())
                 .toList();
     }
 

@@ -268,7 +268,7 @@ public final class CheckBench {
                     case Change.Rescue rescue -> "/";
                     case Change.SideEffect effect -> "/";
                     case Change.Verify verify -> "/";
-                    case Change.Gain gain -> "/";
+                    case Change.Description description -> "/";
                     case Change.Lifetime lifetime -> "/";
                 };
                 assertThat(path).startsWith("/").doesNotContain("..").doesNotContain("/etc/pve/local");

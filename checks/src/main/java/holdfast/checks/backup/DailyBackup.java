@@ -104,7 +104,7 @@ public final class DailyBackup {
                 .advising(
                         List.of(
                                 "set up daily backups with a systemd service and timer: holdfast fix --checks backup.cluster-config"))
-                .noting("undo removes the script and its timer, but retains the backups");
+                .caveat("undo removes the script and its timer, but retains the backups");
         if (target.isRemote()) {
             steps = steps.noting(
                     "root on each node must trust the destination's host key and log in there without a password: ssh-copy-id %s",

@@ -13,6 +13,7 @@ import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.model.accounts.AccessEffect;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Observation;
 import holdfast.model.netfilter.PacketFilter;
@@ -77,8 +78,22 @@ final class DisableOpenRules {
             if (!obstacles.isEmpty()) {
                 return obstacles.refusal();
             }
+            ReachModel after = callers.reach(facts.configured());
+            AccessEffect access = new PortRules(
+                            callers,
+                            Optional.of(present.reach(facts.configured())),
+                            after,
+                            callers.additions(after, obstacles).stream()
+                                    .map(Entry::network)
+                                    .toList(),
+                            openPorts)
+                    .compare(false);
             Remedy.Steps steps = described(
-                    new Activation(facts, callers).reloaded(changes), facts, callers, lines.rules(), openPorts, subnet);
+                    new Activation(facts, callers).reloaded(changes).describing(access),
+                    facts,
+                    callers,
+                    lines.rules(),
+                    subnet);
             return steps.given(Change.Precondition.keeps(
                     "(%s) && (%s)".formatted(Tunnels.QUERY, Observation.QUERY),
                     "the fix may block clients of " + callers.node(),
@@ -189,45 +204,15 @@ final class DisableOpenRules {
         }
     }
 
-    private static String withExceptions(Opening outdated, RequiredAccess callers) {
-        List<Opening> kept =
-                callers.openings().stream().filter(outdated::covers).toList();
-        return outdated
-                + (kept.isEmpty()
-                        ? ""
-                        : " (except %s)"
-                                .formatted(Plural.list(
-                                        kept.stream().map(Opening::toString).toList(), 5)));
-    }
-
     private static Remedy.Steps described(
             Remedy.Steps plain,
             Enabled.Facts facts,
             RequiredAccess callers,
             List<Rule> rules,
-            List<OpenPort> openPorts,
-            Optional<LocalSubnet> subnet)
-            throws Refusal {
+            Optional<LocalSubnet> subnet) {
         List<Opening> outdated =
                 rules.stream().flatMap(rule -> Opening.writtenAs(rule).stream()).toList();
-        Stream<String> others = openPorts.stream()
-                .filter(port -> !port.untrusted()
-                        .minus(AddressSet.of(
-                                port.untrusted().isIpv6(),
-                                outdated.stream()
-                                        .filter(one ->
-                                                one.isFor(port.transport().word(), port.port()))
-                                        .map(Opening::source)
-                                        .toList()))
-                        .isEmpty())
-                .map(port -> port.service() + " from " + port.sources());
-        Remedy.Steps steps = plain.given(Change.Precondition.ends(
-                        "access to %s from outside the approved networks".formatted(callers.node()),
-                        Stream.concat(others, outdated.stream().map(one -> withExceptions(one, callers)))
-                                .distinct()
-                                .toList()))
-                .given(ManagementClients.ending(callers, callers.reach(facts.configured())))
-                .noting("a connection that is open stays open until its client or service restarts");
+        Remedy.Steps steps = plain.caveat("a connection that is open stays open until its client or service restarts");
         if (outdated.isEmpty() || outdated.size() < rules.size()) {
             steps = steps.noting(
                     "ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management'%s",

@@ -16,6 +16,7 @@ import holdfast.model.netfilter.Nat;
 import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
@@ -28,6 +29,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -49,6 +51,8 @@ final class EnableFirewall {
                     .formatted(ENABLE, ENABLE);
 
     private static final String CONNTRACK_ZONE = "iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1";
+
+    private static final Pattern PROTOCOL = Pattern.compile("(?<= -p )\\d+");
 
     private final Enabled.Facts facts;
     private final Policy policy;
@@ -194,16 +198,19 @@ final class EnableFirewall {
                         .toList(),
                 additions);
         steps = subnet.isPresent() ? subnet.get().described(steps) : withSubnet(steps);
-        steps = guests(steps, inUse.endangersNat(traffic)).given(ManagementClients.ending(planned, inUse.reach()));
+        steps = guests(steps, inUse.endangersNat(traffic))
+                .describing(new PortRules(
+                                planned,
+                                Optional.of(callers.reach(facts.configured()))
+                                        .filter(now -> on && !hostOff && new Activation(facts, callers).loaded()),
+                                inUse.reach(),
+                                additions.stream().map(Entry::network).toList(),
+                                List.of())
+                        .compare(!filters));
         if (filters) {
-            return steps.part(
-                    Stream.of(steps.changes(), PolicyRules.gains(restricted, first), adminGains(additions))
-                            .flatMap(List::stream)
-                            .toList(),
-                    steps.needs());
+            return steps;
         }
-        steps = steps.noting(
-                "existing connections survive only if the kernel tracks them; to keep a service, first list it in firewall.private_services in the policy");
+        steps = steps.caveat("existing connections survive only if the kernel tracks them");
         return clients.isPresent()
                 ? new TrafficComparison(steps, planned, present.reach(), startsGuests(), facts.members(), obstacles)
                         .planned(clusterText, hostText)
@@ -211,14 +218,6 @@ final class EnableFirewall {
                         KnownClient.QUERY,
                         "the firewall would block the services of " + nodeName(membership),
                         new ForClients(facts, policy)));
-    }
-
-    private List<Change> adminGains(List<Entry> additions) {
-        return additions.stream()
-                .map(Entry::network)
-                .filter(policy.firewall().adminNetworks()::contains)
-                .<Change>map(network -> new Change.Gain("SSH and the web interface from " + network.shortest()))
-                .toList();
     }
 
     private Traffic traffic() throws Refusal {
@@ -372,14 +371,15 @@ final class EnableFirewall {
                 .filter(subnet -> !callers.ownAddress().equals(Optional.of(subnet)))
                 .map(Cidr::shortest)
                 .toList();
-        return subnets.isEmpty()
-                ? steps
-                : steps.noting(
-                        "Proxmox VE lets the node's own subnet %s reach SSH and the API%s",
-                        Plural.list(subnets, 5),
-                        LocalSubnet.unapproved(facts, callers).isPresent()
-                                ? "; it is public, so firewall.exposure will fail and show how to restrict it"
-                                : "");
+        if (subnets.isEmpty()) {
+            return steps;
+        }
+        String text =
+                "Proxmox VE lets the node's own subnet %s reach SSH and the API".formatted(Plural.list(subnets, 5));
+        if (LocalSubnet.unapproved(facts, callers).isPresent()) {
+            return steps.noting("%s; it is public, so firewall.exposure will fail and show how to restrict it", text);
+        }
+        return LocalSubnet.of(facts).stream().allMatch(Cidr::isPrivate) ? steps.caveat(text) : steps.noting("%s", text);
     }
 
     private Remedy.Steps notes(Remedy.Steps steps, List<String> rules, List<Entry> additions) {
@@ -405,7 +405,11 @@ final class EnableFirewall {
                     environment.client().orElseThrow().shortest());
         }
         for (String rule : rules) {
-            noted = noted.noting("new rule: %s", rule.replaceFirst(" #.*", ""));
+            String text = "new rule: "
+                    + PROTOCOL.matcher(rule.replaceFirst(" #.*", ""))
+                            .replaceAll(number -> PrivateService.name(number.group()));
+            // The lines on access already show the effect of these.
+            noted = rule.startsWith("IN Ping(") ? noted.caveat(text) : noted.noting("%s", text);
         }
         if (rules.stream()
                 .anyMatch(rule -> RequiredPath.LEASES.values().stream().anyMatch(rule::startsWith))) {

@@ -68,9 +68,14 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
             ownFirewalls(bridges.stream().filter(Bridge::isFirewallBridge).toList());
             if (sections.required("forwards").equals("yes")
                     && !"1".equals(access.host().options().get("nf_conntrack_allow_invalid"))) {
-                findings.note(
+                String text =
                         "guest connections that pass %s in only one direction (asymmetric routing) may end; to keep them, set nf_conntrack_allow_invalid: 1 in its host.fw"
-                                .formatted(access.node()));
+                                .formatted(access.node());
+                if (sections.required("bridges").lines().anyMatch(line -> line.endsWith(" used"))) {
+                    findings.note(text);
+                } else {
+                    findings.caveat(text);
+                }
             }
         }
     }

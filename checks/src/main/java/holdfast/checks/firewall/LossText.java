@@ -88,7 +88,12 @@ final class LossText {
     private String who(List<Loss> families, boolean sure, List<Cidr> own) {
         Function<Loss, AddressSet> affected = sure ? Loss::ends : Loss::mayEnd;
         Function<Loss, AddressSet> others = loss -> loss.kept().or(loss.lost()).minus(affected.apply(loss));
-        if (families.stream().map(affected).noneMatch(AddressSet::isMajority)) {
+        // A network without one host consists of many small networks.
+        boolean isScattered = count(families, affected) > 6
+                && count(families, others) * 3 < count(families, affected)
+                && families.stream().map(others).anyMatch(set -> !set.isEmpty())
+                && families.stream().map(others).noneMatch(AddressSet::isMajority);
+        if (!isScattered && families.stream().map(affected).noneMatch(AddressSet::isMajority)) {
             String hosts = networks(families.stream().map(affected), own);
             return hosts.isEmpty() ? "" : (sure ? "no longer from " : "may end for ") + hosts;
         }
@@ -111,6 +116,12 @@ final class LossText {
                 ? "closed"
                 : "only from " + kept + (few.isEmpty() ? "" : ", but not from " + few)
                         + (losesIpv6 ? ", and not over IPv6" : "");
+    }
+
+    private static int count(List<Loss> families, Function<Loss, AddressSet> part) {
+        return families.stream()
+                .mapToInt(loss -> part.apply(loss).networks(1000).size())
+                .sum();
     }
 
     private String networks(Stream<AddressSet> sets, List<Cidr> own) {
@@ -138,13 +149,14 @@ final class LossText {
     }
 
     /** A line of the plan. A saved plan compares each of its services, even those that the text omits. */
-    record Sentence(String text, Identity identity) {}
+    record Sentence(String text, Identity identity, Set<String> services) {}
 
     List<Sentence> lines(String node) {
         return services.entrySet().stream()
                 .map(entry -> new Sentence(
                         entry.getKey().about(entry.getValue(), " on " + node),
-                        Identity.of(keys(entry, node).toList())))
+                        Identity.of(keys(entry, node).toList()),
+                        entry.getValue()))
                 .toList();
     }
 
@@ -158,7 +170,8 @@ final class LossText {
                 Identity.of(Stream.concat(
                                 Stream.of(start + ending),
                                 services.entrySet().stream().flatMap(entry -> keys(entry, node)))
-                        .toList()));
+                        .toList()),
+                Set.of());
     }
 
     private static Stream<String> keys(Map.Entry<Line, Set<String>> entry, String node) {

@@ -4,6 +4,8 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.model.accounts.Origins;
+import holdfast.model.accounts.PolicyEntry;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Connection;
 import holdfast.model.netfilter.IncomingPaths;
@@ -25,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -51,6 +54,7 @@ record NodeTraffic(
         LossText text = new LossText(members);
         LossText standard = new LossText(members);
         ping(standard);
+        Map<String, Listener> ports = new HashMap<>();
         Set<String> usual = new HashSet<>();
         Map<String, List<Loss>> services = new LinkedHashMap<>();
         SortedMap<Integer, List<Loss>> tcp = new TreeMap<>();
@@ -61,6 +65,7 @@ record NodeTraffic(
                 .forEach(socket -> paths.toSocket(socket).forEach((port, losses) -> {
                     Listener listener = new Listener(socket.transport().word(), socket.port(), socket.program());
                     String service = name(listener, sections) + (port == socket.port() ? "" : " through port " + port);
+                    ports.put(service, listener);
                     if (listener.isStandard() && port == socket.port()) {
                         usual.add(service);
                     }
@@ -77,6 +82,8 @@ record NodeTraffic(
         protocols.stream()
                 .filter(one -> !one.peer().equals("any") || protocols.stream().noneMatch(one::isDetailedBy))
                 .forEach(one -> protocol(one, members, services, tunnels));
+        protocols.forEach(one -> ports.putIfAbsent(
+                one.service(), new Listener(one.name(), PrivateService.hasPorts(one.name()) ? one.port() : 0, "")));
         services.forEach((service, losses) -> (usual.contains(service) ? standard : text).add(service, losses));
         standard.add("ICMP timestamps", paths.toNode(PacketKind.TIMESTAMP_REQUEST, false, 0));
         standard.add(
@@ -89,7 +96,16 @@ record NodeTraffic(
                                 new Connection(Cidr.address("ff02::1").orElseThrow(), 0, link),
                                 filter.behind(link, true)))
                         .toList());
-        text.lines(access.node()).forEach(line -> findings.ends(line.text(), line.identity()));
+        text.lines(access.node())
+                .forEach(line -> findings.ends(
+                        line.text(),
+                        line.identity(),
+                        line.services().stream()
+                                .map(service -> entry(
+                                        Objects.requireNonNull(ports.get(service)),
+                                        services.getOrDefault(service, List.of())))
+                                .toList()));
+        otherFirewall(sections);
         reach.blocking("out")
                 .forEach(rule ->
                         findings.ends("outgoing traffic of %s that %s blocks".formatted(access.node(), rule.where())));
@@ -100,6 +116,39 @@ record NodeTraffic(
         return standard.inOneLine(
                 access.node(),
                 reach.policy() == InputPolicy.ACCEPT ? "" : "; every other port without a rule closes too");
+    }
+
+    /** If any address can use a service now, its clients are unknown, and the entry proposes the admin networks. */
+    private String entry(Listener service, List<Loss> losses) {
+        Origins lost = losses.stream()
+                .map(loss -> Origins.of(loss.lost()))
+                .reduce(Origins.NONE, Origins::or)
+                .minus(Origins.of(AddressSet.LINK_LOCAL));
+        // The node's own addresses would split a network into many.
+        Origins whole = lost.or(
+                Origins.of(losses.stream().map(loss -> Cidr.of(loss.to())).toList()));
+        List<Cidr> from = (lost.isWide() ? access.administrators() : whole.networks())
+                .stream()
+                        .filter(network ->
+                                !lost.and(Origins.of(List.of(network))).isEmpty())
+                        .toList();
+        return PolicyEntry.service(service.protocol(), service.port(), from.size() > 20 ? List.of() : from);
+    }
+
+    private void otherFirewall(Sections sections) {
+        new TreeMap<>(Map.of(
+                        "firewalld",
+                        "table inet firewalld|\"table\": ?\"firewalld\"|-A INPUT -j INPUT_ZONES",
+                        "ufw",
+                        "-A ufw-before-input "))
+                .forEach((name, rule) -> {
+                    if (sections.all().values().stream()
+                            .map(Sections.Section::text)
+                            .anyMatch(Pattern.compile(rule).asPredicate())) {
+                        findings.note("%s also filters on %s, and its rules are not copied to the Proxmox VE firewall"
+                                .formatted(name, access.node()));
+                    }
+                });
     }
 
     private List<Tunnels.Sources> sources(Listener socket) {

@@ -3,6 +3,7 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.model.accounts.PolicyEntry;
 import holdfast.model.netfilter.Observation;
 import holdfast.model.netfilter.Observation.Flow;
 import holdfast.remote.probe.Reading;
@@ -115,7 +116,8 @@ final class ObservedTraffic {
                                             port.stream()
                                                     .map(ObservedTraffic::network)
                                                     .distinct()
-                                                    .toList())),
+                                                    .toList()),
+                                    entries(port)),
                             () -> closed.add(port));
         }
         if (!closed.isEmpty()) {
@@ -132,6 +134,21 @@ final class ObservedTraffic {
                                     .toList(),
                             SHOWN));
         }
+    }
+
+    /** Public sources are not proposed, because most of them are scanners. */
+    private static List<String> entries(List<Flow> port) {
+        Flow first = port.getFirst();
+        boolean isPing = first.protocol().equals("ping");
+        List<Cidr> hosts = port.stream()
+                .map(flow -> Cidr.of(flow.source()))
+                .filter(host -> host.isPrivate() && !(isPing && host.isIpv6()))
+                .distinct()
+                .toList();
+        return List.of(PolicyEntry.service(
+                isPing ? "icmp" : first.protocol(),
+                first.connection().port(),
+                hosts.size() > SHOWN ? List.of() : hosts));
     }
 
     private Optional<String> service(Flow flow, Predicate<Flow> inFamily) {

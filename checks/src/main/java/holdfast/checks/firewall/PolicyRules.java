@@ -3,7 +3,6 @@ package holdfast.checks.firewall;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
-import holdfast.remote.remedy.Change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,14 +31,6 @@ final class PolicyRules {
             }
         }
         return rules;
-    }
-
-    /** Names the access that new rules add to a firewall that filters already. */
-    static List<Change> gains(RequiredAccess access, List<String> rules) {
-        return access.openings().stream()
-                .filter(opening -> rules.contains(opening.markedRule()))
-                .<Change>map(opening -> new Change.Gain(opening.toString()))
-                .toList();
     }
 
     /** Returns the rules that a fix wrote for an entry which the policy no longer has. */

@@ -3,11 +3,11 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Cidr;
 import holdfast.checks.firewall.FirewallFile.Entry;
 import holdfast.checks.firewall.FirewallFile.Rule;
+import holdfast.model.accounts.Origins;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.PrivateService;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -82,8 +82,8 @@ record ReachModel(
 
     private static final String BLACKLIST = "blacklist";
 
-    /** Limits the length of a command line. */
-    private static final int MAX_SOURCES = 500;
+    /** A longer blacklist is a feed of bans, which would flood a plan and its journal. */
+    private static final int MAX_BANS = 40;
 
     /** Whether the set 'management' opens this port to its members. */
     boolean managed(int port) {
@@ -99,28 +99,53 @@ record ReachModel(
         return decide("tcp", source, port);
     }
 
-    /** Returns the networks, among all that the files name, that may connect to this TCP port. */
-    Stream<Cidr> allowedSources(int port) {
-        Stream<Cidr> inRules = Stream.concat(
-                        Stream.of(host.rules(), cluster.rules()), cluster.groups().values().stream())
-                .flatMap(List::stream)
-                .flatMap(rule -> Stream.of(rule.parameter("source").orElse("").split(",")))
-                .flatMap(item -> networks(item).orElse(List.of()).stream());
-        Stream<Cidr> inSets = cluster.sets().entrySet().stream()
-                .filter(set -> !set.getKey().equals(BLACKLIST))
-                .flatMap(set -> set.getValue().stream().limit(MAX_SOURCES))
-                .flatMap(entry -> entry.network().stream());
-        return Stream.of(
-                        networks("0.0.0.0/0").orElseThrow().stream(),
-                        networks("::/0").orElseThrow().stream(),
-                        inRules,
-                        cluster.aliases().values().stream(),
-                        inSets)
-                .flatMap(sources -> sources)
-                .distinct()
-                .limit(MAX_SOURCES)
-                .filter(source -> tcp(source, port) instanceof Decision.Allowed)
-                .sorted(Comparator.comparing(Cidr::text));
+    /**
+     * Returns the sources that can connect to a port.
+     *
+     * @param added further entries of the IP set 'management'
+     * @param surely false to include those that only may be able to
+     */
+    Origins admitted(String protocol, int port, List<Cidr> added, boolean surely) {
+        Origins management = origins(management()).or(Origins.of(added));
+        Origins managed = protocol.equals("tcp") && managed(port) ? management : Origins.NONE;
+        // Backwards, so that an earlier rule overrides a later one.
+        Origins allowed = policy == InputPolicy.ACCEPT ? Origins.ALL : managed;
+        for (Rule outer : Stream.concat(host.rules().stream(), cluster.rules().stream())
+                .toList()
+                .reversed()) {
+            for (Rule rule : outer.type().equals("group")
+                    ? cluster.groups().getOrDefault(outer.action(), List.of()).reversed()
+                    : List.of(outer)) {
+                Fit fit = traffic(rule, protocol, port).and(certainty(outer)).and(certainty(rule));
+                if (fit == Fit.NOT
+                        || !rule.type().equals("in")
+                        || !rule.action().matches("ACCEPT|DROP|REJECT")) {
+                    continue;
+                }
+                Optional<Origins> from = isForManagement(rule)
+                        ? Optional.of(management)
+                        : sources(rule, false)
+                                .flatMap(ipv4 -> sources(rule, true).map(ipv6 -> new Origins(ipv4, ipv6)));
+                boolean accepts = rule.action().equals("ACCEPT");
+                if ((fit == Fit.FULLY && from.isPresent()) || accepts != surely) {
+                    allowed = accepts ? allowed.or(from.orElse(Origins.ALL)) : allowed.minus(from.orElse(Origins.ALL));
+                }
+            }
+        }
+        List<Entry> banned = cluster.sets().getOrDefault(BLACKLIST, List.of());
+        return allowed.or(nftables ? managed : Origins.NONE)
+                .minus(banned.size() > MAX_BANS ? Origins.NONE : origins(banned));
+    }
+
+    boolean isForManagement(Rule rule) {
+        return rule.parameter("source")
+                .filter(source -> source.matches("\\+(dc/)?" + FirewallEdit.MANAGEMENT))
+                .isPresent();
+    }
+
+    private static Origins origins(List<Entry> entries) {
+        return new Origins(addresses(entries, false, false), addresses(entries, false, true))
+                .minus(new Origins(addresses(entries, true, false), addresses(entries, true, true)));
     }
 
     /** Returns the first decision that does not allow a part of the opening. It can change only next to a rule's port. */
@@ -343,14 +368,17 @@ record ReachModel(
         };
     }
 
+    private static Fit certainty(Rule rule) {
+        return rule.broken()
+                        || Stream.of("iface", "dest", "sport", "icmp-type")
+                                .anyMatch(condition -> rule.parameter(condition).isPresent())
+                ? Fit.MAYBE
+                : Fit.FULLY;
+    }
+
     private Fit conditions(Rule rule, Cidr source) {
-        Fit fit = rule.broken() ? Fit.MAYBE : Fit.FULLY;
-        for (String condition : List.of("iface", "dest", "sport", "icmp-type")) {
-            if (rule.parameter(condition).isPresent()) {
-                fit = fit.and(Fit.MAYBE);
-            }
-        }
-        return fit.and(rule.parameter("source").map(from -> from(from, source)).orElse(Fit.FULLY));
+        return certainty(rule)
+                .and(rule.parameter("source").map(from -> from(from, source)).orElse(Fit.FULLY));
     }
 
     private Fit from(String reference, Cidr source) {
@@ -451,7 +479,7 @@ record ReachModel(
                 .noneMatch(port -> !managed(port) && matchesPort(rule, port));
     }
 
-    private static IntStream ends(Rule rule) {
+    static IntStream ends(Rule rule) {
         IntStream ends = NUMBER.matcher(rule.parameter("dport").orElse(""))
                 .results()
                 .mapToInt(end -> Integer.parseInt(end.group()));

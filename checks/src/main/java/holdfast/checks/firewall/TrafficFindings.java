@@ -7,6 +7,7 @@ import holdfast.remote.remedy.Change.Precondition.Identity;
 import holdfast.remote.remedy.Remedy;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /** Collects the results of a {@link TrafficComparison}. */
@@ -16,6 +17,7 @@ final class TrafficFindings {
 
     private final Obstacles obstacles;
     private final Set<Change.Precondition> ends = new LinkedHashSet<>();
+    private final Set<String> caveats = new LinkedHashSet<>();
     private final Set<String> notes = new LinkedHashSet<>();
 
     TrafficFindings(RequiredAccess access) {
@@ -39,6 +41,19 @@ final class TrafficFindings {
         ends(Change.Precondition.ends(Clean.line(access, MAX_LINE), "").identifiedBy(identity));
     }
 
+    /** Adds a loss with the policy entries that prevent it. A saved plan without them has other keys. */
+    void ends(String access, Identity identity, List<String> entries) {
+        ends(Change.Precondition.ends(Clean.line(access, MAX_LINE), "")
+                .identifiedBy(Identity.of(identity.keys().stream()
+                        .map(key -> key + " (not in the policy)")
+                        .toList()))
+                .keptBy(entries));
+    }
+
+    void caveat(String text) {
+        caveats.add(text);
+    }
+
     void ends(Change.Precondition query) {
         ends.add(query);
     }
@@ -57,6 +72,9 @@ final class TrafficFindings {
         }
         for (String note : notes) {
             result = result.noting("%s", note);
+        }
+        for (String text : caveats) {
+            result = result.caveat(text);
         }
         return result;
     }

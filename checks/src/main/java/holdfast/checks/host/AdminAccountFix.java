@@ -145,7 +145,7 @@ final class AdminAccountFix {
                                 true,
                                 true,
                                 keys.stream().map(PublicKeyLine::describe).toList()))))
-                .noting("an undo ends the sessions of %s and removes the account", user);
+                .caveat("an undo ends the sessions of %s and removes the account".formatted(user));
     }
 
     /** Adds what an existing account lacks, and removes keys. */

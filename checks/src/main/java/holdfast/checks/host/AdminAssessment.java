@@ -8,6 +8,7 @@ import static holdfast.remote.remedy.Remedy.refused;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.base.text.PublicKeyLine;
+import holdfast.model.accounts.AccessEffect;
 import holdfast.model.accounts.Account;
 import holdfast.model.accounts.KeyAccess;
 import holdfast.model.accounts.SudoRules.Rule;
@@ -152,10 +153,11 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
                 .remedy(harm(account, lacking, hasSudo)
                         .or(this::blocked)
                         .or(() -> unsafeRemoval(removable(unlisted)))
-                        .orElseGet(() -> completion(missing, unlisted, hasSudo && isMarked)));
+                        .orElseGet(() -> completion(missing, unlisted, hasSudo, isMarked)));
     }
 
-    private Remedy completion(List<PublicKeyLine> missing, List<KeyAccess.Key> unlisted, boolean hasSudo) {
+    private Remedy completion(
+            List<PublicKeyLine> missing, List<KeyAccess.Key> unlisted, boolean hasSudo, boolean isMarked) {
         boolean isPrivileged = facts.accounts().privileged().contains(user());
         List<String> gaining = Stream.concat(
                         access().keys().stream()
@@ -169,9 +171,13 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
                 user(),
                 missing,
                 removable(unlisted),
-                !hasSudo,
+                !hasSudo || !isMarked,
                 Optional.of(Change.Gain.describe(user(), true, !isPrivileged, gaining))
                         .filter(gain -> !isPrivileged || !gaining.isEmpty()));
+        if (isPrivileged && !hasSudo) {
+            steps = steps.describing(
+                    AccessEffect.granting("sudo without a password for the existing account " + user()));
+        }
         return unlisted.equals(removable(unlisted))
                 ? steps
                 : steps.noting(

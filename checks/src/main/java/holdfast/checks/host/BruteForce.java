@@ -18,6 +18,8 @@ import holdfast.model.access.FailedLogins;
 import holdfast.model.access.FailedLogins.Guesser;
 import holdfast.model.access.FailedLogins.LoginMethod;
 import holdfast.model.access.LogPath;
+import holdfast.model.accounts.Origins;
+import holdfast.model.accounts.SshFilter;
 import holdfast.model.netfilter.KernelRules;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.Reachability;
@@ -82,7 +84,49 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
     public Verdict evaluate(Facts facts, Policy policy) {
         Verdict jails = evaluateFixed(facts, policy);
         Verdict attacks = attacks(facts, policy, jails);
-        return jails instanceof Verdict.Fail ? FaultId.withFurther(jails, attacks) : attacks;
+        Verdict result = jails instanceof Verdict.Fail ? FaultId.withFurther(jails, attacks) : attacks;
+        return bannedSources(facts, policy)
+                .map(bans -> result instanceof Verdict.Fail ? FaultId.withFurther(result, bans) : bans)
+                .orElse(result);
+    }
+
+    /** A tool with an outdated password locks itself out, although every setting allows its login. */
+    private static Optional<Verdict> bannedSources(Facts facts, Policy policy) {
+        Origins listed = Origins.of(policy.sshd().exceptions().sources());
+        if (listed.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> banned =
+                facts.filter().map(SshFilter::of).orElse(SshFilter.UNKNOWN).banned().and(listed).networks().stream()
+                        .map(Cidr::shortest)
+                        .toList();
+        return banned.isEmpty()
+                ? Optional.empty()
+                : Optional.of(fail("fail2ban has banned %s, whose SSH login the policy lists", Plural.list(banned, 10))
+                        .comparedOn("listed-source-banned", banned)
+                        .severity(Severity.LOW)
+                        .expected("no ban of a listed source")
+                        .actual(Plural.list(banned, 10))
+                        .advice(
+                                "find the failed logins, and correct the client's password or key: holdfast access failures",
+                                "then lift the ban: fail2ban-client unban " + String.join(" ", banned)));
+    }
+
+    private static Remedy withBannable(Remedy remedy, List<Cidr> exempt, Policy policy) {
+        List<Cidr> bannable = Stream.concat(
+                        policy.sshd().exceptions().sources().stream(),
+                        policy.firewall().privateServices().stream()
+                                .filter(service ->
+                                        service.isFor("tcp", policy.pveproxy().port()) || service.isFor("tcp", 22))
+                                .flatMap(service -> service.from().stream()))
+                .filter(source -> !source.isWithin(exempt) && !source.isLoopback())
+                .distinct()
+                .toList();
+        return !bannable.isEmpty() && remedy instanceof Remedy.Steps steps
+                ? steps.noting(
+                        "the policy lists %s, but failed logins can get these sources banned, even earlier ones; to prevent that, add them to fail2ban's ignoreip",
+                        Cidr.list(bannable))
+                : remedy;
     }
 
     private Verdict attacks(Facts facts, Policy policy, Verdict jails) {
@@ -199,8 +243,13 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
             return Fail2ban.notInstalled();
         }
         return requiredExemptions(facts, policy)
-                .map(required -> Fail2ban.remedy(
-                        facts.fail2ban().get(), required, policy.pveproxy().port()))
+                .map(required -> withBannable(
+                        Fail2ban.remedy(
+                                facts.fail2ban().get(),
+                                required,
+                                policy.pveproxy().port()),
+                        required,
+                        policy))
                 .orElseGet(() -> Remedy.refused(
                         "the addresses of the cluster members could not be read, so they could be banned",
                         "make sure that /etc/pve is available: systemctl status pve-cluster"));

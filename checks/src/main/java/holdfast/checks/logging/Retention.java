@@ -180,7 +180,7 @@ public final class Retention implements Check.OfNode<Retention.Facts> {
             changes.addAll(edit);
         }
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new))
-                .noting("after an undo, the former limits delete older entries again");
+                .caveat("after an undo, the former limits delete older entries again");
         return facts.accessLog().isPresent()
                 ? steps.noting("dpkg prompts for %s when an upgrade changes that file", Rotation.FILE)
                 : steps;

@@ -136,7 +136,7 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
         return Remedy.steps(changes.toArray(Change[]::new))
                 .settlingWithin(ApiEndpoint.SETTLE)
                 .guarded()
-                .noting("clients from before 2014 may no longer be able to connect");
+                .caveat("clients from before 2014 may no longer be able to connect");
     }
 
     private static List<String> ciphers(ApiEndpoint endpoint) {

@@ -18,7 +18,11 @@ import holdfast.base.text.Shell;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
 import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.checks.sshd.LoginKeys.State;
+import holdfast.model.accounts.AccessEffect;
+import holdfast.model.accounts.AccessPath;
+import holdfast.model.accounts.AccessRule;
 import holdfast.model.accounts.Accounts;
+import holdfast.model.accounts.Origins;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.LoginUsed;
@@ -471,34 +475,16 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 Remedy.steps(changes.toArray(Change[]::new)).guarded().needing(Remedy.Need.BREAK_GLASS);
         boolean needsAll = failingKeys.stream()
                 .anyMatch(failing -> failing.file().isShared() && !isUrgent(failing.key(), sshd, membership, policy));
-        List<List<String>> personal = failingKeys.stream()
+        List<AccessRule> removed = failingKeys.stream()
                 .filter(failing -> !isOfNode(failing.key(), membership))
-                .map(failing -> List.of(failing.user(), failing.key().fingerprint()))
+                .map(failing -> new AccessRule(
+                        AccessRule.Layer.KEYS,
+                        AccessPath.login(failing.user(), failing.key().fingerprint()),
+                        Origins.ALL,
+                        Origins.NONE))
                 .toList();
-        return RecentLogins.named(
-                needsAll ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps, sshd, new Removed(personal));
-    }
-
-    /** The user and the fingerprint of each removed key. */
-    private record Removed(List<List<String>> keys) implements RecentLogins.Ending {
-        @Override
-        public List<RecentLogins.Login> among(List<RecentLogins.Login> logins) {
-            return logins.stream()
-                    .filter(login -> keys.contains(List.of(login.user(), login.key())))
-                    .toList();
-        }
-
-        /** Only for root: a person's key is removed because the policy has replaced it, and it may be stolen. */
-        @Override
-        public Optional<String> entry(RecentLogins.Login login) {
-            return Optional.of("sshd.authorized_keys: " + Policy.yaml(List.of(login.key())))
-                    .filter(entry -> login.user().equals("root"));
-        }
-
-        @Override
-        public String hint() {
-            return "";
-        }
+        return (needsAll ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps)
+                .describing(new AccessEffect(removed, Origins.NONE, sshd.keys().forPlan(), false));
     }
 
     /** In a team, the removal of a person's key does not wait for a member that is down, because it may be stolen. */

@@ -202,7 +202,8 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
             return "";
         }
         if (include.isEmpty()) {
-            return "; sshd_config.d is not included, so drop-in files have no effect";
+            return "; sshd_config.d is not included, so drop-in files have no effect; if a template writes sshd_config, it needs the first line '%s'"
+                    .formatted(IncludeFirst.INCLUDE);
         }
         return include.get().number() > winner.number()
                 ? "; the Include on line %s comes later, so drop-in files cannot override it"

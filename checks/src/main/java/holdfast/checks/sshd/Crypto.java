@@ -10,6 +10,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.AlgorithmSetting;
+import holdfast.model.accounts.AccessEffect;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.OfferedAlgorithms;
 import holdfast.remote.probe.Probe;
@@ -195,15 +196,15 @@ public final class Crypto implements Check.OfNode<Sshd> {
                         settings.stream()
                                 .map(setting -> setting.keyword().toLowerCase(Locale.ROOT))
                                 .toList())
-                .noting("appliances and programs with old SSH libraries may not support the remaining algorithms");
+                .caveat("appliances and programs with old SSH libraries may not support the remaining algorithms");
         List<String> ended = weak.getOrDefault("MACs", List.of()).stream()
                 .filter(StrongAlgorithms.COMPATIBLE_MACS::contains)
                 .toList();
         return ended.isEmpty()
                 ? steps
-                : steps.given(Change.Precondition.ends(
-                        "SSH connections that need " + String.join(" or ", ended),
-                        List.of("programs that use libssh2 before 1.11, such as curl on Debian 12")));
+                : steps.describing(AccessEffect.granting("SSH connections that need " + String.join(" or ", ended)
+                                + ": programs that use libssh2 before 1.11, such as curl on Debian 12")
+                        .reversed());
     }
 
     /** If a custom list is effective, subtracting names from sshd's default list would enable other algorithms again. */

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** Moves the Include of the drop-in directory before every setting in sshd_config, as in Debian's default file. */
 record IncludeFirst() implements Edit {
 
-    private static final String INCLUDE = "Include /etc/ssh/sshd_config.d/*.conf";
+    static final String INCLUDE = "Include /etc/ssh/sshd_config.d/*.conf";
 
     /** A line that includes only that directory. A line with additional patterns stays in place. */
     private static final Pattern DROP_IN_INCLUDE = Pattern.compile(

@@ -1,6 +1,7 @@
 package holdfast.checks.sshd;
 
 import holdfast.base.text.Clean;
+import holdfast.model.accounts.AccessEffect;
 import holdfast.remote.probe.Sections;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -211,12 +212,23 @@ record LoginKeys(
                 .filter(key -> usable(OWN).noneMatch(own -> own.fingerprint().equals(key.fingerprint())));
     }
 
-    /** Whether a key in the log can still log in, and does not belong to a node. */
-    boolean mayBePersonal(String user, String fingerprint) {
-        return !fingerprint.startsWith("SHA256:")
-                || !commands(user).isEmpty()
-                || Stream.concat(personal(user), usable(AUTHORITIES))
-                        .anyMatch(key -> key.fingerprint().equals(fingerprint));
+    /** Returns the credentials of each user for a plan, without the keys of nodes. */
+    AccessEffect.Keys forPlan() {
+        Map<String, Map<String, String>> byUser = new HashMap<>();
+        for (String user : files.keySet()) {
+            Map<String, String> keys = new HashMap<>();
+            personal(user).forEach(key -> keys.putIfAbsent(key.fingerprint(), key.describe()));
+            usable(AUTHORITIES).forEach(key -> keys.put(key.fingerprint(), "certificates from " + key.describe()));
+            commands(user).forEach(command -> keys.put(command, "the keys from " + Clean.line(command, 80)));
+            byUser.put(user, keys);
+        }
+        return new AccessEffect.Keys(
+                byUser,
+                error.isEmpty()
+                        && commands.values().stream().allMatch(List::isEmpty)
+                        && files.values().stream()
+                                .flatMap(List::stream)
+                                .noneMatch(file -> file.state() == State.HANGS));
     }
 
     List<String> commands(String user) {

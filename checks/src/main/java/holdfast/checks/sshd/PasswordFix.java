@@ -5,20 +5,19 @@ import static holdfast.checks.sshd.PasswordAuthentication.DROP_IN;
 import holdfast.base.text.MatchCriteria;
 import holdfast.base.text.Shell;
 import holdfast.base.text.UserName;
-import holdfast.checks.sshd.RecentLogins.Login;
+import holdfast.model.accounts.AccessRule;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Lockout;
 import holdfast.remote.remedy.Remedy;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The fix of {@link PasswordAuthentication}. */
-record PasswordFix(PasswordSources sources, Policy policy) implements RecentLogins.Ending {
+record PasswordFix(PasswordSources sources, Policy policy) {
 
     private static final String PASSWORD_USERS = ScriptFile.beside(PasswordFix.class, "password-users.sh");
     private static final String PLAIN = "passwordauthentication";
@@ -47,11 +46,9 @@ record PasswordFix(PasswordSources sources, Policy policy) implements RecentLogi
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        Remedy.Steps steps = steps(
-                DropInFix.laterMatch(facts, DROP_IN, causes)
-                        .or(() -> overridden(PLAIN))
-                        .or(() -> overridden(INTERACTIVE)),
-                blocked);
+        Remedy.Steps steps = steps(DropInFix.laterMatch(facts, DROP_IN, causes)
+                .or(() -> overridden(PLAIN))
+                .or(() -> overridden(INTERACTIVE)));
         if (facts.login().byKey()
                 || facts.client()
                         .filter(client -> client.isFrom(
@@ -88,7 +85,7 @@ record PasswordFix(PasswordSources sources, Policy policy) implements RecentLogi
                 caller -> caller.setting(keyword).equals("yes") && sources.isTooOpen(caller));
     }
 
-    private Remedy.Steps steps(Optional<ConfigLines.Line> laterMatch, List<Sshd.Caller> blocked) {
+    private Remedy.Steps steps(Optional<ConfigLines.Line> laterMatch) {
         List<MatchCriteria> logins = sources.exceptions().passwordUsers().stream()
                 .map(user -> new MatchCriteria(
                         new UserName(user), sources.exceptions().passwordFrom(user)))
@@ -100,9 +97,12 @@ record PasswordFix(PasswordSources sources, Policy policy) implements RecentLogi
                         "sshd/password-authentication.conf",
                         new PasswordAuthentication.DropIn(laterMatch.isPresent(), logins)),
                 List.of(PLAIN, INTERACTIVE, "challengeresponseauthentication"));
-        List<Change> changes = new ArrayList<>(steps.changes());
-        sources.entriesOf(blocked).forEach(entry -> changes.add(new Change.Gain("SSH password login for " + entry)));
-        steps = steps.part(changes, steps.needs());
+        steps = new LoginRules(
+                        sources.sshd(),
+                        AccessRule.Layer.PASSWORDS,
+                        sources.sources(),
+                        caller -> caller.with(INTERACTIVE, "no").with(PLAIN, sources.isListed(caller) ? "yes" : "no"))
+                .addTo(steps, sources.exceptions().passwordUsers(), List.of());
         for (String user : sources.exceptions().passwordUsers()) {
             if (!sources.groups().containsKey(user)) {
                 steps = steps.noting("sshd.password_logins lists %s, but the node has no such account", user);
@@ -118,49 +118,26 @@ record PasswordFix(PasswordSources sources, Policy policy) implements RecentLogi
                         laterMatch.get().match(), laterMatch.get().place());
     }
 
-    /** Names who depends on a password. */
+    /** Names the accounts that have no other login, unless only entries of the policy end. */
     private Remedy.Steps ends(Remedy.Steps steps, List<Sshd.Caller> open) {
-        if (open.isEmpty()) {
+        if (open.stream()
+                .allMatch(caller -> new DropInFix.Cause(PLAIN, caller)
+                        .winner(sources.sshd().written())
+                        .filter(line -> line.file().equals(DROP_IN))
+                        .isPresent())) {
             return steps;
         }
         LoginKeys keys = sources.sshd().keys();
-        String keyed = keys.files().keySet().stream()
-                .filter(user -> keys.personal(user).findAny().isPresent())
+        String kept = Stream.concat(
+                        keys.files().keySet().stream()
+                                .filter(user -> keys.personal(user).findAny().isPresent()),
+                        sources.exceptions().passwordUsers().stream())
                 .sorted()
                 .collect(Collectors.joining(" "));
-        boolean root = open.stream().anyMatch(caller -> caller.user().equals("root"));
-        boolean onlyEntries = open.stream()
-                .allMatch(caller -> new DropInFix.Cause(PLAIN, caller)
-                        .winner(sources.sshd().written())
-                        .filter(line ->
-                                line.file().equals(DROP_IN) && line.match().startsWith("User "))
-                        .isPresent());
-        Remedy.Steps named = onlyEntries
-                ? steps.given(Change.Precondition.ends(
-                        "SSH password logins that the policy no longer lists",
-                        open.stream()
-                                .map(caller -> caller.user() + " from " + caller.address())
-                                .distinct()
-                                .toList()))
-                : steps.given(Change.Precondition.ends(
-                                "SSH password logins"
-                                        + (sources.sources().isEmpty()
-                                                ? ""
-                                                : " other than those that the policy lists"),
-                                "keyed=%s root=%s\n%s".formatted(Shell.quote(keyed), root ? "1" : "", PASSWORD_USERS)))
-                        .noting(
-                                "users who log in with a password will need an SSH key; 'pvecm add --use_ssh' and 'pvecm qdevice setup' also prompt once for a password");
-        return RecentLogins.named(named, sources.sshd(), this);
-    }
-
-    @Override
-    public List<Login> among(List<Login> logins) {
-        return logins.stream()
-                .filter(login ->
-                        login.byPassword() && !sources.exceptions().allowsPassword(login.user(), login.source()))
-                .filter(login ->
-                        sources.sshd().mayAdmit(login.user(), login.source(), PasswordSources::acceptsPassword))
-                .toList();
+        return steps.given(Change.Precondition.ends(
+                        "SSH password logins", "keyed=%s\n%s".formatted(Shell.quote(kept), PASSWORD_USERS)))
+                .caveat(
+                        "users who log in with a password will need an SSH key; 'pvecm add --use_ssh' and 'pvecm qdevice setup' also prompt once for a password");
     }
 
     /** Refuses if users need a password or code in addition to a key, because they would be locked out. */

@@ -6,16 +6,13 @@ import static holdfast.model.policy.RootLogin.PROHIBIT_PASSWORD;
 import static holdfast.model.policy.RootLogin.YES;
 
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
 import holdfast.base.text.MatchCriteria;
-import holdfast.base.text.Plural;
 import holdfast.base.text.UserName;
-import holdfast.checks.sshd.RecentLogins.Login;
+import holdfast.model.accounts.AccessEffect;
+import holdfast.model.accounts.AccessRule;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
-import holdfast.model.proxmox.MemberAddresses;
 import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Change.Precondition.Identity;
 import holdfast.remote.remedy.Lockout;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
@@ -32,14 +29,12 @@ final class RootLoginFix {
     private static final String KEYWORD = "permitrootlogin";
 
     private final Sshd facts;
-    private final MemberAddresses addresses;
     private final Policy policy;
     private final LoginExceptions exceptions;
     private final RootSources sources;
 
     RootLoginFix(RootLogin.Facts facts, Policy policy, RootSources sources) {
         this.facts = facts.sshd();
-        this.addresses = facts.members();
         this.policy = policy;
         this.exceptions = policy.sshd().exceptions();
         this.sources = sources;
@@ -75,18 +70,19 @@ final class RootLoginFix {
             return refusal.get();
         }
         Remedy.Steps steps = notes(
-                gains(DropInFix.steps(
-                        facts,
-                        new Change.WriteFile(DROP_IN, "sshd/root-login.conf", dropIn(laterMatch.isPresent())),
-                        List.of(KEYWORD))),
-                tooOpen,
+                compared(
+                        DropInFix.steps(
+                                facts,
+                                new Change.WriteFile(DROP_IN, "sshd/root-login.conf", dropIn(laterMatch.isPresent())),
+                                List.of(KEYWORD)),
+                        laterMatch.isPresent()),
                 laterMatch);
         if (facts.login().user().equals("root")
                 && leftToController() == NO
                 && policy.host().accountOf(facts.login()).isPresent()) {
-            return ends(steps.needing(Remedy.Need.ADMIN_LOGIN), tooOpen);
+            return steps.needing(Remedy.Need.ADMIN_LOGIN);
         }
-        return ownLogin().<Remedy>map(refused -> refused.then(steps)).orElseGet(() -> ends(steps, tooOpen));
+        return ownLogin().<Remedy>map(refused -> refused.then(steps)).orElse(steps);
     }
 
     private static List<DropInFix.Cause> causes(Stream<Sshd.Caller> failing) {
@@ -134,37 +130,53 @@ final class RootLoginFix {
                 : Optional.empty();
     }
 
-    private Remedy.Steps gains(Remedy.Steps steps) {
+    /** Returns a connection with the value that the drop-in gives it. */
+    private Sshd.Caller fixed(Sshd.Caller caller, boolean overrides) {
+        boolean byPassword = caller.isFrom(exceptions.passwordFrom("root"));
+        boolean staysInBlock = new DropInFix.Cause(KEYWORD, caller)
+                .winner(facts.written())
+                .filter(line -> !line.match().isEmpty() && !line.file().equals(DROP_IN))
+                .filter(line -> DropInFix.isEarlier(line, DROP_IN) || !(overrides || byPassword || hasOwnBlock(caller)))
+                .isPresent();
+        holdfast.model.policy.RootLogin value = byPassword
+                ? YES
+                : caller.isFrom(sources.members())
+                        ? policy.sshd().rootLoginFromPeers()
+                        : caller.isFrom(keySources())
+                                ? PROHIBIT_PASSWORD
+                                : policy.sshd().rootLogin();
+        return staysInBlock ? caller : caller.with(KEYWORD, value.label());
+    }
+
+    private Remedy.Steps compared(Remedy.Steps steps, boolean overrides) {
         List<Change> changes = new ArrayList<>(steps.changes());
-        Sshd.sourcesOf(sources.blockedSources(), exceptions.rootSources())
-                .forEach(source -> changes.add(new Change.Gain("SSH login as root with a key%s from %s"
-                        .formatted(
-                                exceptions.allowsPassword("root", source) ? " or the password" : "", source.text()))));
-        if (sources.blockedSources().stream()
-                .anyMatch(caller -> caller.setting(KEYWORD).equals("forced-commands-only"))) {
+        if (Stream.concat(sources.queried().stream(), sources.blockedSources().stream())
+                .anyMatch(caller -> caller.setting(KEYWORD).equals("forced-commands-only")
+                        && fixed(caller, overrides).setting(KEYWORD).matches("yes|prohibit-password"))) {
             changes.add(
-                    new Change.Gain(
-                            "a root shell for keys without a forced command, from the listed sources where PermitRootLogin is forced-commands-only now"));
-        }
-        if (sources.queried().stream()
-                .filter(caller -> caller.kind() == Sshd.Kind.OUTSIDE)
-                .anyMatch(
-                        caller -> caller.with(KEYWORD, policy.sshd().rootLogin().label())
-                                        .rootLogin()
-                                        .compareTo(caller.rootLogin())
-                                > 0)) {
-            changes.add(new Change.Gain("SSH login as root from any address, because the policy has sshd.root_login: "
-                    + policy.sshd().rootLogin().label()));
+                    AccessEffect.granting(
+                            "a root shell for keys without a forced command, from the allowed sources that had PermitRootLogin forced-commands-only"));
         }
         for (Cidr network : sources.openings()) {
             changes.add(new Change.Gain(
                     "SSH login as root from every host in %s, because the addresses of %s there could not be read; a fix of all members closes it"
                             .formatted(network, sources.unread().orElseThrow())));
         }
-        return steps.part(changes, steps.needs());
+        return new LoginRules(
+                        facts,
+                        AccessRule.Layer.ROOT_LOGIN,
+                        Stream.concat(sources.members().stream(), exceptions.rootSources().stream())
+                                .toList(),
+                        caller -> fixed(caller, overrides))
+                .addTo(
+                        steps.part(changes, steps.needs()),
+                        List.of(),
+                        sources.members().stream()
+                                .filter(entry -> !sources.openings().contains(entry))
+                                .toList());
     }
 
-    private Remedy.Steps notes(Remedy.Steps plain, List<Sshd.Caller> tooOpen, Optional<ConfigLines.Line> laterMatch) {
+    private Remedy.Steps notes(Remedy.Steps plain, Optional<ConfigLines.Line> laterMatch) {
         Remedy.Steps steps = plain;
         for (String warning : facts.sharedSources(exceptions.rootSources())) {
             steps = steps.noting("%s", warning);
@@ -175,106 +187,15 @@ final class RootLoginFix {
                     TUNNEL_ADVICE);
         }
         if (policy.sshd().rootLogin() == NO) {
-            steps = steps.noting(
-                    "after a node joins or the migration network changes, run this fix on all members, or migration, replication and shells fail");
-        }
-        if (leftToController() == NO
-                && facts.client()
-                        .map(client -> tooOpen.stream().anyMatch(caller -> caller.kind() == Sshd.Kind.CLIENT))
-                        .orElse(!tooOpen.isEmpty())) {
-            String user =
-                    facts.login().user().equals("root") ? "USER" : facts.login().user();
-            steps = steps.noting(
-                    "an Ansible inventory that logs in as root will stop working: set 'ansible_user: %s' and 'ansible_become: true' there",
-                    policy.host()
-                            .accountOf(facts.login())
-                            .map(admin -> admin.name())
-                            .orElse(user));
+            String joining =
+                    "after a node joins or the migration network changes, run this fix on all members, or migration, replication and shells fail";
+            steps = facts.hasPeers() ? steps.noting("%s", joining) : steps.caveat(joining);
         }
         return laterMatch.isEmpty()
                 ? steps
                 : steps.noting(
                         "the block 'Match %s' in %s will no longer affect root login",
                         laterMatch.get().match(), laterMatch.get().place());
-    }
-
-    /** Names who can no longer log in as root. */
-    private Remedy.Steps ends(Remedy.Steps steps, List<Sshd.Caller> tooOpen) {
-        if (tooOpen.isEmpty()) {
-            return steps;
-        }
-        // After an earlier fix, the keys of other clients have lost their access already.
-        boolean isFormer = tooOpen.stream().allMatch(this::isFormerMember);
-        List<String> users =
-                isFormer ? tooOpen.stream().map(this::formerMember).distinct().toList() : credentials(tooOpen);
-        List<Cidr> kept = Stream.concat(exceptions.rootSources().stream(), sources.openings().stream())
-                .toList();
-        String access = "SSH login as root";
-        if (!isFormer && tooOpen.stream().noneMatch(caller -> caller.kind() == Sshd.Kind.OUTSIDE)) {
-            access += " from addresses such as "
-                    + Plural.list(
-                            tooOpen.stream()
-                                    .map(Sshd.Caller::address)
-                                    .distinct()
-                                    .toList(),
-                            3);
-        } else if (!isFormer && !kept.isEmpty()) {
-            access += ", except as allowed from %s".formatted(Cidr.list(kept));
-        }
-        return RecentLogins.named(
-                users.isEmpty()
-                        ? steps
-                        : steps.given(Change.Precondition.ends(access, users)
-                                .identifiedBy(Identity.of("SSH login as root", users))),
-                facts,
-                new Ending(facts, addresses, policy));
-    }
-
-    private List<String> credentials(List<Sshd.Caller> tooOpen) {
-        List<String> users = new ArrayList<>();
-        if (tooOpen.stream().anyMatch(caller -> caller.rootLogin() == YES)) {
-            users.add("everyone who uses root's password");
-        }
-        if (tooOpen.stream().anyMatch(caller -> sources.allowed(caller) == NO)) {
-            facts.keys().personal("root").forEach(key -> users.add(key.describe()));
-            facts.keys().usable(LoginKeys.AUTHORITIES).forEach(key -> users.add("certificates from " + key.describe()));
-            facts.keys().commands("root").forEach(command -> users.add("the keys from " + Clean.line(command, 80)));
-        }
-        return users.stream().distinct().toList();
-    }
-
-    private boolean isFormerMember(Sshd.Caller caller) {
-        return !sources.isMember(caller)
-                && new DropInFix.Cause(KEYWORD, caller)
-                        .winner(facts.written())
-                        .filter(line -> isMemberBlock(line.file(), line.match()))
-                        .isPresent();
-    }
-
-    private String formerMember(Sshd.Caller caller) {
-        return sources.networkOf(caller)
-                .map("the hosts in %s that are not members"::formatted)
-                .orElse("clients at %s, which is no longer a cluster address".formatted(caller.address()));
-    }
-
-    private record Ending(Sshd sshd, MemberAddresses addresses, Policy policy) implements RecentLogins.Ending {
-        @Override
-        public List<Login> among(List<Login> logins) {
-            RootSources sources = new RootSources(sshd, addresses, policy);
-            return logins.stream()
-                    .filter(login -> login.user().equals("root"))
-                    .filter(login -> {
-                        holdfast.model.policy.RootLogin needed = login.byPassword() ? YES : PROHIBIT_PASSWORD;
-                        return sources.allowed(login.source()).compareTo(needed) < 0
-                                && sshd.mayAdmit(
-                                        "root",
-                                        login.source(),
-                                        caller -> caller.rootLogin().compareTo(needed) >= 0);
-                    })
-                    // A key that was removed has ended already, and a member's former address needs no entry.
-                    .filter(login -> login.byPassword() || sshd.keys().mayBePersonal("root", login.key()))
-                    .toList();
-        }
     }
 
     /** Refuses a change that would break migration and replication, even if the policy requires it. */

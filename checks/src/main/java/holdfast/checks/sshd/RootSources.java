@@ -127,10 +127,6 @@ final class RootSources {
         return allowed(isMember(caller), caller.source());
     }
 
-    RootLogin allowed(Cidr source) {
-        return allowed(source.isWithin(members) || source.isWithin(addresses(Sshd.Kind.SELF)), Optional.of(source));
-    }
-
     private RootLogin allowed(boolean isMember, Optional<Cidr> source) {
         return Collections.max(List.of(
                 isMember ? policy.rootLoginFromPeers() : policy.rootLogin(),

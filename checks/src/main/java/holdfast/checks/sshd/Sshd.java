@@ -88,7 +88,7 @@ record Sshd(
      * that sshd reported for an address which no Match block distinguishes from this one.
      * Empty if sshd was not queried for such an address, or for that user.
      */
-    private List<Caller> from(String user, Cidr address, Kind kind) {
+    List<Caller> from(String user, Cidr address, Kind kind) {
         String asked = written.hasMatch()
                         || callers.stream().anyMatch(caller -> caller.user().equals(user))
                 ? user

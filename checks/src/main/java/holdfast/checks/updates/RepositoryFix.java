@@ -95,7 +95,7 @@ public final class RepositoryFix {
                         UPDATE, "update apt's package lists", switches ? UPDATE : "", List.of(), Duration.ofMinutes(3))
                 .manual("apt-get update"));
         return Optional.of(Remedy.steps(changes.toArray(Change[]::new))
-                .noting("no package is installed or upgraded, and an end of life remains a finding"));
+                .caveat("no package is installed or upgraded, and an end of life remains a finding"));
     }
 
     private static List<Change> switchTo(Apt apt, Release release, String channel, List<Repository> others) {

@@ -581,7 +581,7 @@ final class EnabledTest {
                     case Change.Precondition precondition -> "only if " + precondition.command();
                     case Change.Rescue rescue -> "rescue " + rescue.command();
                     case Change.Verify verify -> "verify";
-                    case Change.Gain gain -> "gain " + gain.access();
+                    case Change.Description description -> "description";
                     case Change.Lifetime lifetime -> "lifetime";
                     case Change.SideEffect effect -> "effect " + effect.purpose();
                 })
@@ -1151,15 +1151,20 @@ final class EnabledTest {
                 .program(
                         "ss",
                         "echo '0 0 [2001:db8::11]:22 [2001:db8:7::9]:50000'; echo '0 0 10.1.0.11:22 198.51.100.9:50000'")
-                .program("journalctl", "echo 'Accepted publickey for backup from 192.0.2.5 port 4 ssh2'")
+                .program(
+                        "journalctl",
+                        "echo '1795400000.1 pve1 sshd[7]: Accepted publickey for backup from 192.0.2.5 port 4 ssh2'")
                 .file(
                         "/var/log/pveproxy/access.log",
                         "::ffff:203.0.113.9 - mon@pve!t" + request + "200 1\n::ffff:192.0.2.6 - ci@pve" + request
                                 + "200 1\n::ffff:203.0.113.66 - -" + request + "200 1\n");
         node().under(ADMINS)
-                .fixedBy(steps -> assertThat(Queries.run(
-                                Queries.query(steps, "SSH and API access").command(), root))
-                        .containsExactly("192.0.2.5 (backup)", "2001:db8:7::9", "203.0.113.9 (mon@pve!t)"));
+                .fixedBy(
+                        steps -> assertThat(Queries.ends(Queries.compared(steps, root)))
+                                .containsExactly(
+                                        "in use on pve1: connections to SSH from 2001:db8:7::9 (connected)\nto keep it, add to firewall.private_services: {protocol: tcp, ports: [22], from: [\"2001:db8:7::9\"]}",
+                                        "in use on pve1: connections to the API from 203.0.113.9 (mon@pve!t, last on 2026-12-29)\nto keep it, add to firewall.private_services: {protocol: tcp, ports: [8006], from: [\"203.0.113.9\"]}",
+                                        "in use on pve1: connections to SSH from 192.0.2.5 (backup, last on 2026-11-23)\nto keep it, add to firewall.private_services: {protocol: tcp, ports: [22], from: [\"192.0.2.5\"]}"));
     }
 
     @Test

@@ -3,8 +3,8 @@ package holdfast.checks.firewall;
 import static holdfast.checks.firewall.PlannedNode.listening;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.checks.Queries;
 import holdfast.remote.probe.ProbeCommand;
-import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.ScriptNode;
@@ -63,7 +63,7 @@ final class PrivateServicesTest {
         node.policy = POLICY + "  private_services: [{ protocol: tcp, ports: [9100], from: [10.9.0.5] }]";
         node.scan(new AdminNetworks()).fails("blocks tcp 9100 from 10.9.0.5");
         node.check = Optional.of(new AdminNetworks());
-        assertThat(node.steps().changes()).contains(new Change.Gain("tcp 9100 from 10.9.0.5"));
+        assertThat(Queries.compared(node.steps()).grants()).contains("tcp 9100 on pve1 from 10.9.0.5");
         node.hostFw = node.edited("host.fw");
         assertThat(node.hostFw.lines()).contains(RULE);
         node.compiled = List.of(COMPILED);

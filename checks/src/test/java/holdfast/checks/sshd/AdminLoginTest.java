@@ -39,7 +39,7 @@ final class AdminLoginTest {
 
     private static List<String> purposes(Remedy.Steps steps) {
         return steps.changes().stream()
-                .filter(change -> !(change instanceof Change.Gain))
+                .filter(change -> !(change instanceof Change.Description))
                 .map(change -> ((Change.Run) change).purpose())
                 .toList();
     }

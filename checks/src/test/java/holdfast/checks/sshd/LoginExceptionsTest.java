@@ -11,6 +11,7 @@ import holdfast.base.yaml.Yaml;
 import holdfast.checks.Members;
 import holdfast.checks.Queries;
 import holdfast.checks.TemplatesIndex;
+import holdfast.model.accounts.AccessComparison;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Output;
@@ -236,7 +237,8 @@ final class LoginExceptionsTest {
         node.file(OWN, "PermitRootLogin no\nMatch Address 10.5.0.40\nPermitRootLogin forced-commands-only\n");
         policy("root_login: yes, root_login_from: [10.5.0.40]");
 
-        assertThat(write(ROOT).changes().toString()).contains("as root from any address", "without a forced command");
+        assertThat(Queries.compared(write(ROOT)).grants().toString())
+                .contains("as root with a key from any address", "without a forced command");
         assertThat(scan(ROOT)).isInstanceOf(Verdict.Pass.class);
     }
 
@@ -322,20 +324,36 @@ final class LoginExceptionsTest {
 
         assertThat(Queries.ends(described(PASSWORD)))
                 .containsExactly(
-                        "a login in use: anna from fd00::5 (password, last on 2026-11-21); to keep it, add to the policy's sshd.password_logins: [{user: anna, from: [\"fd00::5\"]}]");
-        assertThat(Queries.ends(described(ROOT)))
+                        "in use on pve1: SSH login as anna from fd00::5 (password, last on 2026-11-21)\nto keep it, add to sshd.password_logins: {user: anna, from: [\"fd00::5\"]}",
+                        "SSH login as root with a password and as other users with a password from any address");
+        AccessComparison access = described(ROOT);
+        assertThat(Queries.ends(access))
                 .containsExactly(
-                        "a login in use: root from 10.5.0.40 (key zsync, last on 2026-11-23); to keep it, add to the policy's sshd.root_login_from: [\"10.5.0.40\"]");
-        assertThat(described(ROOT).notes().getFirst()).contains("reaches back to 2026-11-18");
+                        "in use on pve1: SSH login as root from 10.5.0.40 (key zsync, last on 2026-11-23)\nto keep it, add to sshd.root_login_from: \"10.5.0.40\"",
+                        "SSH login as root with a key from any address except 10.5.0.41",
+                        "SSH login as root with a password from any address");
+        assertThat(access.keeps())
+                .containsExactly("on pve1: SSH login as root from 10.5.0.41 (key zsync, last on 2026-11-23)");
+        assertThat(access.caveat().orElseThrow()).contains("reaches back to 2026-11-18");
         assertThat(fix(ROOT).evidence().getLast()).contains("refused within 7 days: 10.5.0.40 (");
-
         node.program("journalctl", "exit 1");
-        assertThat(described(PASSWORD).notes().getFirst()).contains("the users are unknown");
+        assertThat(described(PASSWORD).notes(true).getFirst()).contains("the users are unknown");
     }
 
-    private Remedy.Steps described(Check.OfNode<?> check) {
-        Change.Precondition query =
-                (Change.Precondition) ((Remedy.Steps) remedy(check)).changes().getLast();
-        return (Remedy.Steps) query.keeping().orElseThrow().apply(Queries.run(query.command(), root));
+    @Test
+    void replacedEntriesEndAndGrantOnlyTheirSources() {
+        policy(BOTH);
+        write(ROOT);
+        write(PASSWORD);
+        policy(BOTH.replace("10.5.0.40/31", "10.5.0.41").replace("10.5.0.40", "10.6.0.0/24"));
+        assertThat(Queries.ends((Remedy.Steps) remedy(PASSWORD)))
+                .containsExactly("SSH login as backup with a password from 10.5.0.40");
+        AccessComparison access = described(ROOT);
+        assertThat(Queries.ends(access)).containsExactly("SSH login as root with a key from 10.5.0.40");
+        assertThat(access.grants()).containsExactly("SSH login as root with a key from 10.6.0.0/24");
+    }
+
+    private AccessComparison described(Check.OfNode<?> check) {
+        return Queries.compared((Remedy.Steps) remedy(check), root);
     }
 }

@@ -1,16 +1,17 @@
 package holdfast.cli.fix;
 
 import holdfast.audit.scan.Scan;
-import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
-import holdfast.checks.sshd.EndedLogin;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.ansible.AnsibleConfig;
-import holdfast.model.policy.LoginExceptions;
+import holdfast.model.accounts.AccessComparison;
+import holdfast.model.accounts.PolicyEntry;
+import holdfast.model.accounts.RecentClient;
 import holdfast.operation.fix.InventoryLogins.Variables;
 import holdfast.operation.fix.LoginSwitch;
+import holdfast.operation.fix.PlannedFile;
 import holdfast.operation.fix.Stage;
 import holdfast.operation.fix.TargetPlan;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,14 +28,17 @@ final class AnsibleAdvice {
 
     private static final String LABEL = "ansible";
 
-    /** The hosts of each sentence about a login that stops working. */
+    private static final Pattern MANAGED =
+            Pattern.compile("(?im)^\\h*(#|;|//).*(ansible[ _-]managed|(managed|generated) (by|with|via) ansible)");
+
+    /** The hosts of each statement. A host has one on its login, and one for each file that Ansible manages. */
+    private final Map<String, List<String>> statements = new LinkedHashMap<>();
+
+    /** The hosts of each step that remains after the fix. */
     private final Map<String, List<String>> problems = new LinkedHashMap<>();
 
-    /** The hosts of each sentence about colleagues and playbooks. */
-    private final Map<String, List<String>> effects = new LinkedHashMap<>();
-
-    /** The logins that end, by the entries that their host's policy already has. */
-    private final Map<LoginExceptions, List<EndedLogin>> ended = new LinkedHashMap<>();
+    private final Map<String, List<String>> caveats = new LinkedHashMap<>();
+    private final AnsibleSigns signs = new AnsibleSigns();
 
     /**
      * Evaluates changes.
@@ -53,14 +58,8 @@ final class AnsibleAdvice {
     }
 
     /** Returns the lines for the summary of a plan. */
-    List<PlanLine> summary() {
-        return Stream.of(
-                        sentences(problems),
-                        sentences(effects),
-                        ended.entrySet().stream()
-                                .map(entry -> "to keep Ansible's login instead, set this under the policy's sshd:\n"
-                                        + policyEntry(entry.getKey(), entry.getValue())))
-                .flatMap(texts -> texts)
+    List<PlanLine> summary(boolean verbose) {
+        return Stream.concat(sentences(statements), verbose ? sentences(caveats) : Stream.empty())
                 .map(text -> new PlanLine(LABEL, text))
                 .toList();
     }
@@ -71,52 +70,81 @@ final class AnsibleAdvice {
     }
 
     private void examine(AnsibleLogin login, Scan.Seen seen, List<TargetPlan> plans) {
+        List<PlannedFile> managed = plans.stream()
+                .flatMap(plan -> plan.files().stream())
+                .filter(file -> file.changes()
+                        && file.before().filter(MANAGED.asPredicate()).isPresent())
+                .toList();
+        Optional<AccessComparison> access = plans.stream()
+                .flatMap(plan -> plan.access().nodes().stream())
+                .filter(node ->
+                        node.node().equals(login.host().name()) && node.run().hasLogins())
+                .findFirst();
+        if (!managed.isEmpty() || access.filter(node -> node.use().hasAnsible()).isPresent() || signs.existFor(login)) {
+            Optional<RecentClient> client = access.flatMap(node -> seen.source()
+                    .toOptional()
+                    .flatMap(source -> login.client(node, source.login()))
+                    .filter(node.run()::allowsNow));
+            describe(
+                    login,
+                    plans,
+                    client,
+                    client.filter(one -> access.orElseThrow().run().ends(one)));
+        }
+        for (PlannedFile file : managed) {
+            add(statements, template(file), login);
+            add(problems, "make the same change in Ansible's template for " + file.named(), login);
+        }
+    }
+
+    private static String template(PlannedFile file) {
+        List<String> lines = file.diff().stream()
+                .skip(2)
+                .filter(line -> line.matches("[+-].*\\S.*"))
+                .map(line -> (line.startsWith("-")
+                                ? "remove: "
+                                : line.startsWith("+Include ") ? "add before all settings: " : "add: ")
+                        + line.substring(1))
+                .toList();
+        return "Ansible manages %s, so its next run reverts the fix. Change the template:\n%s"
+                .formatted(file.named(), lines.size() > 10 ? "--diff shows the lines" : String.join("\n", lines));
+    }
+
+    private void describe(
+            AnsibleLogin login, List<TargetPlan> plans, Optional<RecentClient> client, Optional<RecentClient> ended) {
         Assignment node = plans.getLast().executor();
         Optional<Variables> edit = plans.stream()
                 .filter(plan -> plan.stage() == Stage.INVENTORY)
                 .map(LoginSwitch::variables)
                 .findFirst();
-        List<String> fixed =
-                plans.stream().flatMap(plan -> PlanSteps.checks(plan).stream()).toList();
-        Optional<EndedLogin> end = seen.source().stream()
-                .flatMap(source -> EndedLogin.of(
-                        source,
-                        seen.assignment().policy(),
-                        fixed,
-                        login.user().orElse("root"),
-                        !login.passwordSettings().isEmpty())
-                        .stream())
-                .map(found -> login.host().access().isSecret("ansible_user") && found.byPassword()
-                        ? new EndedLogin("USER", true, found.from())
-                        : found)
-                .findFirst();
-        Optional<String> problem =
-                edit.isPresent() ? afterEdit(login, edit.get()) : end.map(found -> withoutEdit(login, found, node));
-        problem.ifPresent(text -> add(problems, text, login));
-        if (edit.isPresent() || end.isPresent()) {
-            addKey(login, node);
+        if (edit.isEmpty() && ended.isEmpty()) {
+            client.ifPresent(kept -> add(statements, "Ansible keeps its " + login.describe(kept), login));
+            return;
         }
-        end.ifPresent(found -> ended.computeIfAbsent(node.policy().sshd().exceptions(), first -> new ArrayList<>())
-                .add(found));
+        List<String> steps = Stream.concat(
+                        (edit.isPresent()
+                                        ? afterEdit(login, edit.get())
+                                        : ended.map(found -> withoutEdit(login, found, node)))
+                                .stream(),
+                        key(login, node).stream())
+                .toList();
+        steps.forEach(step -> add(problems, step, login));
+        List<String> lines = new ArrayList<>();
+        ended.ifPresent(found -> lines.add("the fix ends Ansible's " + login.describe(found)
+                + PolicyEntry.advice(List.of(PolicyEntry.login(
+                        found.as(login.shown(found), found.path().method()))))));
         edit.filter(variables -> !variables.written().isEmpty())
-                .ifPresent(variables -> add(
-                        effects,
-                        "everyone who uses this inventory logs in as %s, even with -u. Colleagues and CI jobs with their own account need: -e ansible_user=NAME"
-                                .formatted(variables.login()),
-                        login));
-        if (edit.isPresent()
-                || end.filter(found -> !found.user().equals(account(login, node)))
-                        .isPresent()) {
-            add(
-                    effects,
-                    "ansible_become overrides 'become: false', so a task with 'connection: local' runs sudo on the controller. Add to such tasks: vars: { ansible_become: false }",
-                    login);
-        } else if (plans.getFirst().stage() == Stage.ACCOUNT && login.user().equals(Optional.of("root"))) {
-            add(
-                    effects,
-                    "the inventory is not changed, and Ansible still logs in as root. To use an administrator account: -e ansible_user=NAME -b",
-                    login);
+                .ifPresent(variables -> lines.add(
+                        "With this inventory, Ansible then logs in as %s with a key, even with -u. Colleagues and CI jobs with their own account need: -e ansible_user=NAME"
+                                .formatted(variables.login())));
+        lines.addAll(steps);
+        if (!lines.isEmpty()) {
+            add(statements, String.join("\n", lines), login);
         }
+        add(
+                caveats,
+                "ansible_become overrides 'become: false', so a task with 'connection: local' runs sudo on the controller. Add to such tasks: vars: { ansible_become: false }",
+                login);
     }
 
     /** An entry without a user works for holdfast only through a setting that Ansible does not read. */
@@ -144,30 +172,27 @@ final class AnsibleAdvice {
         return Stream.concat(node.target().user().stream(), node.policy().sshd().breakGlass().stream())
                 .filter(user -> !user.equals("root") && !login.host().access().isSecret("ansible_user"))
                 .findFirst()
-                .orElse("USER");
+                .orElse("<administrator>");
     }
 
-    private static String withoutEdit(AnsibleLogin login, EndedLogin end, Assignment node) {
+    private static String withoutEdit(AnsibleLogin login, RecentClient end, Assignment node) {
         String account = account(login, node);
         List<String> steps = new ArrayList<>();
         if (end.byPassword()) {
-            steps.add("remove " + String.join(" and ", login.passwordSettings()));
+            steps.add(
+                    login.passwordSettings().isEmpty()
+                            ? "omit -k"
+                            : "remove " + String.join(" and ", login.passwordSettings()));
         }
-        if (!account.equals(end.user())) {
+        if (!account.equals(end.path().user()) || steps.isEmpty()) {
             steps.add("set the host variables %s=%s and ansible_become=true in %s"
                     .formatted(login.userVariable(), account, login.file()));
         }
-        return "the fix ends Ansible's %slogin as %s%s. To log in as %s with your key, %s"
-                .formatted(
-                        end.byPassword() ? "password " : "",
-                        end.user(),
-                        login.user().isEmpty() ? ", if a playbook or the SSH configuration selects that user" : "",
-                        account,
-                        String.join(", and ", steps));
+        return "For Ansible to log in as %s with your key, %s".formatted(account, String.join(", and ", steps));
     }
 
     /** Reports that holdfast verifies the account with a key that Ansible is not configured with. */
-    private void addKey(AnsibleLogin login, Assignment node) {
+    private static Optional<String> key(AnsibleLogin login, Assignment node) {
         Optional<String> key = node.target()
                 .privateKey()
                 .map(file -> file.toAbsolutePath().normalize())
@@ -175,45 +200,12 @@ final class AnsibleAdvice {
                         .map(own -> own.toAbsolutePath().normalize())
                         .equals(Optional.of(file)))
                 .map(file -> Shell.word(file.toString()));
-        key.ifPresent(file -> add(
-                problems,
+        return key.map(file ->
                 "Ansible is not configured with the key that holdfast verifies the account with. To use that key:\n"
                         + (login.host().access().privateKey().isPresent()
                                 ? "-e ansible_ssh_private_key_file="
                                 : "export ANSIBLE_PRIVATE_KEY_FILE=")
-                        + file,
-                login));
-    }
-
-    /** A list in a policy replaces the earlier one, so the entry repeats the present items. */
-    private static String policyEntry(LoginExceptions present, List<EndedLogin> logins) {
-        List<String> keys = new ArrayList<>();
-        if (logins.stream().anyMatch(login -> !login.byPassword())) {
-            keys.add("root_login_from: "
-                    + addresses(Stream.concat(
-                            present.rootFrom().stream(),
-                            logins.stream().filter(login -> !login.byPassword()).map(EndedLogin::from))));
-        }
-        if (logins.stream().anyMatch(EndedLogin::byPassword)) {
-            keys.add("password_logins: "
-                    + Stream.concat(
-                                    present.passwords().stream(),
-                                    logins.stream()
-                                            .filter(EndedLogin::byPassword)
-                                            .map(login ->
-                                                    new LoginExceptions.Password(login.user(), List.of(login.from()))))
-                            .distinct()
-                            .map(entry ->
-                                    "{ user: %s, from: %s }".formatted(entry.user(), addresses(entry.from().stream())))
-                            .toList());
-        }
-        return String.join("\n", keys);
-    }
-
-    private static List<String> addresses(Stream<Cidr> sources) {
-        return sources.distinct()
-                .map(source -> (source.isIpv6() ? "'%s'" : "%s").formatted(source.shortest()))
-                .toList();
+                        + file);
     }
 
     private static void add(Map<String, List<String>> sentences, String text, AnsibleLogin login) {

@@ -6,6 +6,10 @@ import holdfast.inventory.Inventory;
 import holdfast.inventory.LoginFile;
 import holdfast.inventory.ansible.AnsibleConfig;
 import holdfast.inventory.ansible.Jinja;
+import holdfast.model.accounts.AccessComparison;
+import holdfast.model.accounts.AccessPath;
+import holdfast.model.accounts.RecentClient;
+import holdfast.remote.probe.LoginUsed;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +55,35 @@ record AnsibleLogin(Host host, AnsibleConfig config, Inventory inventory) {
                                 ? Stream.of("ask_pass or connection_password_file in " + config.source())
                                 : Stream.empty())
                 .toList();
+    }
+
+    /** Returns Ansible's login from this machine. SSH tries a key first, even if Ansible has a password. */
+    Optional<RecentClient> client(AccessComparison node, LoginUsed own) {
+        String user = user().orElse("root");
+        boolean isSame = own.user().equals(user);
+        boolean hasKey =
+                isSame ? own.byKey() : own.hasAnyOf(node.run().keys().of(user).keySet());
+        boolean byPassword = !hasKey && (isSame || !passwordSettings().isEmpty());
+        return node.use()
+                .own()
+                .map(run -> run.as(
+                        user,
+                        byPassword ? AccessPath.PASSWORD : hasKey ? own.key().orElse(AccessPath.KEY) : AccessPath.KEY));
+    }
+
+    String describe(RecentClient client) {
+        return "login as %s with a %s%s"
+                .formatted(
+                        shown(client),
+                        client.byPassword() ? "password" : "key",
+                        user().isEmpty() ? ", if a playbook or the SSH configuration selects that user" : "");
+    }
+
+    /** Returns the user, unless its name is a secret. */
+    String shown(RecentClient client) {
+        return host.access().isSecret("ansible_user") && !client.path().user().equals("root")
+                ? "<ansible_user>"
+                : client.path().user();
     }
 
     private boolean isSet(String variable) {

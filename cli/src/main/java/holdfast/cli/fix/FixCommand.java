@@ -259,7 +259,7 @@ public final class FixCommand implements Callable<Integer> {
         AnsibleConfig ansible = inventory.ansible.ofAnsible();
         List<PlanLine> advice = Stream.concat(
                         Stream.concat(notProxmox(plan, before).stream(), securityKey(before).stream()),
-                        new AnsibleAdvice(plan.changing(), before, shared, ansible).summary().stream())
+                        new AnsibleAdvice(plan.changing(), before, shared, ansible).summary(options.verbose()).stream())
                 .toList();
         PlanDocument document = PlanDocuments.of(
                 run.id(),

@@ -71,6 +71,13 @@ public final class FixView {
                 .filter(outcome -> outcome.state() == State.APPLIED)
                 .map(Outcome::plan)
                 .toList();
+        if (undoing
+                && applied.stream()
+                        .flatMap(plan -> plan.access().nodes().stream())
+                        .anyMatch(node -> !node.grants().isEmpty())) {
+            out.println("to check:    %s scan   (the restored access may contradict the policy)"
+                    .formatted(RunOptions.program()));
+        }
         editedFiles(outcomes).forEach(file -> out.println("to commit:   " + Clean.line(file)));
         PlanView.remains(applied).forEach(text -> out.println("remains:     " + Clean.line(text, 1000)));
     }

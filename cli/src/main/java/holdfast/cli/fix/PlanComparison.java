@@ -39,7 +39,8 @@ record PlanComparison(
         for (Target target : now.targets()) {
             all.computeIfAbsent(target.name(), first -> new ArrayList<>())
                     .addAll(find(saved, target)
-                            .map(before -> compare(before, target))
+                            .map(before -> Stream.concat(compare(before, target).stream(), unshown(before, target))
+                                    .toList())
                             .orElseGet(() -> Stream.concat(
                                             Stream.of(new PlanLine("new", "the saved plan does not have this target")),
                                             target.lines().stream()
@@ -62,6 +63,16 @@ record PlanComparison(
         }
         all.values().removeIf(List::isEmpty);
         return all;
+    }
+
+    /** A further client that is kept needs no review, but earlier versions showed none. */
+    private Stream<PlanLine> unshown(Target before, Target target) {
+        return saved.version().equals(now.version())
+                        || before.lines().stream().anyMatch(line -> line.kind() == Kind.KEEPS)
+                ? Stream.empty()
+                : target.lines().stream()
+                        .filter(line -> line.kind() == Kind.KEEPS)
+                        .map(line -> line("new", line));
     }
 
     /** A cluster can have further targets, each with the commands for one member. */

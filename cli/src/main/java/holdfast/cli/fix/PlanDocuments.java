@@ -76,16 +76,17 @@ final class PlanDocuments {
                                     host.membership().map(Membership::nodeName).orElse("unknown"),
                                     ClusterKey.of(host.source()).authority().orElse("unknown"))));
         }
-        target.access().gains().forEach(access -> lines.add(plain(Kind.GRANTS, access)));
-        target.checks().stream()
-                .flatMap(check -> check.losses().stream())
-                .distinct()
+        target.access().grants().forEach(access -> lines.add(plain(Kind.GRANTS, access)));
+        target.losses()
                 .forEach(loss -> lines.add(new Line(
                         Kind.ENDS,
                         loss.text(),
                         loss.keys().stream().map(Clean::line).toList(),
                         loss.isOwn(),
                         "")));
+        target.access()
+                .keeps()
+                .forEach(client -> lines.add(new Line(Kind.KEEPS, client, List.of(), /* isOwn= */ false, "")));
         lines.addAll(target.stage() == Stage.INVENTORY ? List.of(inventory(target)) : steps(target));
         Stream.concat(target.access().remains().stream(), target.notes().stream())
                 .forEach(note -> lines.add(new Line(Kind.NOTE, note, List.of(), /* isOwn= */ false, "")));

@@ -1,5 +1,6 @@
 package holdfast.cli.fix;
 
+import holdfast.model.accounts.PlannedLoss;
 import holdfast.operation.fix.PasswordLogins;
 import holdfast.operation.fix.PlannedCheck;
 import holdfast.operation.fix.PlannedCommand;
@@ -9,7 +10,6 @@ import holdfast.operation.fix.TargetPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Describes the plan of one target, briefly or with the exact commands. */
 final class PlanSteps {
@@ -103,6 +103,7 @@ final class PlanSteps {
         lines.add(new PlanLine("verify", verification(target)));
         lines.add(new PlanLine("risk", risk(List.of(target), confirm)));
         addAccess(target, lines);
+        target.caveats().forEach(note -> lines.add(new PlanLine("note", note)));
         target.notes().forEach(note -> lines.add(new PlanLine("note", note)));
         return lines;
     }
@@ -142,17 +143,14 @@ final class PlanSteps {
 
     /** Returns each access that the plan ends, with its users. */
     static List<String> ends(TargetPlan target) {
-        return Stream.concat(
-                        target.checks().stream().flatMap(check -> check.ends().stream()),
-                        target.access().ends().stream())
-                .distinct()
-                .toList();
+        return target.losses().stream().map(PlannedLoss::text).distinct().toList();
     }
 
     /** What remains of a removed key is only in the summary. */
     private static void addAccess(TargetPlan target, List<PlanLine> lines) {
-        target.access().gains().forEach(access -> lines.add(new PlanLine("grants", access)));
         ends(target).forEach(access -> lines.add(new PlanLine("ends", access)));
+        target.access().grants().forEach(access -> lines.add(new PlanLine("grants", access)));
+        target.access().keeps().forEach(access -> lines.add(new PlanLine("keeps", access)));
     }
 
     /** Describes a plan that runs no steps of its own on a node, and returns whether this is one. */

@@ -9,8 +9,10 @@ import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
+import holdfast.model.accounts.PlannedLoss;
 import holdfast.operation.fix.AccessSummary;
 import holdfast.operation.fix.Plan;
+import holdfast.operation.fix.PlannedFile;
 import holdfast.operation.fix.Refusal;
 import holdfast.operation.fix.TargetPlan;
 import java.io.PrintStream;
@@ -18,8 +20,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -86,8 +90,9 @@ public final class PlanView {
             out.println();
         }
         MemberLines members = new MemberLines(plan.targets().stream()
-                .filter(target ->
-                        target.cluster().isPresent() || target.inCluster().isEmpty())
+                .filter(target -> target.cluster().isPresent()
+                        || target.inCluster().isEmpty()
+                        || !target.access().nodes().isEmpty())
                 .flatMap(target -> verifiedOn(target).stream())
                 .distinct()
                 .toList());
@@ -98,10 +103,10 @@ public final class PlanView {
                 > 1;
         Map<String, PlanGroups> parts = new LinkedHashMap<>();
         for (TargetPlan target : plan.targets()) {
-            PlanGroups groups = parts.computeIfAbsent(part(target), unused -> new PlanGroups());
+            PlanGroups groups = parts.computeIfAbsent(isOne && !exact ? "" : part(target), unused -> new PlanGroups());
             List<PlanLine> lines =
                     new ArrayList<>(exact ? PlanSteps.exact(target, diffs, confirm) : PlanSteps.brief(target));
-            lines.removeIf(line -> isOne && List.of("grants", "ends").contains(line.label()));
+            lines.removeIf(line -> isOne && List.of("grants", "ends", "keeps").contains(line.label()));
             if (exact) {
                 groups.add(heading(target), lines);
             } else if (hasClusters && target.cluster().isPresent()) {
@@ -113,6 +118,9 @@ public final class PlanView {
             }
         }
         parts.forEach((part, groups) -> groups.byTargets().forEach(group -> group(group, part, members)));
+        if (!diffs) {
+            unrecorded(plan.changing());
+        }
         List<Refusal> refusals = refusalsOf(plan);
         refusals(refusals);
         if (!plan.changing().isEmpty()) {
@@ -194,7 +202,8 @@ public final class PlanView {
         List<PlanLine> joined = new ArrayList<>();
         byLabel.forEach((label, texts) -> {
             String separator = isLong && label.equals("run") ? null : JOINED.get(label);
-            List<String> separate = List.of("ends", "note").contains(label) ? members.joined(texts) : texts;
+            List<String> separate =
+                    List.of("ends", "grants", "keeps", "note").contains(label) ? members.joined(texts) : texts;
             (separator == null ? separate : List.of(String.join(separator, texts)))
                     .forEach(text -> joined.add(new PlanLine(label, text)));
         });
@@ -318,9 +327,18 @@ public final class PlanView {
         out.println(terminal.bold("Summary: "
                 + (checks == 0 ? "changes to " : Plural.count(checks, "check") + " to fix on ") + count(targets)));
         line("risk", PlanSteps.risk(targets, confirm));
-        access(targets, AccessSummary::gains).forEach(text -> line("grants", text));
-        access(targets, AccessSummary::ends).forEach(text -> line("ends", text));
-        endsOfChecks(targets, members);
+        ends(targets, members);
+        members.joined(access(targets, AccessSummary::grants)).forEach(text -> line("grants", text));
+        List<String> keeps = members.joined(access(targets, AccessSummary::keeps));
+        shortened(
+                "keeps",
+                keeps.stream().limit(isOne(targets) ? keeps.size() : ENDS_SHOWN).toList(),
+                keeps.size());
+        if (targets.stream().anyMatch(target -> target.access().isUnknown())) {
+            line(
+                    "unknown",
+                    "the journal of that run does not record who gains or loses access, so review the diff above");
+        }
         remains(targets).forEach(text -> line("remains", text));
         advice.forEach(one -> line(one.label(), one.text()));
         names(
@@ -360,32 +378,69 @@ public final class PlanView {
                 .joined(access(targets, AccessSummary::remains));
     }
 
-    private void endsOfChecks(List<TargetPlan> targets, MemberLines members) {
-        List<String> ends = members.joined(targets.stream()
-                .flatMap(target -> target.checks().stream())
-                .flatMap(check -> check.ends().stream())
-                .distinct()
-                .toList());
-        List<String> shown = targets.stream()
-                .flatMap(target -> target.checks().stream())
-                .collect(Collectors.groupingBy(check -> check.check().id(), LinkedHashMap::new, Collectors.toList()))
-                .values()
-                .stream()
-                .flatMap(same ->
-                        members
-                                .joined(same.stream()
-                                        .flatMap(check -> check.ends().stream())
-                                        .distinct()
-                                        .toList())
-                                .stream()
-                                .limit(same.stream()
-                                        .mapToInt(check -> check.ends().size())
-                                        .reduce(isOne(targets) ? ends.size() : ENDS_SHOWN, Math::max)))
-                .distinct()
-                .toList();
-        shown.forEach(access -> line("ends", access));
-        if (ends.size() > shown.size()) {
-            line("ends", "%d more, listed above".formatted(ends.size() - shown.size()));
+    /** Shows each kind of loss for at least one node, and all that are in use or services of the owner first. */
+    private void ends(List<TargetPlan> targets, MemberLines members) {
+        List<PlannedLoss> losses =
+                targets.stream().flatMap(target -> target.losses().stream()).toList();
+        Set<String> urgent = losses.stream()
+                .filter(PlannedLoss::isUrgent)
+                .map(PlannedLoss::text)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+        Map<String, List<List<String>>> byCause = new LinkedHashMap<>();
+        for (TargetPlan target : targets) {
+            target.access()
+                    .nodes()
+                    .forEach(node -> byCause.computeIfAbsent(target.stage().label(), first -> new ArrayList<>())
+                            .add(node.ends(!target.isUndo()).stream()
+                                    .map(PlannedLoss::text)
+                                    .toList()));
+            target.checks()
+                    .forEach(check -> byCause.computeIfAbsent(check.check().id(), first -> new ArrayList<>())
+                            .add(check.ends()));
+        }
+        Set<String> shown = new LinkedHashSet<>(members.joined(List.copyOf(urgent)));
+        shown.addAll(access(targets, AccessSummary::ends));
+        Set<String> all = new LinkedHashSet<>(shown);
+        for (List<List<String>> same : byCause.values()) {
+            List<String> lines = members.joined(same.stream()
+                    .flatMap(List::stream)
+                    .filter(text -> !urgent.contains(text))
+                    .distinct()
+                    .toList());
+            all.addAll(lines);
+            lines.stream()
+                    .limit(same.stream()
+                            .mapToInt(List::size)
+                            .reduce(isOne(targets) ? lines.size() : ENDS_SHOWN, Math::max))
+                    .forEach(shown::add);
+        }
+        shortened("ends", List.copyOf(shown), all.size());
+    }
+
+    private void shortened(String label, List<String> shown, int total) {
+        shown.forEach(text -> line(label, text));
+        if (total > shown.size()) {
+            line(label, "%d more, listed above".formatted(total - shown.size()));
+        }
+    }
+
+    /** Shows the files of an undo whose journal does not say who gains or loses access. */
+    private void unrecorded(List<TargetPlan> targets) {
+        PlanGroups groups = new PlanGroups();
+        targets.stream()
+                .filter(target -> target.access().isUnknown())
+                .forEach(target -> target.files().stream()
+                        .filter(PlannedFile::decidesAccess)
+                        .forEach(file -> groups.add(
+                                target.target(),
+                                file.diff().stream()
+                                        .map(text -> new PlanLine(PlanLine.DIFF, text))
+                                        .toList())));
+        for (PlanGroups.Group group : groups.byTargets()) {
+            Text.wrap(Clean.line(String.join(", ", group.targets())) + " (diff)", terminal.columns())
+                    .forEach(line -> out.println(terminal.bold(line)));
+            diff(group.lines(), group);
+            out.println();
         }
     }
 

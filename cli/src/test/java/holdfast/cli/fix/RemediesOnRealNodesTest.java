@@ -138,7 +138,7 @@ final class RemediesOnRealNodesTest {
                     case Change.Run run -> node.sh(run.command());
                     case Change.Reload reload -> node.sh(reload.command());
                     case Change.Verify verify -> {}
-                    case Change.Gain gain -> {}
+                    case Change.Description description -> {}
                     case Change.Lifetime lifetime -> {}
                     case Change.SideEffect effect ->
                         throw new AssertionError("no check here has side effects: " + effect);

@@ -46,6 +46,7 @@ public record PlanDocument(
         MACHINE,
         GRANTS,
         ENDS,
+        KEEPS,
         FILE,
         RUN,
         NOTE;

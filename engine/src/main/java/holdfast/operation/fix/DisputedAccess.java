@@ -7,6 +7,7 @@ import holdfast.audit.scan.FixObstacles;
 import holdfast.base.text.Cidr;
 import holdfast.inventory.Host;
 import holdfast.inventory.OverrideGap;
+import holdfast.model.accounts.AccessEffect;
 import holdfast.model.policy.ApprovedAccess;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Source;
@@ -107,7 +108,7 @@ final class DisputedAccess {
         for (Check.OfNode<?> check : checks) {
             Verdict without = own(check);
             Verdict with = Evaluator.node(check, source, wider);
-            boolean grants = !gains(without).containsAll(gains(with));
+            boolean grants = grantsMore(with, without);
             onlyKeeps &= !grants
                     && (with instanceof Verdict.Pass
                             || with instanceof Verdict.NotApplicable
@@ -137,7 +138,7 @@ final class DisputedAccess {
         boolean isLast =
                 policy.withoutAdminNetwork(network).firewall().adminNetworks().isEmpty();
         for (Check.OfNode<?> check : checks) {
-            if (!gains(Evaluator.node(check, source, narrower)).containsAll(gains(own(check)))) {
+            if (grantsMore(own(check), Evaluator.node(check, source, narrower))) {
                 disputes.add(new Dispute(host.name(), check.id(), entry.toString(), amongMembers(entry), isLast));
                 policy = isLast ? policy : policy.withoutAdminNetwork(network);
             }
@@ -149,6 +150,11 @@ final class DisputedAccess {
         return verdict instanceof Verdict.Fail fail && fail.remedy().orElse(null) instanceof Remedy.Steps steps
                 ? steps.changes().stream()
                 : Stream.empty();
+    }
+
+    private static boolean grantsMore(Verdict one, Verdict other) {
+        return !gains(other).containsAll(gains(one))
+                || AccessEffect.in(changes(one)).grantsMoreThan(AccessEffect.in(changes(other)));
     }
 
     private static List<Change> gains(Verdict verdict) {

@@ -7,6 +7,7 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.FixObstacles;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
+import holdfast.model.accounts.PlannedLoss;
 import holdfast.model.policy.Admin;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.remedy.Change;
@@ -153,8 +154,9 @@ final class Drafts {
                 || local.isEmpty()
                 || !FixObstacles.isForCluster(steps)
                 || !steps.changes().stream()
-                        .allMatch(
-                                change -> change instanceof Change.EditFile || change instanceof Change.Precondition)) {
+                        .allMatch(change -> change instanceof Change.EditFile
+                                || change instanceof Change.Precondition
+                                || change instanceof Change.Description)) {
             return List.of(proposal);
         }
         List<Change> shared = steps.changes().stream()

@@ -1,12 +1,15 @@
 package holdfast.operation.fix;
 
 import holdfast.inventory.Assignment;
+import holdfast.model.accounts.AccessPath;
 import holdfast.operation.fix.InventoryLogins.Variables;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.remedy.EditException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Plans the undo of the switch to the administrator account, and assigns each target the login that works for it. */
 final class HandoverUndo {
@@ -30,6 +33,45 @@ final class HandoverUndo {
                     "after this run, set 'ansible_user: %s' for %s in the inventory, then run the undo again"
                             .formatted(former.login(), entry.node()));
         }
+    }
+
+    /** Refuses the targets that end the login with which holdfast would confirm them. */
+    static List<TargetPlan> withOwnLogin(List<TargetPlan> targets, List<Refusal> refusals) {
+        // The undo of an undo switches to the administrator account first.
+        Map<String, String> switched = targets.stream()
+                .filter(target -> target.stage() == Stage.INVENTORY && LoginSwitch.leavesRoot(target))
+                .collect(Collectors.toMap(
+                        target -> target.executor().target().name(),
+                        target -> LoginSwitch.variables(target).login()));
+        List<TargetPlan> result = new ArrayList<>();
+        for (TargetPlan target : targets) {
+            target.access().nodes().stream()
+                    .flatMap(node -> node
+                            .use()
+                            .own()
+                            .map(own -> Optional.ofNullable(switched.get(node.node()))
+                                    .map(user -> own.as(user, AccessPath.KEY))
+                                    .orElse(own))
+                            .filter(node.change()::locksOut)
+                            .map(own ->
+                                    "the undo ends holdfast's login to %s as %s from %s, so it could not be confirmed"
+                                            .formatted(
+                                                    node.node(),
+                                                    own.path().user(),
+                                                    own.from().shortest()))
+                            .stream())
+                    .findFirst()
+                    .ifPresentOrElse(
+                            why -> refusals.add(new Refusal(
+                                    target.target(),
+                                    "",
+                                    why,
+                                    List.of(
+                                            "run the undo from an address and as a user that had access before that run: -e ansible_user=USER -b",
+                                            "or reach the state that you want with the policy and 'holdfast fix'"))),
+                            () -> result.add(target));
+        }
+        return result;
     }
 
     /** Refuses the return to root's login on the nodes where the change that reopens it was refused. */

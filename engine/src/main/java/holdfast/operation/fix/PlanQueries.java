@@ -2,6 +2,7 @@ package holdfast.operation.fix;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.model.accounts.PlannedLoss;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.ScriptFile;
@@ -49,10 +50,6 @@ final class PlanQueries {
         for (Change change : steps.changes()) {
             if (change instanceof Change.Precondition query && query.keeping().isPresent()) {
                 RootSession.ScriptResult result = execute(query, session);
-                if (query.kind() == Change.Precondition.Kind.DESCRIBES
-                        && query.keeping().get().apply(result.output().lines().toList()) instanceof Remedy.Steps text) {
-                    return steps.replacing(query, text);
-                }
                 return result.ok()
                         ? query.keeping().get().apply(result.output().lines().toList())
                         : Remedy.refused(
@@ -127,7 +124,7 @@ final class PlanQueries {
         return Optional.of(
                 switch (query.kind()) {
                     case SUCCEEDS -> new RefusalReason(query.why() + error, List.of(query.instead()));
-                    case ENDS_ACCESS, DESCRIBES ->
+                    case ENDS_ACCESS ->
                         new RefusalReason(query.why() + ": the users could not be determined" + error, List.of());
                     case UNUSED ->
                         new RefusalReason(

@@ -2,6 +2,7 @@ package holdfast.operation.fix;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.result.Finding;
+import holdfast.model.accounts.PlannedLoss;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Change;
 import java.time.Duration;

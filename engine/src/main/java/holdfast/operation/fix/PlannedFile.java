@@ -51,6 +51,11 @@ public record PlannedFile(
         return path.startsWith("/etc/pve/");
     }
 
+    /** Whether it configures sshd or the firewall. */
+    public boolean decidesAccess() {
+        return RecordedAccess.DECIDING.matcher(named).matches();
+    }
+
     /** Whether it is written before the validation. */
     boolean writtenFirst() {
         return !keptOnNode && !staged.equals(before);

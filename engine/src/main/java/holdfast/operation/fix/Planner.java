@@ -8,6 +8,7 @@ import holdfast.base.problem.ProblemsException;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.inventory.Assignment;
+import holdfast.model.accounts.AccessEffect;
 import holdfast.model.proxmox.Membership;
 import holdfast.operation.fix.Drafts.Draft;
 import holdfast.operation.fix.Drafts.Proposal;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -99,7 +101,8 @@ public final class Planner {
                     .getOrDefault(node.target().name(), AdminHandover.NONE)
                     .applyTo(node)));
         }
-        return new Plan(targets, refusals.stream().distinct().toList(), scanned.aliases());
+        return new Plan(
+                AccessQueries.combined(targets), refusals.stream().distinct().toList(), scanned.aliases());
     }
 
     private List<TargetPlan> make(List<Draft> drafts, Map<String, AdminHandover> handovers, List<Refusal> refusals)
@@ -122,7 +125,14 @@ public final class Planner {
             List<Proposal> kept = new ArrayList<>(preconditions.met(draft, session, refusals));
             while (!kept.isEmpty()) {
                 try {
-                    return new PlanResult(Optional.of(merge(draft, kept, session)), refusals);
+                    Map<String, AccessEffect> access = kept.stream()
+                            .collect(Collectors.toMap(
+                                    Proposal::node,
+                                    proposal -> AccessEffect.in(proposal.steps().changes().stream()),
+                                    AccessEffect::with));
+                    return new PlanResult(
+                            Optional.of(AccessQueries.compared(merge(draft, kept, session), access, sessions, session)),
+                            refusals);
                 } catch (PlanException e) {
                     refuseAffected(draft, kept, e, refusals);
                 }
@@ -195,6 +205,7 @@ public final class Planner {
                     case Change.Verify verify -> {}
                     case Change.Lifetime lifetime -> {}
                     case Change.Gain gain -> gains.add(gain.access());
+                    case Change.Description description -> {}
                     case Change.Rescue rescue -> rescues.add(rescue);
                     case Change.SideEffect effect ->
                         commands.add(new PlannedCommand(

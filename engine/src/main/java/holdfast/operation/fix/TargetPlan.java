@@ -3,12 +3,14 @@ package holdfast.operation.fix;
 import holdfast.audit.scan.FixObstacles;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.inventory.Assignment;
+import holdfast.model.accounts.PlannedLoss;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.StepKind;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Lockout;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -152,6 +154,32 @@ public record TargetPlan(
         return Undoer.isIrreversible(entry(Instant.EPOCH));
     }
 
+    /** Returns each access that the plan ends. Those in use and the owner's services come first. */
+    public List<PlannedLoss> losses() {
+        return Stream.of(
+                        access.nodes().stream().flatMap(node -> node.ends(!isUndo).stream()),
+                        checks.stream().flatMap(check -> check.losses().stream()),
+                        access.ends().stream()
+                                .map(text -> new PlannedLoss(
+                                        text, List.of(text), /* isOwn= */ false, /* isUrgent= */ false)))
+                .flatMap(part -> part)
+                .distinct()
+                .sorted(Comparator.comparing(loss -> !loss.isUrgent()))
+                .toList();
+    }
+
+    /** Returns the general remarks, which only a verbose plan shows. */
+    public List<String> caveats() {
+        return Stream.concat(
+                        checks.stream()
+                                .flatMap(check -> check.changes().stream())
+                                .flatMap(change ->
+                                        change instanceof Change.Caveat(var text) ? Stream.of(text) : Stream.empty()),
+                        access.nodes().stream().flatMap(node -> node.caveat().stream()))
+                .distinct()
+                .toList();
+    }
+
     /** Whether there is anything to do. */
     public boolean changes() {
         return leftBy.isPresent()
@@ -183,7 +211,7 @@ public record TargetPlan(
         return with(notes, other);
     }
 
-    private TargetPlan with(List<String> otherNotes, AccessSummary otherAccess) {
+    TargetPlan with(List<String> otherNotes, AccessSummary otherAccess) {
         return new TargetPlan(
                 target,
                 stage,
@@ -237,6 +265,7 @@ public record TargetPlan(
                                 new Entry.Purpose(reload.command(), reload.purpose(), Optional.of(reload.keepsVote())))
                         .toList(),
                 Optional.of(stage.label()),
-                account);
+                account,
+                RecordedAccess.of(access));
     }
 }

@@ -237,6 +237,9 @@ public final class UndoFromNodes {
                 read.validations().stream()
                         .map(one -> new Entry.Purpose(one.command(), one.command()))
                         .toList(),
-                read.reloads());
+                read.reloads(),
+                Optional.of((members.isEmpty() ? Stage.NODE : Stage.CLUSTER).label()),
+                Optional.empty(),
+                read.access());
     }
 }

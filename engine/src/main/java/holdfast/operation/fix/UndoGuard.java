@@ -3,6 +3,7 @@ package holdfast.operation.fix;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.inventory.Assignment;
+import holdfast.model.accounts.AccessRule;
 import holdfast.operation.access.AccessHistory;
 import holdfast.operation.access.AccessRecord;
 import holdfast.operation.access.AccessState;
@@ -68,7 +69,11 @@ final class UndoGuard {
                 .withoutKeys(withheld);
         boolean wasClosed = closesRoot(entry, Entry.FileChange::before);
         boolean isClosed = closesRoot(entry, Entry.FileChange::after);
-        if (change.subjects().isEmpty() && wasClosed == isClosed) {
+        // Older journals and custom checks do not record root's sources.
+        boolean switchesRoot = wasClosed != isClosed
+                && RecordedAccess.reversed(entry).values().stream()
+                        .noneMatch(recorded -> recorded.has(AccessRule.Layer.ROOT_LOGIN));
+        if (change.subjects().isEmpty() && !switchesRoot) {
             return AccessSummary.NONE;
         }
         Reading<AccessState> now =
@@ -80,7 +85,7 @@ final class UndoGuard {
         now.ifKnown(change::complete);
         List<String> gains = new ArrayList<>(change.reversed().gained(/* withTokens= */ false));
         List<String> ends = new ArrayList<>(change.gained(/* withTokens= */ true));
-        if (wasClosed != isClosed) {
+        if (switchesRoot) {
             List<String> keys = now.stream()
                     .flatMap(state -> state.keys("root").stream().map(key -> state.describe("root", key)))
                     .toList();

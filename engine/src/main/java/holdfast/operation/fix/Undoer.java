@@ -146,7 +146,9 @@ public final class Undoer {
             }
         }
         return new Plan(
-                HandoverUndo.withLogins(HandoverUndo.withOpenRoot(targets, planned, refusals), refusals),
+                AccessQueries.combined(HandoverUndo.withLogins(
+                        HandoverUndo.withOpenRoot(HandoverUndo.withOwnLogin(targets, refusals), planned, refusals),
+                        refusals)),
                 refusals,
                 List.of());
     }
@@ -179,7 +181,8 @@ public final class Undoer {
                 entry.validations(),
                 entry.reloads(),
                 entry.stage(),
-                entry.account());
+                entry.account(),
+                entry.access());
     }
 
     /** Whether the change consists only of reloads, and of commands that cannot be undone. */
@@ -259,33 +262,48 @@ public final class Undoer {
             Optional<String> cluster = membership instanceof Reading.Known<Membership>(var known) && known.clustered()
                     ? Optional.of(known.clusterName().orElse("without a name"))
                     : Optional.empty();
-            return Optional.of(new TargetPlan(
-                    entry.target(),
-                    Stage.of(entry),
-                    entry.account(),
-                    entry.members().isEmpty() ? Optional.empty() : cluster.or(() -> Optional.of(entry.target())),
-                    cluster,
-                    executor,
-                    verified,
-                    membership.map(Peers::of).orElse(Peers.NONE),
-                    entry.guarded(),
-                    List.of(),
-                    files,
-                    commands,
-                    validations(entry, files),
-                    left
-                            ? List.of()
-                            : entry.reloads().stream()
-                                    .filter(one -> !LegacyFail2ban.replaces(one.command()))
-                                    .map(one -> new Change.Reload(
-                                            one.command(), one.purpose(), one.command(), one.keepsVote()))
+            return Optional.of(compared(
+                    entry,
+                    session,
+                    new TargetPlan(
+                            entry.target(),
+                            Stage.of(entry),
+                            entry.account(),
+                            entry.members().isEmpty()
+                                    ? Optional.empty()
+                                    : cluster.or(() -> Optional.of(entry.target())),
+                            cluster,
+                            executor,
+                            verified,
+                            membership.map(Peers::of).orElse(Peers.NONE),
+                            entry.guarded(),
+                            List.of(),
+                            files,
+                            commands,
+                            validations(entry, files),
+                            left
+                                    ? List.of()
+                                    : entry.reloads().stream()
+                                            .filter(one -> !LegacyFail2ban.replaces(one.command()))
+                                            .map(one -> new Change.Reload(
+                                                    one.command(), one.purpose(), one.command(), one.keepsVote()))
+                                            .toList(),
+                            List.of(),
+                            Stream.concat(notes.stream(), reverted(run, entry).stream())
                                     .toList(),
-                    List.of(),
-                    Stream.concat(notes.stream(), reverted(run, entry).stream()).toList(),
-                    left ? Optional.of(kept) : Optional.empty(),
-                    true,
-                    access));
+                            left ? Optional.of(kept) : Optional.empty(),
+                            true,
+                            access)));
         }
+    }
+
+    private TargetPlan compared(Entry.Planned entry, RootSession session, TargetPlan plan) throws NodeException {
+        if (plan.leftBy().isPresent()) {
+            return plan;
+        }
+        return RecordedAccess.isMissing(entry)
+                ? plan.with(plan.access().unknown())
+                : AccessQueries.compared(plan, RecordedAccess.reversed(entry), sessions, session);
     }
 
     private static Optional<String> reverted(RecordedRun run, Entry.Planned entry) {

@@ -91,6 +91,7 @@ public sealed interface Entry {
      * @param reloads the commands that make services reload their files
      * @param stage the kind of target: {@code account}, {@code inventory}, {@code node} or {@code cluster}
      * @param account the user, in the stage {@code account}
+     * @param access the logins and ports before and after; empty in the journals of older versions
      */
     record Planned(
             @JsonProperty("at") Instant at,
@@ -104,7 +105,10 @@ public sealed interface Entry {
             @JsonProperty("validations") List<Purpose> validations,
             @JsonProperty("reloads") List<Purpose> reloads,
             @JsonProperty("stage") Optional<String> stage,
-            @JsonProperty("account") Optional<String> account)
+            @JsonProperty("account") Optional<String> account,
+
+            @JsonProperty("access") @JsonInclude(JsonInclude.Include.NON_ABSENT)
+            Optional<List<NodeAccess>> access)
             implements Entry {
         public Planned {
             members = List.copyOf(members);
@@ -145,6 +149,7 @@ public sealed interface Entry {
                     validations,
                     reloads,
                     Optional.of(members.isEmpty() ? "node" : "cluster"),
+                    Optional.empty(),
                     Optional.empty());
         }
 
@@ -287,6 +292,22 @@ public sealed interface Entry {
             @JsonProperty("live") boolean live,
             @JsonProperty("keptOnNode") boolean keptOnNode,
             @JsonProperty("diff") String diff) {}
+
+    /** The access to one node, with the addresses of its cluster's members. */
+    record NodeAccess(
+            @JsonProperty("node") String node,
+            @JsonProperty("members") List<String> members,
+            @JsonProperty("paths") List<PathChange> paths) {}
+
+    /** The networks from which one layer of the configuration allows a login or a port. */
+    record PathChange(
+            @JsonProperty("layer") String layer,
+            @JsonProperty("user") String user,
+            @JsonProperty("service") String service,
+            @JsonProperty("method") String method,
+            @JsonProperty("before") List<String> before,
+            @JsonProperty("after") List<String> after,
+            @JsonProperty("doubtful") List<String> doubtful) {}
 
     /** A command and the command that undoes it. */
     record CommandChange(

@@ -41,7 +41,7 @@ public sealed interface Change {
      *
      * @param command POSIX shell text; empty if the scan already knows who loses an access
      * @param why the reason for the refusal, or the access that ends
-     * @param instead what lets the fix proceed
+     * @param instead what lets the fix proceed, or the policy entries that keep the access, one per line
      * @param keeping returns the fix that keeps the listed users working
      */
     record Precondition(
@@ -58,14 +58,13 @@ public sealed interface Change {
          *
          * @param keys one for each user, without counts and times; empty for the sentence with each line of the output
          * @param byFirstWord whether only the first word of such a line identifies the user
-         * @param isOwn whether it is the login of this run, which another operator or controller does not have
          */
-        public record Identity(List<String> keys, boolean byFirstWord, boolean isOwn) {
+        public record Identity(List<String> keys, boolean byFirstWord) {
             public static final Identity TEXT = of(List.of());
-            public static final Identity FIRST_WORD = new Identity(List.of(), true, false);
+            public static final Identity FIRST_WORD = new Identity(List.of(), true);
 
             public static Identity of(List<String> keys) {
-                return new Identity(keys, false, false);
+                return new Identity(keys, false);
             }
 
             public static Identity of(String access, Collection<String> users) {
@@ -89,9 +88,7 @@ public sealed interface Change {
             /** The command prints one user per line. The fix is refused if there is one, or if the command fails. */
             UNUSED,
             /** The command prints one user per line. The plan and its summary name them, and the fix proceeds. */
-            ENDS_ACCESS,
-            /** The output adds text to the plan, and changes none of its steps. */
-            DESCRIBES
+            ENDS_ACCESS
         }
 
         public Precondition(Kind kind, String command, String why, String instead) {
@@ -112,15 +109,6 @@ public sealed interface Change {
             return new Precondition(Kind.UNUSED, listUsers, why, "try again", Optional.of(keeping));
         }
 
-        /**
-         * For the purpose of a fix: describes it from the lines that the command prints, even if the command fails.
-         *
-         * @param describing returns steps that have only notes and the accesses that end, which are added to the fix
-         */
-        public static Precondition describes(String command, Function<List<String>, Remedy> describing) {
-            return new Precondition(Kind.DESCRIBES, command, "", "", Optional.of(describing));
-        }
-
         /** For the purpose of a fix: names the users that lose an access, such as "SSH password logins". */
         public static Precondition ends(String access, String listUsers) {
             return new Precondition(Kind.ENDS_ACCESS, listUsers, access, "");
@@ -129,6 +117,11 @@ public sealed interface Change {
         /** As {@link #ends(String, String)}, for users that the scan already found. There must be at least one. */
         public static Precondition ends(String access, Collection<String> users) {
             return ends(naming(access, users), "").identifiedBy(Identity.of(access, users));
+        }
+
+        /** Adds the policy entries that keep the access. The plan then names it first. */
+        public Precondition keptBy(Collection<String> entries) {
+            return new Precondition(kind, command, why, String.join("\n", entries), keeping, identity);
         }
 
         public Precondition identifiedBy(Identity other) {
@@ -154,8 +147,14 @@ public sealed interface Change {
      */
     record Lifetime(long end, Duration length) implements Change {}
 
+    /** Describes the other changes for the plan. Nothing is run for it. */
+    non-sealed interface Description extends Change {}
+
+    /** A general remark, which only a verbose plan shows. */
+    record Caveat(String text) implements Description {}
+
     /** Names an access that the other changes give. Nothing is run for it, and the plan's summary shows it. */
-    record Gain(String access) implements Change {
+    record Gain(String access) implements Description {
 
         /**
          * Describes the access of an account, or of some of its keys.

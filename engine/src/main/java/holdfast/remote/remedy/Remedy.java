@@ -117,7 +117,7 @@ public sealed interface Remedy {
                         case Change.Rescue rescue -> "";
                         case Change.SideEffect effect -> "";
                         case Change.Verify verify -> "";
-                        case Change.Gain gain -> "";
+                        case Change.Description description -> "";
                         case Change.Lifetime lifetime -> "";
                     })
                     .filter(command -> !command.isEmpty());
@@ -146,18 +146,13 @@ public sealed interface Remedy {
             return part(Stream.concat(changes.stream(), Stream.of(precondition)).toList(), needs);
         }
 
-        /** Replaces a query with the changes and notes that it has produced. */
-        public Steps replacing(Change.Precondition query, Steps result) {
-            return new Steps(
-                    Stream.concat(changes.stream().filter(change -> !change.equals(query)), result.changes.stream())
-                            .toList(),
-                    risk,
-                    needs,
-                    evaluatedBeforeReload,
-                    settle,
-                    Stream.concat(notes.stream(), result.notes.stream()).toList(),
-                    manual,
-                    member);
+        public Steps describing(Change.Description description) {
+            return part(Stream.concat(changes.stream(), Stream.of(description)).toList(), needs);
+        }
+
+        /** Adds a remark that holds for any node. Only a verbose plan shows it. */
+        public Steps caveat(String text) {
+            return describing(new Change.Caveat(text));
         }
 
         /** Marks the remedy as able to cut off access. */

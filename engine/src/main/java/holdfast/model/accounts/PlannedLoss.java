@@ -1,4 +1,4 @@
-package holdfast.operation.fix;
+package holdfast.model.accounts;
 
 import holdfast.remote.remedy.Change;
 import java.util.List;
@@ -9,17 +9,22 @@ import java.util.List;
  * @param text the sentence for the operator
  * @param keys identify each of its users in a saved plan
  * @param isOwn whether it is the login of this run
+ * @param isUrgent whether it is in use or a service of the owner, and therefore comes first
  */
-public record PlannedLoss(String text, List<String> keys, boolean isOwn) {
+public record PlannedLoss(String text, List<String> keys, boolean isOwn, boolean isUrgent) {
 
     /** Creates the loss from the lines that its query printed. */
-    static PlannedLoss of(Change.Precondition query, String text, List<String> users) {
+    public static PlannedLoss of(Change.Precondition query, String text, List<String> users) {
         Change.Precondition.Identity identity = query.identity();
         List<String> keys = !identity.keys().isEmpty()
                 ? identity.keys()
                 : users.stream()
                         .map(user -> query.why() + ": " + (identity.byFirstWord() ? user.split(" ", 2)[0] : user))
                         .toList();
-        return new PlannedLoss(text, keys.isEmpty() ? List.of(text) : keys, identity.isOwn());
+        return new PlannedLoss(
+                text + PolicyEntry.advice(query.instead().lines().toList()),
+                keys.isEmpty() ? List.of(text) : keys,
+                /* isOwn= */ false,
+                !query.instead().isEmpty());
     }
 }

@@ -1,0 +1,245 @@
+package holdfast.model.accounts;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.model.accounts.AccessRule.Layer;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Derives what a change ends, keeps and grants on one node, for a fix and for an undo.
+ *
+ * @param change the part of one target
+ * @param run the parts of all targets, because a cluster's change and a node's affect the same clients
+ */
+public record AccessComparison(String node, AccessEffect change, AccessEffect run, NodeUse use, SshFilter filter) {
+    private static final int SHOWN = 20;
+
+    public AccessComparison within(AccessEffect all) {
+        return new AccessComparison(node, change, all, use, filter);
+    }
+
+    /**
+     * Returns the losses, those in use first.
+     *
+     * @param followsPolicy false for an undo, which no policy entry changes
+     */
+    public List<PlannedLoss> ends(boolean followsPolicy) {
+        List<RecentClient> ended = present().filter(change::ends).toList();
+        List<RecentClient> others =
+                ended.stream().filter(client -> !use.isOwn(client)).toList();
+        List<PlannedLoss> losses = new ArrayList<>();
+        others.stream()
+                .limit(SHOWN)
+                .forEach(client -> losses.add(inUse(
+                        describe(client)
+                                + (followsPolicy ? PolicyEntry.advice(PolicyEntry.of(client, run.ending(client))) : ""),
+                        List.of(client))));
+        if (others.size() > SHOWN) {
+            List<RecentClient> rest = others.subList(SHOWN, others.size());
+            losses.add(inUse(
+                    "further clients at "
+                            + Plural.list(
+                                    rest.stream()
+                                            .map(client -> client.from().shortest())
+                                            .distinct()
+                                            .toList(),
+                                    200),
+                    rest));
+        }
+        losses.addAll(general(
+                rule -> change.isItemized() && rule.layer() == Layer.FIREWALL ? Origins.NONE : rule.lost(),
+                followsPolicy));
+        ended.stream()
+                .filter(use::isOwn)
+                .forEach(client -> losses.add(new PlannedLoss(
+                        "holdfast's own login as %s from %s, which this run replaces"
+                                .formatted(client.path().user(), client.from().shortest()),
+                        List.of(client.id()),
+                        /* isOwn= */ true,
+                        /* isUrgent= */ false)));
+        return losses;
+    }
+
+    private PlannedLoss inUse(String text, List<RecentClient> clients) {
+        return new PlannedLoss(
+                "in use on %s: %s".formatted(node, text),
+                clients.stream().map(RecentClient::id).toList(),
+                /* isOwn= */ false,
+                /* isUrgent= */ true);
+    }
+
+    public List<String> grants() {
+        return general(AccessRule::gained, false).stream()
+                .map(PlannedLoss::text)
+                .toList();
+    }
+
+    /** Names the recent clients that keep a path which others lose. */
+    public List<String> keeps() {
+        List<String> kept = kept().filter(
+                        client -> !use.isOwn(client) && !run.members().contains(client.from()))
+                .filter(client ->
+                        change.on(client).stream().anyMatch(rule -> !rule.lost().isEmpty()))
+                .map(this::describe)
+                .toList();
+        return Stream.concat(
+                        kept.stream().limit(SHOWN),
+                        kept.size() > SHOWN
+                                ? Stream.of(Plural.count(kept.size() - SHOWN, "further client"))
+                                : Stream.empty())
+                .map(text -> "on %s: %s".formatted(node, text))
+                .toList();
+    }
+
+    /** Returns what limits the other lines. */
+    public List<String> notes(boolean followsPolicy) {
+        List<String> notes = new ArrayList<>();
+        Origins blocked = change.newLogins()
+                .and(filter.blocked())
+                .minus(run.firewall(AccessPath.SSH).map(AccessRule::gained).orElse(Origins.NONE));
+        if (!blocked.isEmpty() && !blocked.isWide()) {
+            notes.add("the granted login from %s does not work yet, because the firewall of %s blocks it%s"
+                    .formatted(
+                            blocked.describe(run.members()),
+                            node,
+                            followsPolicy ? "; to open it:\nholdfast fix --checks firewall.admin-networks" : ""));
+        }
+        if (restricts() && use.since().isEmpty()) {
+            notes.add("the journal shows no SSH login, so the users are unknown");
+        }
+        if (restricts() && change.has(Layer.FIREWALL) && !use.hasConnections()) {
+            notes.add("the open connections or the API log of %s could not be read, so further clients may lose access"
+                    .formatted(node));
+        }
+        return notes;
+    }
+
+    public Optional<String> caveat() {
+        return use.since().filter(day -> restricts()).map(day -> "the log of SSH logins reaches back to " + day);
+    }
+
+    private boolean restricts() {
+        return change.rules().stream()
+                .anyMatch(rule -> rule.layer() != Layer.OTHER && !rule.lost().isEmpty());
+    }
+
+    /** The clients that the configuration allows now. A ban is temporary, so it does not count. */
+    private Stream<RecentClient> present() {
+        return use.clients().stream()
+                .filter(run::allowsNow)
+                .filter(client -> !(run.keys().isComplete() && run.keys().lacks(client.path())))
+                .filter(client -> !client.isSshLogin()
+                        || client.isLocal()
+                        || use.isOwn(client)
+                        || !filter.configured().contains(client.from()))
+                .sorted(Comparator.comparing(
+                                (RecentClient client) -> client.last().orElse(LocalDate.MAX))
+                        .reversed());
+    }
+
+    private Stream<RecentClient> kept() {
+        return present().filter(client -> !run.ends(client) && !run.keys().lacks(client.path()));
+    }
+
+    private String describe(RecentClient client) {
+        AccessPath path = client.path();
+        String user = Clean.line(path.user(), 80);
+        String from = client.from().shortest();
+        String last = client.last().map(day -> "last on " + day).orElse("connected");
+        // Without sshd's settings, only the connection is known to work.
+        if (!client.isSshLogin() || !run.hasLogins()) {
+            return "connections to %s from %s (%s)"
+                    .formatted(
+                            path.service().equals(AccessPath.API) ? "the API" : path.service(),
+                            from,
+                            user.isEmpty() ? last : user + ", " + last);
+        }
+        String key = run.keys()
+                .of(path.user())
+                .getOrDefault(path.method(), path.method())
+                .replaceFirst("^SHA256:\\S+ \\((.+)\\)$", "$1");
+        return "SSH login as %s from %s (%s, %s)"
+                .formatted(user, from, client.byPassword() ? "password" : "key " + Clean.line(key, 80), last);
+    }
+
+    /** Paths of one kind with the same sources share a line. */
+    private List<PlannedLoss> general(Function<AccessRule, Origins> difference, boolean withEntries) {
+        Map<List<Object>, List<AccessRule>> groups = new LinkedHashMap<>();
+        for (AccessRule rule : change.effective()) {
+            Origins from = difference.apply(rule);
+            if (!from.isEmpty()) {
+                groups.computeIfAbsent(
+                                List.of(
+                                        from,
+                                        rule.layer() == Layer.OTHER
+                                                ? rule.path()
+                                                : rule.path().isLogin()),
+                                first -> new ArrayList<>())
+                        .add(rule);
+            }
+        }
+        return groups.values().stream()
+                .map(same -> line(same, difference.apply(same.getFirst()), withEntries))
+                .toList();
+    }
+
+    private PlannedLoss line(List<AccessRule> same, Origins origins, boolean withEntries) {
+        List<AccessPath> all = same.stream().map(AccessRule::path).toList();
+        List<AccessPath> paths = all.stream()
+                .filter(path -> path.user().matches("root|\\*")
+                        || !all.contains(AccessPath.login(AccessPath.OTHERS, path.method())))
+                .toList();
+        String from = " from " + origins.describe(run.members());
+        String names = paths.stream().map(AccessPath::describe).collect(Collectors.joining(", "));
+        String text = switch (same.getFirst().layer()) {
+            case OTHER -> names;
+            case FIREWALL -> names + " on " + node + from;
+            default -> "SSH login " + logins(paths) + from;
+        };
+        List<String> keys = new ArrayList<>();
+        paths.forEach(path ->
+                keys.add((path.isLogin() ? "SSH login " + path.describe() : path.describe() + " on " + node) + from));
+        if (paths.contains(AccessPath.login("root", AccessPath.PASSWORD))
+                && !(change.has(Layer.ROOT_LOGIN) && change.has(Layer.PASSWORDS))) {
+            text += " (root's password only where sshd's other settings allow it)";
+        }
+        if (origins.isWide() && paths.contains(AccessPath.login("root", AccessPath.KEY))) {
+            Map<String, String> affected = run.keys().of("root");
+            affected.values().forEach(key -> keys.add("SSH login as root: " + key));
+            if (same.stream().anyMatch(rule -> rule.lost().isWide())) {
+                kept().filter(client -> client.path().user().equals("root"))
+                        .forEach(client -> affected.remove(client.path().method()));
+            }
+            text += affected.isEmpty() ? "" : "; this affects " + Plural.list(affected.values(), SHOWN);
+        }
+        // Proxmox VE's own ports have names or are ranges, so the others belong to services of the owner.
+        List<String> entries = paths.stream()
+                .filter(path ->
+                        withEntries && path.service().isEmpty() && path.method().matches("\\w+ \\d{1,5}"))
+                .map(path -> path.method().split(" "))
+                .map(port -> PolicyEntry.service(
+                        port[0], Integer.parseInt(port[1]), origins.isWide() ? List.of() : origins.networks()))
+                .toList();
+        return new PlannedLoss(text + PolicyEntry.advice(entries), keys, /* isOwn= */ false, !entries.isEmpty());
+    }
+
+    private static String logins(List<AccessPath> paths) {
+        Map<String, String> byUser = new LinkedHashMap<>();
+        paths.stream()
+                .sorted(Comparator.comparing(path -> path.user().equals(AccessPath.OTHERS)))
+                .forEach(path -> byUser.merge(
+                        path.user(),
+                        path.describe(),
+                        (one, other) -> "as %s with a key or password".formatted(path.who())));
+        return String.join(" and ", byUser.values());
+    }
+}

@@ -1,0 +1,138 @@
+package holdfast.model.accounts;
+
+import holdfast.base.text.Cidr;
+import holdfast.remote.probe.LoginUsed;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Who has used a node. It changes only the text of a plan, never its files.
+ *
+ * @param own the login of this run; empty if it does not use SSH
+ * @param since the first day of the log of SSH logins; empty if that cannot be read
+ * @param hasConnections whether the open connections and the API's log could be read
+ * @param hasAnsible whether Ansible has left its directory in root's home
+ */
+public record NodeUse(
+        List<RecentClient> clients,
+        Optional<RecentClient> own,
+        Optional<LocalDate> since,
+        boolean hasConnections,
+        boolean hasAnsible) {
+    public static final NodeUse UNKNOWN = new NodeUse(List.of(), Optional.empty(), Optional.empty(), false, false);
+    public static final String LOGINS = ScriptFile.beside(NodeUse.class, "logins.pl");
+
+    /** Five weeks include a monthly job. */
+    public static final String ACCEPTED = Perl.command(LOGINS, "accepted", "35", "10");
+
+    /** Returns the read-only command that lists the clients which a change can affect. */
+    public static String query(AccessEffect change) {
+        return "(%s); (%s)"
+                .formatted(
+                        Perl.command(
+                                ScriptFile.beside(NodeUse.class, "clients.pl"),
+                                services(change).keySet().toArray(String[]::new)),
+                        ACCEPTED);
+    }
+
+    /** Returns the services by port. */
+    private static Map<String, String> services(AccessEffect change) {
+        Map<String, String> services = new TreeMap<>();
+        change.rules().stream()
+                .map(AccessRule::path)
+                .filter(path ->
+                        path.method().matches("tcp \\d+") && !path.service().isEmpty())
+                .forEach(path -> services.put(path.method().substring(4), path.service()));
+        return services;
+    }
+
+    /** Parses the output of {@link #query}. */
+    public static NodeUse parse(String output, AccessEffect change, LoginUsed login) {
+        Sections sections = Sections.parse(output);
+        List<RecentClient> clients = new ArrayList<>(logins(sections));
+        // A log that works has at least the login of this run.
+        Optional<LocalDate> since = clients.isEmpty()
+                ? Optional.empty()
+                : rows(sections, "since", "\\d{1,11}").findFirst().flatMap(row -> day(row[0]));
+        rows(sections, "api", "\\S+\t\\S+\t\\S+")
+                .forEach(row -> client(sections, new AccessPath(row[0], AccessPath.API, ""), row[1], row[2])
+                        .ifPresent(clients::add));
+        Optional<RecentClient> own = client(
+                sections,
+                AccessPath.login(
+                        login.user(), login.byKey() ? login.key().orElse(AccessPath.KEY) : AccessPath.PASSWORD),
+                sections.text("controller").orElse("").strip().split("[ %]", 2)[0],
+                "");
+        Map<String, String> services = services(change);
+        Set<String> known = Stream.concat(clients.stream(), own.stream())
+                .map(one -> one.path().service() + one.from())
+                .collect(Collectors.toSet());
+        rows(sections, "connections", "\\d+\t\\S+")
+                .flatMap(row ->
+                        client(sections, new AccessPath("", services.getOrDefault(row[0], ""), ""), row[1], "")
+                                .stream())
+                .filter(one -> !known.contains(one.path().service() + one.from()))
+                .forEach(clients::add);
+        return new NodeUse(
+                clients,
+                own,
+                since,
+                sections.text("connections").isKnown() && sections.text("api").isKnown(),
+                rows(sections, "ansible", "yes").findAny().isPresent());
+    }
+
+    /** Parses the output of {@link #ACCEPTED}. */
+    public static List<RecentClient> logins(Sections sections) {
+        return rows(sections, "logins", "\\S{1,64}\t[0-9a-f.:]+\t\\S{1,64}\t\\d{1,11}")
+                .flatMap(row -> client(sections, AccessPath.login(row[0], row[2]), row[1], row[3]).stream())
+                .toList();
+    }
+
+    /** The same key from another address is another client. */
+    boolean isOwn(RecentClient client) {
+        return own.filter(run -> run.id().equals(client.id())).isPresent();
+    }
+
+    private static Optional<RecentClient> client(Sections sections, AccessPath path, String address, String time) {
+        return Cidr.parse(address)
+                .map(from -> new RecentClient(
+                        path,
+                        from,
+                        day(time),
+                        from.isLoopback()
+                                || rows(sections, "own", "\\S+")
+                                        .anyMatch(row -> Cidr.parse(row[0]).equals(Optional.of(from)))));
+    }
+
+    private static Stream<String[]> rows(Sections sections, String name, String pattern) {
+        return sections.text(name)
+                .orElse("")
+                .lines()
+                .filter(line -> line.matches(pattern))
+                .map(line -> line.split("\t"));
+    }
+
+    private static Optional<LocalDate> day(String time) {
+        try {
+            return Optional.of(
+                    time.matches("\\d{1,11}")
+                            ? LocalDate.ofInstant(Instant.ofEpochSecond(Long.parseLong(time)), ZoneOffset.UTC)
+                            : LocalDate.parse(time));
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
+        }
+    }
+}

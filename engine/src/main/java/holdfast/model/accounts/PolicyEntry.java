@@ -1,0 +1,67 @@
+package holdfast.model.accounts;
+
+import holdfast.base.text.Cidr;
+import holdfast.model.policy.LoginExceptions;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The policy entries that keep an access, as a plan prints them. Each is one item of a list. */
+public final class PolicyEntry {
+    private PolicyEntry() {}
+
+    /** For a port, or with port 0 for a protocol. Without sources, the reader fills them in. */
+    public static String service(String protocol, int port, List<Cidr> from) {
+        return "%s: {protocol: %s, %sfrom: %s}"
+                .formatted(
+                        PrivateService.KEY,
+                        PrivateService.name(protocol),
+                        port == 0 ? "" : "ports: [" + port + "], ",
+                        from.isEmpty() ? "[NETWORK]" : list(from));
+    }
+
+    /** For a login as root or with a password. It also opens the firewall. */
+    public static String login(RecentClient client) {
+        return client.byPassword()
+                ? "%s: {user: %s, from: %s}"
+                        .formatted(
+                                LoginExceptions.PASSWORD_KEY,
+                                Policy.yaml(client.path().user()),
+                                list(List.of(client.from())))
+                : LoginExceptions.ROOT_KEY + ": " + Policy.yaml(client.from().shortest());
+    }
+
+    /** Returns the lines that follow a loss. */
+    public static String advice(Collection<String> entries) {
+        return entries.stream().distinct().map("\nto keep it, add to "::concat).collect(Collectors.joining());
+    }
+
+    /** Returns the entries for a client that these rules block. */
+    static List<String> of(RecentClient client, List<AccessRule> ending) {
+        List<String> entries = new ArrayList<>();
+        List<AccessRule.Layer> layers = ending.stream().map(AccessRule::layer).toList();
+        if (layers.contains(AccessRule.Layer.KEYS)) {
+            // A person's key is removed because the policy has replaced it, and it may be stolen.
+            if (!client.path().user().equals("root")) {
+                return List.of();
+            }
+            entries.add("sshd.authorized_keys: " + Policy.yaml(client.path().method()));
+        }
+        if (layers.contains(AccessRule.Layer.ROOT_LOGIN) || layers.contains(AccessRule.Layer.PASSWORDS)) {
+            entries.add(login(client));
+        } else {
+            ending.stream()
+                    .filter(rule -> rule.layer() == AccessRule.Layer.FIREWALL)
+                    .map(rule -> rule.path().method().split("[ :]"))
+                    .forEach(port -> entries.add(service(port[0], Integer.parseInt(port[1]), List.of(client.from()))));
+        }
+        return entries;
+    }
+
+    private static String list(List<Cidr> networks) {
+        return Policy.yaml(networks.stream().map(Cidr::shortest).toList());
+    }
+}

@@ -1,0 +1,37 @@
+package holdfast.model.accounts;
+
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.Reachability;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The sources whose SSH connections the kernel blocks now.
+ *
+ * @param configured those that the Proxmox VE firewall blocks
+ * @param banned those that fail2ban blocks
+ */
+public record SshFilter(Origins blocked, Origins configured, Origins banned) {
+    public static final SshFilter UNKNOWN = new SshFilter(Origins.NONE, Origins.NONE, Origins.NONE);
+
+    public static SshFilter of(PacketFilter filter) {
+        List<Reachability> results = filter.sockets().stream()
+                .filter(socket -> !socket.isLocal() && (socket.program().startsWith("sshd") || socket.port() == 22))
+                .flatMap(socket -> Stream.of(false, true).flatMap(ipv6 -> filter.callers(socket, ipv6).stream()))
+                .toList();
+        return new SshFilter(
+                blockedBy(results, ".*"),
+                blockedBy(results, "-A (PVEFW|GROUP)-.*"),
+                blockedBy(results, ".*(f2b-|@addr6?-set-).*"));
+    }
+
+    private static Origins blockedBy(List<Reachability> results, String rule) {
+        Origins decided = results.stream()
+                .flatMap(result -> result.decisions().stream()
+                        .filter(decision ->
+                                result.rule(decision.addresses()).orElse("").matches(rule)))
+                .map(decision -> Origins.of(decision.addresses()))
+                .reduce(Origins.NONE, Origins::or);
+        return results.stream().map(result -> Origins.of(result.possible())).reduce(decided, Origins::minus);
+    }
+}

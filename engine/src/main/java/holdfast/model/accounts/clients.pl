@@ -1,0 +1,22 @@
+# Lists the open connections and the recent clients of the API, and looks for traces of Ansible. Given: sections.pl.
+$time_limit = 10;
+section("own", join "\n", own_addresses());
+section("controller", $ENV{SSH_CONNECTION});
+section("ansible", (grep { -d } "/root/.ansible") ? "yes" : "");
+
+my ($connections, $failed) = output(qw(ss -H -tn state established));
+my %connected;
+for (split /\n/, $connections) {
+    my ($port, $address) = /:(\d+)\s+\[?(?:::ffff:)?([0-9a-f.:]+)\]?(?:%\S+)?:\d+\s*$/ or next;
+    $connected{"$port\t$address"} = 1 if grep { $_ eq $port } @ARGV;
+}
+section("connections", join("\n", sort keys %connected), $failed);
+
+my @logs = grep { -e } qw(/var/log/pveproxy/access.log.1 /var/log/pveproxy/access.log);
+my ($requests, $unread) = @logs && @ARGV ? output(qw(tail -q -n 50000), @logs) : ("", 0);
+my %days;
+for (split /\n/, $requests) {
+    my ($address, $user, $day) = m{^(?:::ffff:)?([0-9a-f.:]+) - (\S+@\S+) \[([^:]+):.*" 2\d\d } or next;
+    $days{"$user\t$address"} = join "-", reverse split m{/}, $day;
+}
+section("api", join("\n", map { "$_\t$days{$_}" } sort keys %days), $unread);
