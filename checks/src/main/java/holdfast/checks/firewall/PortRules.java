@@ -57,7 +57,7 @@ record PortRules(
             if (PrivateService.hasPorts(protocol)) {
                 rules.addAll(ranges(protocol, List.copyOf(starts), changed, removed));
             } else {
-                rules.add(named(at(protocol, 0, removed), "IP protocol " + PrivateService.name(protocol)));
+                rules.add(named(at(protocol, 0, removed), AccessPath.PROTOCOL + PrivateService.name(protocol)));
             }
         }
         if (after.policy() != InputPolicy.ACCEPT

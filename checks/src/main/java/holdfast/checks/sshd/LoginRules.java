@@ -81,7 +81,7 @@ final class LoginRules {
                 new AccessEffect(rules, Origins.of(members), sshd.keys().forPlan(), false);
         // A block for a host name has no addresses.
         for (Sshd.Caller caller : sshd.callers()) {
-            if (caller.source().isEmpty() && level(fixed.apply(caller)) < level(caller)) {
+            if (caller.source().isEmpty() && losesLogin(caller)) {
                 change = change.with(AccessEffect.granting("SSH %slogins from hosts such as %s"
                                 .formatted(
                                         changed == Layer.ROOT_LOGIN ? "root " : "password ",
@@ -92,8 +92,11 @@ final class LoginRules {
         return steps.describing(change);
     }
 
-    private static int level(Sshd.Caller caller) {
-        return caller.user().equals("root") ? caller.rootLogin().ordinal() : caller.allowsPassword() ? 1 : 0;
+    private boolean losesLogin(Sshd.Caller caller) {
+        Sshd.Caller after = fixed.apply(caller);
+        return caller.user().equals("root")
+                ? after.rootLogin().compareTo(caller.rootLogin()) < 0
+                : caller.allowsPassword() && !after.allowsPassword();
     }
 
     private AccessRule rule(Layer layer, String user, String method, Predicate<Sshd.Caller> admits) {

@@ -568,6 +568,7 @@ final class EnabledTest {
                         && edit.edit() instanceof FirewallEdit.AddRules added
                         && added.rules().stream().allMatch(rule -> rule.startsWith("IN Ping"))))
                 .filter(change -> !(change instanceof Change.Rescue
+                        || change instanceof Change.Description
                         || change instanceof Change.Verify
                         || change instanceof Change.Precondition))
                 .map(change -> switch (change) {

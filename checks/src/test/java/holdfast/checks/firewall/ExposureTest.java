@@ -293,9 +293,8 @@ final class ExposureTest {
                     .containsSubsequence("disable in cluster.fw: IN SSH(ACCEPT)", "pve-firewall compile");
             assertThat(steps.advice().getFirst()).doesNotContain("pve-firewall compile");
             assertThat(Queries.ends(steps))
-                    .containsExactly(
-                            "access to pve1 from outside the approved networks: tcp 22 (sshd) from any address");
-            assertThat(Queries.query(steps, "recent clients").command()).contains("'22 203.0.113.0/24 172.29.77.0/24'");
+                    .containsExactly("tcp 22 (SSH) on pve1 from any address except 172.29.77.0/24, 203.0.113.0/24");
+            assertThat(Queries.compared(steps).grants()).noneMatch(line -> line.contains("SSH"));
         });
     }
 

@@ -3,7 +3,11 @@ package holdfast.checks.firewall;
 import static holdfast.checks.firewall.PlannedNode.listening;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.base.text.Cidr;
 import holdfast.checks.Queries;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.Loss;
+import holdfast.model.netfilter.Reachability;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
@@ -117,5 +121,67 @@ final class PrivateServicesTest {
                 .run(new ProbeCommand("clients", KnownClient.QUERY, Duration.ofSeconds(60)))
                 .stdout();
         assertThat(clients.contains("allowed tcp 80 any ACME")).isEqualTo(needs);
+    }
+
+    @Test
+    void closedServiceHasTheEntryThatKeepsIt() throws EditException {
+        String entry = Queries.query(node.steps(), "tcp 9100").instead();
+        node.policy = POLICY + entry.replace("firewall.private_services:", "  private_services:\n  -");
+        assertThat(node.edited("host.fw")).contains("IN ACCEPT -source 203.0.113.0/24 -p tcp -dport 9100");
+    }
+
+    @Test
+    void entryHasTheSourcesOfAnotherFirewallWhichIsNamed() {
+        node.others = """
+*filter
+:INPUT ACCEPT [0:0]
+:INPUT_ZONES - [0:0]
+-A INPUT -j INPUT_ZONES
+-A INPUT_ZONES ! -s 10.1.0.0/24 -p tcp -m tcp --dport 9100 -j DROP
+COMMIT
+""";
+        assertThat(Queries.query(node.steps(), "tcp 9100").instead()).endsWith("from: [\"10.1.0.0/24\"]}");
+        assertThat(node.steps().notes()).anyMatch(note -> note.startsWith("firewalld also filters"));
+    }
+
+    @Test
+    void newAdminNetworkIsGrantedAndEndsNothing() {
+        node.enabled = true;
+        node.clusterFw = "[IPSET management]\n203.0.113.0/24\n";
+        node.policy = POLICY.replace("]", ", 10.77.9.0/24]");
+        node.check = Optional.of(new AdminNetworks());
+        assertThat(Queries.compared(node.steps()).grants())
+                .singleElement()
+                .asString()
+                .contains("tcp 22 (SSH)", "tcp 5900:5999", "tcp 8006")
+                .endsWith("from 10.77.9.0/24");
+        assertThat(node.ends()).isEmpty();
+    }
+
+    @Test
+    void narrowedRangeEndsOnlyItsRest() {
+        node.enabled = true;
+        node.sockets = "";
+        node.hostFw = "[RULES]\n" + RULE.replace("9100", "7000:7010") + "\n";
+        node.policy = POLICY + "  private_services: [{ protocol: tcp, ports: ['7000:7005'], from: [10.9.0.5] }]";
+        assertThat(node.ends())
+                .containsExactly(
+                        "tcp 7006:7010 on pve1 from 10.9.0.5\nto keep it, add to firewall.private_services: {protocol: tcp, ports: [\"7006:7010\"], from: [\"10.9.0.5\"]}");
+    }
+
+    @Test
+    void networkThatKeepsOneHostIsNamedByThatHost() {
+        AddressSet host = AddressSet.of(Cidr.parse("fd77:7::20").orElseThrow());
+        AddressSet none = AddressSet.none(true);
+        LossText text = new LossText(List.of());
+        text.add(
+                "queries",
+                List.of(new Loss(
+                        Cidr.address("ff02::1").orElseThrow(),
+                        host,
+                        AddressSet.of(Cidr.parse("fd77::/16").orElseThrow()).minus(host),
+                        none,
+                        new Reachability(host, none, List.of()))));
+        assertThat(text.lines("pve1").getFirst().text()).isEqualTo("queries on pve1: only from fd77:7::20");
     }
 }

@@ -32,9 +32,9 @@ final class TrafficComparisonTest {
                         + " tcp 22 (sshd), tcp 8006 (pveproxy): only from 10.1.0.0/24, 203.0.113.0/24;"
                         + " tcp 111 (rpcbind), ICMP timestamps: closed;"
                         + " every other port without a rule closes too");
-        assertThat(node.steps().notes())
-                .contains("Proxmox VE lets the node's own subnet 10.1.0.0/24 reach SSH and the API")
-                .noneMatch(note -> note.contains("Providers"));
+        assertThat(Queries.caveats(node.steps()))
+                .contains("Proxmox VE lets the node's own subnet 10.1.0.0/24 reach SSH and the API");
+        assertThat(node.steps().notes()).noneMatch(note -> note.contains("Providers"));
         assertThat(Queries.query(node.steps(), "own firewall does not allow").command())
                 .contains("/etc/pve/firewall");
     }
@@ -59,7 +59,9 @@ final class TrafficComparisonTest {
                 + listening("tcp", "0.0.0.0:9200", "two")
                 + listening("tcp", "0.0.0.0:111", "rpcbind");
         assertThat(Queries.query(node.steps(), "tcp 9100").identity().keys())
-                .containsExactly("tcp 9100 (one) on pve1: closed", "tcp 9200 (two) on pve1: closed");
+                .containsExactly(
+                        "tcp 9100 (one) on pve1: closed (not in the policy)",
+                        "tcp 9200 (two) on pve1: closed (not in the policy)");
         assertThat(Queries.query(node.steps(), "standard services").identity().keys())
                 .contains("tcp 111 (rpcbind) on pve1: closed");
     }

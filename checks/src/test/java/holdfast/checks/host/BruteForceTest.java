@@ -61,10 +61,15 @@ final class BruteForceTest {
     }
 
     private static CheckBench node(String unstopped, Map<String, String> fail2ban, String path) {
+        return bench(new BruteForce(), source(unstopped, fail2ban, path))
+                .under("firewall: { admin_networks: [%s] }".formatted(ADMINS));
+    }
+
+    private static FakeSource source(String unstopped, Map<String, String> fail2ban, String path) {
         String state = fail2ban.entrySet().stream()
                 .map(entry -> section(entry.getKey(), entry.getValue()))
                 .collect(Collectors.joining());
-        FakeSource source = new FakeSource()
+        return new FakeSource()
                 .outputs(LogPathOutput.NAME, path)
                 .outputs(
                         "access.failed-logins",
@@ -78,7 +83,6 @@ final class BruteForceTest {
                 .unavailable("firewall.rules", "the probe returned no result")
                 .outputs("cluster.members", "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n")
                 .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"));
-        return bench(new BruteForce(), source).under("firewall: { admin_networks: [%s] }".formatted(ADMINS));
     }
 
     @Test
@@ -165,5 +169,35 @@ final class BruteForceTest {
         node("", with(SET_UP, Map.of("running", ""))).fails("the fail2ban jail sshd is not running");
         node("", with(SET_UP, Map.of("unit", "LoadState=loaded\nActiveState=active\nUnitFileState=disabled\n")))
                 .fails("fail2ban.service is active and disabled");
+    }
+
+    @Test
+    void planNamesListedSourcesThatCanBeBanned() {
+        node(ATTACK, STOPPED)
+                .under("{firewall: {admin_networks: [%s]}, sshd: {root_login_from: [10.5.0.41, 198.51.100.9]}}"
+                        .formatted(ADMINS))
+                .fixedBy(steps ->
+                        assertThat(steps.notes()).anyMatch(note -> note.startsWith("the policy lists 10.5.0.41, but")));
+    }
+
+    @Test
+    void bannedSourceOfAListedLoginFails() {
+        String rules = section(
+                        "iptables",
+                        "*filter\n:INPUT ACCEPT\n:f2b-sshd -\n-A INPUT -p tcp --dport 22 -j f2b-sshd\n-A f2b-sshd -s 10.5.0.41/32 -j REJECT\n-A f2b-sshd -j RETURN\nCOMMIT")
+                + absent("proxies")
+                + section("routes", "")
+                + section("sockets", "tcp LISTEN 0 0 0.0.0.0:22 *:* users:((\"sshd\",pid=1,fd=2))")
+                + section("addresses", "2: vmbr0    inet 10.1.0.11/24 scope global")
+                + section("ways", "default via 10.1.0.1 dev vmbr0")
+                + section("ways6", "")
+                + section("switches", "")
+                + finished();
+        CheckBench node = bench(
+                new BruteForce(), source("", SET_UP, LogPathOutput.HEALTHY).outputs("firewall.rules", rules));
+        node.under("sshd: { root_login_from: [10.5.0.0/24] }")
+                .fails("has banned 10.5.0.41,")
+                .advising("unban 10.5.0.41");
+        node.under("sshd: { root_login_from: [10.5.0.40] }").passesThoughUnread("no failed logins");
     }
 }

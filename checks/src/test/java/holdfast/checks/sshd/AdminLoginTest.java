@@ -5,6 +5,7 @@ import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Check;
+import holdfast.checks.Queries;
 import holdfast.checks.host.AdminAccount;
 import holdfast.checks.host.PrivilegedUsers;
 import holdfast.remote.remedy.Change;
@@ -164,5 +165,12 @@ final class AdminLoginTest {
         SshdNode expired = new SshdNode().user("ops", 1, "none", "1\t0", "free");
 
         team(CHECK, expired, "ops", "ops", LINE).refusesToFix("never renews");
+    }
+
+    @Test
+    void sudoThatLosesItsPasswordIsAGrant() {
+        under(CHECK, ops("asked", FINGERPRINT, ""))
+                .fixedBy(steps -> assertThat(Queries.compared(steps).grants())
+                        .containsExactly("sudo without a password for the existing account ops"));
     }
 }

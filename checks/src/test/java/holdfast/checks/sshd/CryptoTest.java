@@ -4,6 +4,7 @@ import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
+import holdfast.checks.Queries;
 import holdfast.remote.probe.OfferedAlgorithms;
 import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
@@ -94,9 +95,7 @@ final class CryptoTest {
                         KexAlgorithms -ecdh-sha2-nistp256
                         MACs -hmac-sha1,hmac-sha2-256,hmac-sha2-512
                         """)
-                .fixedBy(steps -> assertThat(steps.changes())
-                        .anyMatch(change -> change instanceof Change.Precondition ends
-                                && ends.why().contains("libssh2")));
+                .fixedBy(steps -> assertThat(Queries.ends(steps)).anyMatch(line -> line.contains("libssh2")));
     }
 
     @ParameterizedTest

@@ -238,7 +238,7 @@ final class LoginExceptionsTest {
         policy("root_login: yes, root_login_from: [10.5.0.40]");
 
         assertThat(Queries.compared(write(ROOT)).grants().toString())
-                .contains("as root with a key from any address", "without a forced command");
+                .contains("as root with a key or password from any address", "without a forced command");
         assertThat(scan(ROOT)).isInstanceOf(Verdict.Pass.class);
     }
 
@@ -325,7 +325,7 @@ final class LoginExceptionsTest {
         assertThat(Queries.ends(described(PASSWORD)))
                 .containsExactly(
                         "in use on pve1: SSH login as anna from fd00::5 (password, last on 2026-11-21)\nto keep it, add to sshd.password_logins: {user: anna, from: [\"fd00::5\"]}",
-                        "SSH login as root with a password and as other users with a password from any address");
+                        "SSH login as root and other users with a password from any address");
         AccessComparison access = described(ROOT);
         assertThat(Queries.ends(access))
                 .containsExactly(

@@ -115,11 +115,13 @@ final class RootLoginTest {
     }
 
     @Test
-    void planWarnsAboutLaterJoinsAndInventory() {
+    void planWarnsAboutLaterJoinsOnlyInACluster() {
         bench(new RootLogin(), installed().clustered().source().loginBy("ops", "SHA256:ops"))
                 .fixedBy(steps -> assertThat(steps.notes())
                         .anyMatch(note -> note.contains("after a node joins"))
-                        .anyMatch(note -> note.contains("'ansible_user: ops' and 'ansible_become: true'")));
+                        .hasSize(1));
+        bench(new RootLogin(), installed().source().loginBy("ops", "SHA256:ops"))
+                .fixedBy(steps -> assertThat(steps.notes()).isEmpty());
     }
 
     @Test
@@ -518,11 +520,13 @@ final class RootLoginTest {
                         "read\t-",
                         SshdNode.key("RSA", 2048, "SHA256:pve2", "member", "root@pve2"),
                         SshdNode.key("ED25519", 256, "SHA256:backup", "command", "backup@nas"));
-        on(node).fixedBy(steps -> assertThat(Queries.ends(steps))
-                .containsExactly("SSH login as root: everyone who uses root's password, SHA256:backup (backup@nas)"));
+        on(node).fixedBy(
+                        steps -> assertThat(Queries.ends(steps))
+                                .containsExactly(
+                                        "SSH login as root with a key or password from any address; this affects SHA256:backup (backup@nas)"));
         on(node).under("sshd: { root_login: prohibit-password }")
                 .fixedBy(steps -> assertThat(Queries.ends(steps))
-                        .containsExactly("SSH login as root: everyone who uses root's password"));
+                        .containsExactly("SSH login as root with a password from any address"));
     }
 
     @Test

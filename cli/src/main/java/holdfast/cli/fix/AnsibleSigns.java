@@ -24,7 +24,9 @@ final class AnsibleSigns {
                 || !login.passwordSettings().isEmpty()
                 || login.host().vars().containsKey("ansible_python_interpreter")
                 || (inventory.isFile()
-                        && Stream.of(inventory.getParent(), inventory.getPath().replaceFirst("/inventor(y|ies)/.*", ""))
+                        && Stream.of(
+                                        String.valueOf(inventory.getParent()),
+                                        inventory.getPath().replaceFirst("/inventor(y|ies)/.*", ""))
                                 .anyMatch(
                                         name -> directories.computeIfAbsent(new File(name), AnsibleSigns::isProject)));
     }

@@ -454,9 +454,14 @@ public final class PlanView {
 
     private void line(String label, String text) {
         List<String> lines = new ArrayList<>();
+        int width = Math.max(30, terminal.columns() - INDENT);
+        // A policy entry is easier to copy from a line of its own.
         displayable(text)
                 .lines()
-                .forEach(one -> lines.addAll(Text.wrap(one, Math.max(30, terminal.columns() - INDENT))));
+                .flatMap(one -> label.matches("ends|ansible") && one.length() > width
+                        ? one.replace(": {", ":\n{").lines()
+                        : Stream.of(one))
+                .forEach(one -> lines.addAll(Text.wrap(one, width)));
         String lead = "  %-8s ".formatted(label);
         for (String one : lines) {
             out.println((lead + one).stripTrailing());

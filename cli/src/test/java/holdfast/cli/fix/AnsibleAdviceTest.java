@@ -100,10 +100,10 @@ final class AnsibleAdviceTest {
 
         assertThat(summaryAsOps())
                 .contains(
-                        "Ansible's login as root.",
+                        "Ansible's login as root with a key",
                         "%s=ops".formatted(name),
                         hosts.toString(),
-                        "policy's sshd:\n           root_login_from: [192.0.2.9, 127.0.0.1]");
+                        "add to sshd.root_login_from: \"127.0.0.1\"");
     }
 
     @ParameterizedTest
@@ -112,7 +112,7 @@ final class AnsibleAdviceTest {
         given("ansible_user=deploy " + variables, defaults, "");
 
         assertThat(summaryAsOps())
-                .contains("remove " + name, "password_logins: [{ user: deploy, from: [127.0.0.1] }]")
+                .contains("remove " + name, "password_logins: {user: deploy, from: [\"127.0.0.1\"]}")
                 .doesNotContain("hunter2");
     }
 
@@ -121,6 +121,7 @@ final class AnsibleAdviceTest {
             delimiter = '|',
             value = {
                 "ansible_user=deploy | ''",
+                "ansible_user=ops ansible_password=x | ''",
                 "ansible_user=root | root_login: prohibit-password",
                 "ansible_user=root | root_login_from: [127.0.0.1]",
                 "ansible_user=ops ansible_password=x | password_logins: [{user: ops, from: [127.0.0.1]}]"
@@ -128,7 +129,7 @@ final class AnsibleAdviceTest {
     void loginThatKeepsWorkingGetsNoAdvice(String variables, String sshd) throws IOException {
         given(variables, "", sshd);
 
-        assertThat(summaryAsOps()).doesNotContain("Ansible");
+        assertThat(summaryAsOps()).containsOnlyOnce("Ansible").contains("Ansible keeps its login", "with a key");
     }
 
     @ParameterizedTest
@@ -152,7 +153,7 @@ final class AnsibleAdviceTest {
         given("", "remote_user = root", "");
         String local = "vars: { ansible_become: false }";
 
-        assertThat(fix(ALL, "--yes").out()).contains("-e ansible_user=NAME", local, "to commit:   " + hosts);
+        assertThat(fix(ALL, "--yes", "-v").out()).contains("-e ansible_user=NAME", local, "to commit:   " + hosts);
 
         assertThat(ansible(WHOAMI + " -u ops")).contains("login=alice");
         assertThat(ansible(WHOAMI + " -e ansible_user=ops")).contains("login=ops");
@@ -185,8 +186,20 @@ final class AnsibleAdviceTest {
         Launched fixed = Launched.in(project, setting + "chgrp $(id -g) hosts.ini; ", words(ALL, "--yes"));
 
         assertThat(fixed.output())
-                .containsSubsequence("Summary:", advice, "root_login_from: [127.0.0.1]", "to commit:");
+                .containsSubsequence("Summary:", "root_login_from: \"127.0.0.1\"", advice, "to commit:");
         assertThat(ansible(WHOAMI)).contains("login=root");
         assertThat(ansible(advice + "; " + WHOAMI)).contains("login=alice");
+    }
+
+    @Test
+    void managedFileNamesTheLineForItsTemplate() throws IOException {
+        given("ansible_user=ops", "", "");
+        cluster.node(1)
+                .file("/etc/ssh/sshd_config", "# Ansible managed\nPermitRootLogin yes\nUsePAM yes\n")
+                .without("/etc/ssh/sshd_config.d/00-root.conf");
+        assertThat(summaryAsOps())
+                .contains(
+                        "Ansible manages /etc/ssh/sshd_config",
+                        "before all settings: Include /etc/ssh/sshd_config.d/*.conf");
     }
 }

@@ -100,7 +100,15 @@ final class FirewallMatrixRealTest {
         Invocation run = Program.in(fix.state())
                 .runWithColumns(
                         4000,
-                        fix.arguments("ops", policy, "--check", "--checks", "firewall.enabled", "--time-factor", "3")
+                        fix.arguments(
+                                        "ops",
+                                        policy,
+                                        "--check",
+                                        "-v",
+                                        "--checks",
+                                        "firewall.enabled",
+                                        "--time-factor",
+                                        "3")
                                 .toArray(String[]::new));
         return new PlanClaims(run.out() + run.err());
     }

@@ -12,6 +12,7 @@ import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,26 @@ final class KeptLoginsTest extends OwnState {
             assertThat(fix(cluster, "--checks", CHECK, "--policy", policy.toString())
                             .code())
                     .isZero();
+        }
+    }
+
+    @Test
+    void undoNamesBothSourcesAndNeverEndsItsOwnLogin(@TempDir Path directory) throws IOException {
+        Path policy = directory.resolve("policy.yml");
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            for (String source : List.of("203.0.113.40", "127.0.0.1")) {
+                Files.writeString(policy, "sshd: { root_login_from: [%s] }".formatted(source));
+                assertThat(fix(cluster, "--checks", CHECK, "--policy", policy.toString())
+                                .code())
+                        .isZero();
+            }
+            assertThat(run(cluster, "undo", "last", "--check").out())
+                    .containsPattern("ends .* from 127.0.0.1")
+                    .containsPattern("grants .* from 203.0.113.40");
+            Invocation refused = run(cluster, "undo", "last", "--yes", "-e", "ansible_user=root");
+            assertThat(refused.code()).as(refused.out() + refused.err()).isOne();
+            assertThat(refused.out()).containsIgnoringWhitespaces("as root from 127.0.0.1");
+            assertThat(cluster.node(1).read(ROOT_LOGIN)).doesNotContain("203.0.113.40");
         }
     }
 }

@@ -153,7 +153,8 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
     private String describe(RecentClient client) {
         AccessPath path = client.path();
         String user = Clean.line(path.user(), 80);
-        String from = client.from().shortest();
+        String from = (use.own().filter(own -> own.from().equals(client.from())).isPresent() ? "this machine at " : "")
+                + client.from().shortest();
         String last = client.last().map(day -> "last on " + day).orElse("connected");
         // Without sshd's settings, only the connection is known to work.
         if (!client.isSshLogin() || !run.hasLogins()) {
@@ -221,18 +222,17 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
             }
             text += affected.isEmpty() ? "" : "; this affects " + Plural.list(affected.values(), SHOWN);
         }
-        // Proxmox VE's own ports have names or are ranges, so the others belong to services of the owner.
         List<String> entries = paths.stream()
-                .filter(path ->
-                        withEntries && path.service().isEmpty() && path.method().matches("\\w+ \\d{1,5}"))
-                .map(path -> path.method().split(" "))
-                .map(port -> PolicyEntry.service(
-                        port[0], Integer.parseInt(port[1]), origins.isWide() ? List.of() : origins.networks()))
+                .filter(path -> withEntries && path.isOfOwner())
+                .map(path -> PolicyEntry.service(path, origins.isWide() ? List.of() : origins.networks()))
                 .toList();
         return new PlannedLoss(text + PolicyEntry.advice(entries), keys, /* isOwn= */ false, !entries.isEmpty());
     }
 
     private static String logins(List<AccessPath> paths) {
+        if (paths.size() > 1 && paths.stream().allMatch(path -> path.method().equals(AccessPath.PASSWORD))) {
+            return paths.stream().map(AccessPath::who).collect(Collectors.joining(" and ", "as ", " with a password"));
+        }
         Map<String, String> byUser = new LinkedHashMap<>();
         paths.stream()
                 .sorted(Comparator.comparing(path -> path.user().equals(AccessPath.OTHERS)))

@@ -1,5 +1,7 @@
 package holdfast.model.accounts;
 
+import java.util.List;
+
 /**
  * Who uses what, and by which method.
  *
@@ -11,6 +13,7 @@ public record AccessPath(String user, String service, String method) {
     public static final String SSH = "SSH";
     public static final String API = "web interface and API";
     public static final String SPICE = "SPICE";
+    public static final String PROTOCOL = "IP protocol ";
     public static final String KEY = "key";
     public static final String PASSWORD = "password";
 
@@ -23,6 +26,11 @@ public record AccessPath(String user, String service, String method) {
 
     boolean isLogin() {
         return !user.isEmpty();
+    }
+
+    /** Whether it is a port or protocol other than those of Proxmox VE, which include the consoles and migration. */
+    boolean isOfOwner() {
+        return service.isEmpty() && !List.of("tcp 5900:5999", "tcp 60000:60050").contains(method);
     }
 
     String who() {

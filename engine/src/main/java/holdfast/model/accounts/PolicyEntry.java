@@ -15,11 +15,20 @@ public final class PolicyEntry {
 
     /** For a port, or with port 0 for a protocol. Without sources, the reader fills them in. */
     public static String service(String protocol, int port, List<Cidr> from) {
+        return service(protocol, port == 0 ? "" : Integer.toString(port), from);
+    }
+
+    static String service(AccessPath port, List<Cidr> from) {
+        String[] words = (port.method().replace(AccessPath.PROTOCOL, "") + " ").split(" ", -1);
+        return service(words[0], words[1].contains(":") ? Policy.yaml(words[1]) : words[1], from);
+    }
+
+    private static String service(String protocol, String ports, List<Cidr> from) {
         return "%s: {protocol: %s, %sfrom: %s}"
                 .formatted(
                         PrivateService.KEY,
                         PrivateService.name(protocol),
-                        port == 0 ? "" : "ports: [" + port + "], ",
+                        ports.isEmpty() ? "" : "ports: [" + ports + "], ",
                         from.isEmpty() ? "[NETWORK]" : list(from));
     }
 
@@ -55,8 +64,8 @@ public final class PolicyEntry {
         } else {
             ending.stream()
                     .filter(rule -> rule.layer() == AccessRule.Layer.FIREWALL)
-                    .map(rule -> rule.path().method().split("[ :]"))
-                    .forEach(port -> entries.add(service(port[0], Integer.parseInt(port[1]), List.of(client.from()))));
+                    .map(AccessRule::path)
+                    .forEach(port -> entries.add(service(port, List.of(client.from()))));
         }
         return entries;
     }

@@ -28,8 +28,8 @@ public record SshFilter(Origins blocked, Origins configured, Origins banned) {
     private static Origins blockedBy(List<Reachability> results, String rule) {
         Origins decided = results.stream()
                 .flatMap(result -> result.decisions().stream()
-                        .filter(decision ->
-                                result.rule(decision.addresses()).orElse("").matches(rule)))
+                        .filter(decision -> decision.effect() == Reachability.Effect.DROPPED
+                                && result.rule(decision.addresses()).orElse("").matches(rule)))
                 .map(decision -> Origins.of(decision.addresses()))
                 .reduce(Origins.NONE, Origins::or);
         return results.stream().map(result -> Origins.of(result.possible())).reduce(decided, Origins::minus);

@@ -1,0 +1,88 @@
+package holdfast.model.accounts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.base.text.Cidr;
+import holdfast.model.accounts.AccessRule.Layer;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class AccessComparisonTest {
+    private static final RecentClient OWN = root("10.0.0.1");
+    private static final NodeUse USE =
+            new NodeUse(List.of(OWN, root("10.0.0.2")), Optional.of(OWN), Optional.empty(), true, false);
+    private static final Origins TOOL = from("10.0.0.2");
+
+    private static RecentClient root(String address) {
+        return new RecentClient(
+                AccessPath.login("root", "SHA256:deploy"), Cidr.parse(address).orElseThrow(), Optional.empty(), false);
+    }
+
+    private static Origins from(String network) {
+        return Origins.of(Cidr.parse(network).stream().toList());
+    }
+
+    private static AccessEffect sshd(Origins before, Origins after) {
+        return AccessEffect.of(
+                List.of(new AccessRule(Layer.ROOT_LOGIN, AccessPath.login("root", AccessPath.KEY), before, after)));
+    }
+
+    private static AccessEffect firewall(Origins before, Origins after) {
+        return AccessEffect.of(
+                List.of(new AccessRule(Layer.FIREWALL, new AccessPath("", AccessPath.SSH, "tcp 22"), before, after)));
+    }
+
+    private static AccessComparison compared(AccessEffect effect, SshFilter filter) {
+        return new AccessComparison("pve1", effect, effect, USE, filter);
+    }
+
+    @Test
+    void ownKeyFromAnotherAddressIsAnotherClient() {
+        List<PlannedLoss> ends =
+                compared(sshd(Origins.ALL, Origins.NONE), SshFilter.UNKNOWN).ends(true);
+        assertThat(ends).extracting(PlannedLoss::isOwn).containsExactly(false, false, true);
+        assertThat(ends.getFirst().text()).endsWith("sshd.root_login_from: \"10.0.0.2\"");
+        assertThat(ends.getLast().text()).doesNotContain("to keep it");
+    }
+
+    @Test
+    void clientThatIsShutOutAlreadyLosesNothing() {
+        AccessComparison access = compared(firewall(Origins.NONE, from("10.9.0.0/24")), SshFilter.UNKNOWN);
+        assertThat(access.ends(true)).isEmpty();
+        assertThat(access.keeps()).isEmpty();
+        assertThat(compared(sshd(TOOL, Origins.NONE), new SshFilter(TOOL, TOOL, Origins.NONE))
+                        .ends(true))
+                .noneMatch(PlannedLoss::isUrgent);
+    }
+
+    @Test
+    void banHidesNoLoss() {
+        assertThat(compared(sshd(TOOL, Origins.NONE), new SshFilter(TOOL, Origins.NONE, TOOL))
+                        .ends(true))
+                .anyMatch(PlannedLoss::isUrgent);
+    }
+
+    @Test
+    void clientIsKeptOnlyIfAllTargetsKeepIt() {
+        AccessComparison access = compared(sshd(Origins.ALL, TOOL), SshFilter.UNKNOWN);
+        assertThat(access.keeps()).singleElement().asString().contains("10.0.0.2");
+        assertThat(access.within(access.change().with(firewall(Origins.ALL, Origins.NONE)))
+                        .keeps())
+                .isEmpty();
+    }
+
+    @Test
+    void grantBehindTheFirewallNamesTheFixUnlessTheRunHasIt() {
+        AccessComparison access = compared(sshd(Origins.NONE, TOOL), new SshFilter(TOOL, TOOL, Origins.NONE));
+        assertThat(access.notes(true)).singleElement().asString().endsWith("--checks firewall.admin-networks");
+        assertThat(access.within(access.change().with(firewall(Origins.NONE, TOOL)))
+                        .notes(true))
+                .isEmpty();
+    }
+
+    @Test
+    void networkWithoutOneHostHasAShortName() {
+        assertThat(from("10.0.0.0/16").minus(TOOL).describe(Origins.NONE)).isEqualTo("10.0.0.0/16 except 10.0.0.2");
+    }
+}
