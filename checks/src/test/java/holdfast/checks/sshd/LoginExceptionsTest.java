@@ -238,7 +238,7 @@ final class LoginExceptionsTest {
         policy("root_login: yes, root_login_from: [10.5.0.40]");
 
         assertThat(Queries.compared(write(ROOT)).grants().toString())
-                .contains("as root with a key or password from any address", "without a forced command");
+                .contains("as root with a key from any address", "without a forced command");
         assertThat(scan(ROOT)).isInstanceOf(Verdict.Pass.class);
     }
 

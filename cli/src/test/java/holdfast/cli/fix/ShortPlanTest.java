@@ -56,15 +56,10 @@ final class ShortPlanTest {
     private static void assertShort(SimulatedCluster cluster, String... command) {
         for (int columns : List.of(80, 100)) {
             Invocation run = run(cluster, columns, command);
-            System.out.println("SIZE " + (run.err() + run.out()).lines().count() + " "
-                    + run.out()
-                            .substring(run.out().indexOf("Summary: "))
-                            .lines()
-                            .count() + (columns == 80 ? run.out() : ""));
-            assertThat((run.err() + run.out()).lines()).hasSizeLessThan(80);
+            assertThat((run.err() + run.out()).lines()).hasSizeLessThanOrEqualTo(70);
             assertThat(run.out().lines()).allMatch(line -> line.length() <= columns || line.contains("holdfast fix"));
             assertThat(run.out().substring(run.out().indexOf("Summary: ")).lines())
-                    .hasSizeLessThanOrEqualTo(23);
+                    .hasSizeLessThanOrEqualTo(19);
             assertThat(run.out())
                     .contains("3 nodes and 1 cluster", "could lock you out")
                     .doesNotContain("systemctl", "firewall.exposure", "Ansible");
@@ -121,9 +116,7 @@ final class ShortPlanTest {
     void resultAndUndoPlanAreShort() throws IOException {
         try (SimulatedCluster cluster = fresh()) {
             String out = run(cluster, 80, "fix", "--yes").out();
-            System.out.println("SIZE result "
-                    + out.substring(out.indexOf("Summary: ")).lines().count());
-            assertThat(out.substring(out.indexOf("Summary: ")).lines()).hasSizeLessThan(39);
+            assertThat(out.substring(out.indexOf("Summary: ")).lines()).hasSizeLessThanOrEqualTo(33);
             assertShort(cluster, "undo", "last", "--check");
         }
     }

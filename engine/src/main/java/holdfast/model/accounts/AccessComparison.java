@@ -77,8 +77,9 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                 /* isUrgent= */ true);
     }
 
+    /** An opening to all addresses includes those that had access, which would otherwise read as exceptions. */
     public List<String> grants() {
-        return general(AccessRule::gained, false).stream()
+        return general(rule -> rule.gained().isWide() ? rule.after() : rule.gained(), false).stream()
                 .map(PlannedLoss::text)
                 .toList();
     }
@@ -113,7 +114,7 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                             node,
                             followsPolicy ? "; to open it:\nholdfast fix --checks firewall.admin-networks" : ""));
         }
-        if (restricts() && use.since().isEmpty()) {
+        if (restricts() && use.since().isEmpty() && change.hasLogins() == run.hasLogins()) {
             notes.add("the journal shows no SSH login, so the users are unknown");
         }
         if (restricts() && change.has(Layer.FIREWALL) && !use.hasConnections()) {
@@ -152,12 +153,12 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
 
     private String describe(RecentClient client) {
         AccessPath path = client.path();
-        String user = Clean.line(path.user(), 80);
+        String user = Clean.line(path.user(), 400);
         String from = (use.own().filter(own -> own.from().equals(client.from())).isPresent() ? "this machine at " : "")
                 + client.from().shortest();
         String last = client.last().map(day -> "last on " + day).orElse("connected");
         // Without sshd's settings, only the connection is known to work.
-        if (!client.isSshLogin() || !run.hasLogins()) {
+        if (run.on(client).stream().noneMatch(rule -> rule.path().isLogin())) {
             return "connections to %s from %s (%s)"
                     .formatted(
                             path.service().equals(AccessPath.API) ? "the API" : path.service(),

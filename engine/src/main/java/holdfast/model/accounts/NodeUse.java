@@ -1,6 +1,7 @@
 package holdfast.model.accounts;
 
 import holdfast.base.text.Cidr;
+import holdfast.base.text.Plural;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ScriptFile;
@@ -10,6 +11,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,9 +69,7 @@ public record NodeUse(
         Optional<LocalDate> since = clients.isEmpty()
                 ? Optional.empty()
                 : rows(sections, "since", "\\d{1,11}").findFirst().flatMap(row -> day(row[0]));
-        rows(sections, "api", "\\S+\t\\S+\t\\S+")
-                .forEach(row -> client(sections, new AccessPath(row[0], AccessPath.API, ""), row[1], row[2])
-                        .ifPresent(clients::add));
+        clients.addAll(apiClients(sections));
         Optional<RecentClient> own = client(
                 sections,
                 AccessPath.login(
@@ -99,6 +99,21 @@ public record NodeUse(
         return rows(sections, "logins", "\\S{1,64}\t[0-9a-f.:]+\t\\S{1,64}\t\\d{1,11}")
                 .flatMap(row -> client(sections, AccessPath.login(row[0], row[2]), row[1], row[3]).stream())
                 .toList();
+    }
+
+    /** The firewall decides by address, so the users of one address are one client. */
+    private static List<RecentClient> apiClients(Sections sections) {
+        List<RecentClient> clients = new ArrayList<>();
+        rows(sections, "api", "\\S+\t\\S+\t\\S+")
+                .collect(Collectors.groupingBy(row -> row[1], TreeMap::new, Collectors.toList()))
+                .forEach((address, uses) -> {
+                    String users = Plural.list(uses.stream().map(row -> row[0]).toList(), 10);
+                    String last =
+                            Collections.max(uses.stream().map(row -> row[2]).toList());
+                    client(sections, new AccessPath(users, AccessPath.API, ""), address, last)
+                            .ifPresent(clients::add);
+                });
+        return clients;
     }
 
     /** The same key from another address is another client. */
