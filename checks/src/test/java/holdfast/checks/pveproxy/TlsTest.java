@@ -6,6 +6,7 @@ import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.checks.Queries;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
@@ -85,9 +86,9 @@ final class TlsTest {
     @Test
     void fixRestoresProxmoxDefaultCiphers() {
         on(api().staticKey(STATIC))
-                .fixedBy(steps -> assertThat(steps.changes()).containsExactly(Tls.ACCEPTED, ApiEndpoint.RELOAD));
+                .fixedBy(steps -> assertThat(Queries.actions(steps)).containsExactly(Tls.ACCEPTED, ApiEndpoint.RELOAD));
         on(api().staticKey(STATIC).settings("CIPHERS=HIGH")).fixedBy(steps -> {
-            assertThat(steps.changes()).hasSize(3).contains(Tls.ACCEPTED, ApiEndpoint.RELOAD);
+            assertThat(Queries.actions(steps)).hasSize(3).contains(Tls.ACCEPTED, ApiEndpoint.RELOAD);
             assertThat(steps.changes().get(0))
                     .isInstanceOfSatisfying(
                             Change.EditFile.class,

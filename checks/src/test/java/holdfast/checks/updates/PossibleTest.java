@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.checks.Queries;
 import holdfast.model.policy.Policies;
 import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
@@ -135,7 +136,8 @@ final class PossibleTest {
                 .fails("last updated 4 days ago")
                 .isTheSameAfter(pve(9, old.replace("40000", "90000")))
                 .under(PUBLIC)
-                .fixedBy(steps -> assertThat(steps.changes()).singleElement().isInstanceOf(Change.Run.class));
+                .fixedBy(steps ->
+                        assertThat(Queries.actions(steps)).singleElement().isInstanceOf(Change.Run.class));
     }
 
     @Test
