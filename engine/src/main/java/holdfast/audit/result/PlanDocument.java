@@ -84,6 +84,7 @@ public record PlanDocument(
         MACHINE,
         GRANTS,
         ENDS,
+        KEEPS,
         FILE,
         RUN,
         NOTE;

@@ -7,6 +7,7 @@ import holdfast.audit.scan.FixObstacles;
 import holdfast.base.text.Cidr;
 import holdfast.inventory.Host;
 import holdfast.inventory.OverrideGap;
+import holdfast.model.accounts.AccessEffect;
 import holdfast.model.policy.ApprovedAccess;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Source;
@@ -135,7 +136,7 @@ final class DisputedAccess {
         for (Check.OfNode<?> check : checks) {
             Verdict without = own(check);
             Verdict with = Evaluator.node(check, source, wider);
-            boolean grants = !gains(without).containsAll(gains(with));
+            boolean grants = grantsMore(with, without);
             boolean enablesFix =
                     effect(without, false).isEmpty() && !effect(with, false).isEmpty();
             onlyKeeps &= !grants
@@ -173,7 +174,7 @@ final class DisputedAccess {
             if (check.id().equals(ACTIVATION) && !effect(without, true).containsAll(effect(own(check), true))) {
                 disputes.add(new Dispute(
                         host.name(), check.id(), entry.toString(), amongMembers(entry), /* blocks= */ true));
-            } else if (!gains(without).containsAll(gains(own(check)))) {
+            } else if (grantsMore(own(check), without)) {
                 disputes.add(new Dispute(host.name(), check.id(), entry.toString(), amongMembers(entry), isLast));
                 policy = isLast ? policy : policy.withoutAdminNetwork(network);
             }
@@ -185,6 +186,11 @@ final class DisputedAccess {
         return verdict instanceof Verdict.Fail fail && fail.remedy().orElse(null) instanceof Remedy.Steps steps
                 ? steps.changes().stream()
                 : Stream.empty();
+    }
+
+    private static boolean grantsMore(Verdict one, Verdict other) {
+        return !gains(other).containsAll(gains(one))
+                || AccessEffect.in(changes(one)).grantsMoreThan(AccessEffect.in(changes(other)));
     }
 
     private static List<Change> gains(Verdict verdict) {

@@ -15,7 +15,18 @@ final class PlanSection {
 
     /** Who loses and gains access comes first, so that a limit on the length cuts it last. */
     private static final List<String> ORDER = List.of(
-            "not read", "ends", "grants", "ansible", "refused", "unknown", "risk", "fixes", "file", "run", "note");
+            "not read",
+            "ends",
+            "grants",
+            "keeps",
+            "ansible",
+            "refused",
+            "unknown",
+            "risk",
+            "fixes",
+            "file",
+            "run",
+            "note");
 
     private static final int MAX_TEXT = 8_000;
 
