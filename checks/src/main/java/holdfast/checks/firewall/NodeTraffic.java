@@ -128,9 +128,9 @@ record NodeTraffic(
                 .reduce(Origins.NONE, Origins::or)
                 .minus(Origins.of(AddressSet.LINK_LOCAL));
         // The node's own addresses would split a network into many.
-        Origins whole = lost.or(
+        Origins complete = lost.or(
                 Origins.of(losses.stream().map(loss -> Cidr.of(loss.to())).toList()));
-        List<Cidr> from = (lost.isWide() ? access.administrators() : whole.networks())
+        List<Cidr> from = (lost.isWide() ? access.administrators() : complete.networks())
                 .stream()
                         .filter(network ->
                                 !lost.and(Origins.of(List.of(network))).isEmpty())

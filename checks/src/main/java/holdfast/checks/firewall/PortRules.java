@@ -127,7 +127,7 @@ record PortRules(
                 AccessRule.Layer.FIREWALL,
                 new AccessPath("", service(protocol, port), ""),
                 closes ? now.or(possible.minus(possibleThen)) : now,
-                then,
+                then.or(possibleThen.minus(possible)),
                 possible.and(possibleThen).or(subnet).minus(now.and(then)));
     }
 

@@ -77,6 +77,22 @@ final class LoginRules {
                 .distinct()
                 .forEach(user ->
                         rules.add(rule(Layer.PASSWORDS, user, AccessPath.PASSWORD, Sshd.Caller::allowsPassword)));
+        // Only some members of a group are queried, so any other user may have the login that they lose.
+        if (sshd.written().matches().stream()
+                .anyMatch(line -> line.value().matches("(?i).*\\b(group\\b|user\\W+\\S*[*?]).*"))) {
+            Origins lost = rules.stream()
+                    .filter(rule -> !rule.path().user().equals("root"))
+                    .map(AccessRule::lost)
+                    .reduce(Origins.NONE, Origins::or);
+            rules.replaceAll(rule -> rule.path().user().equals(AccessPath.OTHERS)
+                    ? new AccessRule(
+                            rule.layer(),
+                            rule.path(),
+                            rule.before(),
+                            rule.after(),
+                            rule.doubtful().or(lost.minus(rule.before())))
+                    : rule);
+        }
         AccessEffect change =
                 new AccessEffect(rules, Origins.of(members), sshd.keys().forPlan(), false);
         // A block for a host name has no addresses.

@@ -7,6 +7,9 @@ import holdfast.inventory.Assignment;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.ansible.AnsibleConfig;
 import holdfast.model.accounts.AccessComparison;
+import holdfast.model.accounts.AccessEffect;
+import holdfast.model.accounts.AccessPath;
+import holdfast.model.accounts.AccessRule;
 import holdfast.model.accounts.PolicyEntry;
 import holdfast.model.accounts.RecentClient;
 import holdfast.operation.fix.InventoryLogins.Variables;
@@ -83,18 +86,25 @@ final class AnsibleAdvice {
         if (!managed.isEmpty() || access.filter(node -> node.use().hasAnsible()).isPresent() || signs.existFor(login)) {
             Optional<RecentClient> client = access.flatMap(node -> seen.source()
                     .toOptional()
-                    .flatMap(source -> login.client(node, source.login()))
+                    .flatMap(source -> login.client(
+                            node, source.login(), seen.assignment().target().privateKey()))
                     .filter(node.run()::allowsNow));
             describe(
                     login,
                     plans,
-                    client,
+                    client.filter(one -> isCertain(one, access.orElseThrow().run())),
                     client.filter(one -> access.orElseThrow().run().ends(one)));
         }
         for (PlannedFile file : managed) {
             add(statements, template(file), login);
             add(problems, "make the same change in Ansible's template for " + file.named(), login);
         }
+    }
+
+    /** A key that is not known may be among those that the run removes. */
+    private static boolean isCertain(RecentClient client, AccessEffect run) {
+        return (run.has(AccessRule.Layer.ROOT_LOGIN) || run.has(AccessRule.Layer.PASSWORDS))
+                && !(client.path().method().equals(AccessPath.KEY) && run.has(AccessRule.Layer.KEYS));
     }
 
     private static String template(PlannedFile file) {

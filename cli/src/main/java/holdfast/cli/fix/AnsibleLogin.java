@@ -58,11 +58,17 @@ record AnsibleLogin(Host host, AnsibleConfig config, Inventory inventory) {
     }
 
     /** Returns Ansible's login from this machine. SSH tries a key first, even if Ansible has a password. */
-    Optional<RecentClient> client(AccessComparison node, LoginUsed own) {
+    Optional<RecentClient> client(AccessComparison node, LoginUsed own, Optional<Path> ownKey) {
         String user = user().orElse("root");
         boolean isSame = own.user().equals(user);
-        boolean hasKey =
-                isSame ? own.byKey() : own.hasAnyOf(node.run().keys().of(user).keySet());
+        boolean lacksOwnKey = !passwordSettings().isEmpty()
+                && key().isEmpty()
+                && ownKey.filter(file -> !file.toString().matches(".*/\\.ssh/id_(rsa|ecdsa|ed25519)(_sk)?"))
+                        .isPresent();
+        boolean hasKey = !lacksOwnKey
+                && (isSame
+                        ? own.byKey()
+                        : own.hasAnyOf(node.run().keys().of(user).keySet()));
         boolean byPassword = !hasKey && (isSame || !passwordSettings().isEmpty());
         return node.use()
                 .own()

@@ -1,5 +1,6 @@
 package holdfast.model.accounts;
 
+import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.accounts.AccessRule.Layer;
@@ -41,7 +42,9 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                 .limit(SHOWN)
                 .forEach(client -> losses.add(inUse(
                         describe(client)
-                                + (followsPolicy ? PolicyEntry.advice(PolicyEntry.of(client, run.ending(client))) : ""),
+                                + (followsPolicy && !client.mayBeScanner()
+                                        ? PolicyEntry.advice(PolicyEntry.of(client, run.ending(client)))
+                                        : ""),
                         List.of(client))));
         if (others.size() > SHOWN) {
             List<RecentClient> rest = others.subList(SHOWN, others.size());
@@ -58,6 +61,14 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
         losses.addAll(general(
                 rule -> change.isItemized() && rule.layer() == Layer.FIREWALL ? Origins.NONE : rule.lost(),
                 followsPolicy));
+        if (restricts() && change.has(Layer.FIREWALL) && !use.hasConnections()) {
+            losses.add(new PlannedLoss(
+                    "the open connections or the API log of %s could not be read, so further clients may lose access"
+                            .formatted(node),
+                    List.of("unknown clients of " + node),
+                    /* isOwn= */ false,
+                    /* isUrgent= */ true));
+        }
         ended.stream()
                 .filter(use::isOwn)
                 .forEach(client -> losses.add(new PlannedLoss(
@@ -117,10 +128,6 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
         if (restricts() && use.since().isEmpty() && change.hasLogins() == run.hasLogins()) {
             notes.add("the journal shows no SSH login, so the users are unknown");
         }
-        if (restricts() && change.has(Layer.FIREWALL) && !use.hasConnections()) {
-            notes.add("the open connections or the API log of %s could not be read, so further clients may lose access"
-                    .formatted(node));
-        }
         return notes;
     }
 
@@ -142,13 +149,16 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                         || client.isLocal()
                         || use.isOwn(client)
                         || !filter.configured().contains(client.from()))
-                .sorted(Comparator.comparing(
-                                (RecentClient client) -> client.last().orElse(LocalDate.MAX))
+                .sorted(Comparator.comparing((RecentClient client) ->
+                                client.last().orElse(client.mayBeScanner() ? LocalDate.MIN : LocalDate.MAX))
                         .reversed());
     }
 
     private Stream<RecentClient> kept() {
-        return present().filter(client -> !run.ends(client) && !run.keys().lacks(client.path()));
+        Origins blocked = filter.blocked().minus(filter.banned());
+        return present()
+                .filter(client -> !client.isSshLogin() || client.isLocal() || !blocked.contains(client.from()))
+                .filter(client -> !run.ends(client) && !run.keys().lacks(client.path()));
     }
 
     private String describe(RecentClient client) {
@@ -214,10 +224,12 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                 && !(change.has(Layer.ROOT_LOGIN) && change.has(Layer.PASSWORDS))) {
             text += " (root's password only where sshd's other settings allow it)";
         }
-        if (origins.isWide() && paths.contains(AccessPath.login("root", AccessPath.KEY))) {
+        boolean hasNetwork = origins.minus(run.members()).networks().stream()
+                .anyMatch(network -> !network.equals(Cidr.of(network.address())));
+        if (hasNetwork && paths.contains(AccessPath.login("root", AccessPath.KEY))) {
             Map<String, String> affected = run.keys().of("root");
             affected.values().forEach(key -> keys.add("SSH login as root: " + key));
-            if (same.stream().anyMatch(rule -> rule.lost().isWide())) {
+            if (same.stream().anyMatch(rule -> rule.lost().equals(origins))) {
                 kept().filter(client -> client.path().user().equals("root"))
                         .forEach(client -> affected.remove(client.path().method()));
             }

@@ -138,7 +138,8 @@ public record AccessEffect(List<AccessRule> rules, Origins members, Keys keys, b
     }
 
     public boolean allowsNow(RecentClient client) {
-        return on(client).stream().allMatch(rule -> rule.before().contains(client.from()));
+        return on(client).stream()
+                .allMatch(rule -> rule.before().or(rule.doubtful()).contains(client.from()));
     }
 
     public boolean ends(RecentClient client) {
@@ -152,7 +153,9 @@ public record AccessEffect(List<AccessRule> rules, Origins members, Keys keys, b
 
     List<AccessRule> ending(RecentClient client) {
         return on(client).stream()
-                .filter(rule -> rule.lost().contains(client.from()))
+                .filter(rule -> rule.lost().contains(client.from())
+                        || (rule.path().isLogin()
+                                && rule.doubtful().minus(rule.after()).contains(client.from())))
                 .toList();
     }
 }

@@ -20,6 +20,11 @@ public record RecentClient(AccessPath path, Cidr from, Optional<LocalDate> last,
         return new RecentClient(AccessPath.login(user, method), from, last, isLocal);
     }
 
+    /** Whether it is only a connection from the internet, without a login. */
+    boolean mayBeScanner() {
+        return path.user().isEmpty() && !from.isPrivate();
+    }
+
     boolean isSshLogin() {
         return path.isLogin() && path.service().equals(AccessPath.SSH);
     }

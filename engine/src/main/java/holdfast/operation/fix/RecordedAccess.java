@@ -52,7 +52,7 @@ final class RecordedAccess {
     /** Whether an entry changes sshd or the firewall without data that this version can apply to its nodes. */
     static boolean isMissing(Entry.Planned entry) {
         return entry.access()
-                        .map(nodes -> !nodes.isEmpty() && reversed(entry).isEmpty())
+                        .map(nodes -> reversed(entry).size() < nodes.size())
                         .orElse(true)
                 && entry.files().stream().map(Entry.FileChange::path).anyMatch(DECIDING.asMatchPredicate());
     }

@@ -57,6 +57,38 @@ final class AccessComparisonTest {
     }
 
     @Test
+    void uncertainRuleHidesNoLoss() {
+        AccessEffect perInterface = AccessEffect.of(List.of(new AccessRule(
+                Layer.FIREWALL, new AccessPath("", AccessPath.SSH, "tcp 22"), Origins.NONE, Origins.NONE, TOOL)));
+        assertThat(sshd(TOOL, Origins.NONE).with(perInterface).ends(root("10.0.0.2")))
+                .isTrue();
+
+        AccessEffect ofGroup = AccessEffect.of(List.of(new AccessRule(
+                Layer.PASSWORDS,
+                AccessPath.login(AccessPath.OTHERS, AccessPath.PASSWORD),
+                Origins.NONE,
+                Origins.NONE,
+                Origins.ALL)));
+        assertThat(ofGroup.ends(OWN.as("sftp9", AccessPath.PASSWORD))).isTrue();
+    }
+
+    @Test
+    void unreadClientsAreALossAndAScannerGetsNoEntry() {
+        RecentClient scanner = new RecentClient(
+                new AccessPath("", AccessPath.SSH, ""),
+                Cidr.parse("203.0.113.9").orElseThrow(),
+                Optional.empty(),
+                false);
+        AccessEffect closed = firewall(Origins.ALL, Origins.NONE);
+        NodeUse use = new NodeUse(List.of(scanner), Optional.empty(), Optional.empty(), false, false);
+
+        assertThat(new AccessComparison("pve1", closed, closed, use, SshFilter.UNKNOWN).ends(true))
+                .anyMatch(loss -> loss.keys().contains("unknown clients of pve1"))
+                .anyMatch(loss -> loss.text().contains("203.0.113.9"))
+                .noneMatch(loss -> loss.text().contains("to keep it"));
+    }
+
+    @Test
     void banHidesNoLoss() {
         assertThat(compared(sshd(TOOL, Origins.NONE), new SshFilter(TOOL, Origins.NONE, TOOL))
                         .ends(true))
