@@ -90,6 +90,15 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
         }
     }
 
+    /** Whether a socket only receives the replies for a tunnel that the node opens. */
+    static boolean isOutward(Sections sections, Listener socket) {
+        return socket.protocol().equals("udp")
+                && sections.rows("tunnels", ROW)
+                        .anyMatch(row -> row[1].equals("outward")
+                                && row[2].equals("udp")
+                                && Integer.parseInt(row[3]) == socket.port());
+    }
+
     /** Says who arrives through a tunnel, if an administrator does. */
     Optional<String> user(String tunnel) {
         if (tunnel.equals("login")) {

@@ -61,6 +61,7 @@ final class TunnelsTest {
     void outwardTunnelNeedsNoRuleOnTheStandardPort() {
         node.sockets = listening("udp", "0.0.0.0:1194", "openvpn");
         node.tunnels = "tun0\toutward\tudp\t1194\topenvpn\t-";
+        assertThat(node.ends().toString()).contains("needs no open port").doesNotContain("private_services");
         assertThat(node.plan()).isInstanceOf(Remedy.Steps.class);
     }
 

@@ -1,4 +1,4 @@
-/** The Linux accounts of a node: which can log in, and which can become root. */
+/** The Linux accounts of a node: which can log in and become root, and what a change means for its clients. */
 @NullMarked
 package holdfast.model.accounts;
 
