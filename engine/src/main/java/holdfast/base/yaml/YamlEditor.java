@@ -123,16 +123,19 @@ public final class YamlEditor {
                         .replaceFirst(
                                 "^(.{%d})([\"']?)%s\\2".formatted(at.column() - 1, Pattern.quote(key)),
                                 "$1" + Matcher.quoteReplacement(YamlWriter.line(renamed))));
-List<Leaf> expected = new ArrayList<>();
-for (Leaf leaf : leaves(text)) {
-List<String> path = new ArrayList<>(leaf.path());
-if (path.size() > parent.size() && path.subList(0, parent.size()).equals(parent) && path.get(parent.size()).equals(key)) {
-path.set(parent.size(), renamed);
-}
-expected.add(new Leaf(path, leaf.value(), leaf.isItem()));
-}
-return Optional.of(String.join("\n", lines)).filter(edited -> leaves(edited).equals(expected));
-}
+        List<Leaf> expected = new ArrayList<>();
+        for (Leaf leaf : leaves(text)) {
+            List<String> path = new ArrayList<>(leaf.path());
+            if (path.size() > parent.size()
+                    && path.subList(0, parent.size()).equals(parent)
+                    && path.get(parent.size()).equals(key)) {
+                path.set(parent.size(), renamed);
+            }
+            expected.add(new Leaf(path, leaf.value(), leaf.isItem()));
+        }
+        return Optional.of(String.join("\n", lines))
+                .filter(edited -> leaves(edited).equals(expected));
+    }
 
     private static Map<Leaf, Long> allLeaves(String... documents) {
         return Stream.of(documents)
