@@ -17,6 +17,7 @@ import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Examines and runs the queries that a fix makes for its plan. */
@@ -50,7 +51,12 @@ public final class Queries {
     /** The comparison of access without recent clients. */
     public static AccessComparison compared(Remedy.Steps steps) {
         AccessEffect change = AccessEffect.in(steps.changes().stream());
-        return new AccessComparison("pve1", change, change, NodeUse.UNKNOWN, SshFilter.UNKNOWN);
+        return new AccessComparison(
+                "pve1",
+                change,
+                change,
+                new NodeUse(List.of(), Optional.empty(), Optional.empty(), true, false),
+                SshFilter.UNKNOWN);
     }
 
     /** The same with the clients of the {@link ScriptNode} in this directory. */

@@ -104,9 +104,10 @@ record NodeTraffic(
                         line.text(),
                         line.identity(),
                         line.services().stream()
-                                .map(service -> entry(
+                                .flatMap(service -> entry(
                                         Objects.requireNonNull(ports.get(service)),
-                                        services.getOrDefault(service, List.of())))
+                                        services.getOrDefault(service, List.of()))
+                                        .stream())
                                 .toList()));
         otherFirewall(sections);
         reach.blocking("out")
@@ -122,11 +123,17 @@ record NodeTraffic(
     }
 
     /** If any address can use a service now, its clients are unknown, and the entry proposes the admin networks. */
-    private String entry(Listener service, List<Loss> losses) {
+    private Optional<String> entry(Listener service, List<Loss> losses) {
         Origins lost = losses.stream()
                 .map(loss -> Origins.of(loss.lost()))
                 .reduce(Origins.NONE, Origins::or)
                 .minus(Origins.of(AddressSet.LINK_LOCAL));
+        if (lost.isWide()
+                && access.policy().firewall().privateServices().stream()
+                        .anyMatch(listed -> listed.isFor(service.protocol(), service.port()))) {
+            // The policy already says who keeps it.
+            return Optional.empty();
+        }
         // The node's own addresses would split a network into many.
         Origins complete = lost.or(
                 Origins.of(losses.stream().map(loss -> Cidr.of(loss.to())).toList()));
@@ -135,7 +142,8 @@ record NodeTraffic(
                         .filter(network ->
                                 !lost.and(Origins.of(List.of(network))).isEmpty())
                         .toList();
-        return PolicyEntry.service(service.protocol(), service.port(), from.size() > 20 ? List.of() : from);
+        return Optional.of(
+                PolicyEntry.service(service.protocol(), service.port(), from.size() > 20 ? List.of() : from));
     }
 
     private void otherFirewall(Sections sections) {

@@ -350,7 +350,11 @@ final class LoginExceptionsTest {
                 .containsExactly("SSH login as backup with a password from 10.5.0.40");
         AccessComparison access = described(ROOT);
         assertThat(Queries.ends(access)).containsExactly("SSH login as root with a key from 10.5.0.40");
-        assertThat(access.grants()).containsExactly("SSH login as root with a key from 10.6.0.0/24");
+        assertThat(access.grants())
+                .singleElement()
+                .asString()
+                .startsWith("SSH login as root with a key from 10.6.0.0/24; this affects SHA256:")
+                .endsWith("(zsync)");
     }
 
     private AccessComparison described(Check.OfNode<?> check) {

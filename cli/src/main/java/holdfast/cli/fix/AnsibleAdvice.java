@@ -145,8 +145,12 @@ final class AnsibleAdvice {
                         found.as(login.shown(found), found.path().method()))))));
         edit.filter(variables -> !variables.written().isEmpty())
                 .ifPresent(variables -> lines.add(
-                        "With this inventory, Ansible then logs in as %s with a key, even with -u. Colleagues and CI jobs with their own account need: -e ansible_user=NAME"
-                                .formatted(variables.login())));
+                        "%s logs in as %s with a key, even with -u. Colleagues and CI jobs with their own account need: -e ansible_user=NAME"
+                                .formatted(
+                                        ended.isPresent()
+                                                ? "Without that entry, the inventory is edited, and Ansible"
+                                                : "With the edited inventory, Ansible",
+                                        variables.login())));
         lines.addAll(steps);
         if (!lines.isEmpty()) {
             add(statements, String.join("\n", lines), login);

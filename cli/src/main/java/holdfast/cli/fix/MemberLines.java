@@ -58,7 +58,7 @@ record MemberLines(List<String> members) {
         return result;
     }
 
-    private static Matcher word(String name, String text) {
+    static Matcher word(String name, String text) {
         return Pattern.compile("(?<![\\w.-])" + Pattern.quote(name) + "(?![\\w-]|\\.\\w)")
                 .matcher(text);
     }

@@ -9,6 +9,7 @@ import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
+import holdfast.model.accounts.AccessComparison;
 import holdfast.model.accounts.PlannedLoss;
 import holdfast.operation.fix.AccessSummary;
 import holdfast.operation.fix.Plan;
@@ -328,7 +329,8 @@ public final class PlanView {
                 + (checks == 0 ? "changes to " : Plural.count(checks, "check") + " to fix on ") + count(targets)));
         line("risk", PlanSteps.risk(targets, confirm));
         ends(targets, members);
-        members.joined(access(targets, AccessSummary::grants)).forEach(text -> line("grants", text));
+        located(members.joined(access(targets, AccessSummary::grants)), targets, node -> node.grants().stream())
+                .forEach(text -> line("grants", text));
         List<String> keeps = members.joined(access(targets, AccessSummary::keeps));
         shortened(
                 "keeps",
@@ -419,7 +421,37 @@ public final class PlanView {
                             .reduce(isOne(targets) ? lines.size() : ENDS_SHOWN, Math::max))
                     .forEach(shown::add);
         }
-        shortened("ends", List.copyOf(shown), all.size());
+        shortened(
+                "ends",
+                located(
+                        List.copyOf(shown),
+                        targets,
+                        node -> node.ends(false).stream().map(PlannedLoss::text)),
+                all.size());
+    }
+
+    /** Adds the nodes to each line that names none, unless it applies to all changed nodes. */
+    private static List<String> located(
+            List<String> texts, List<TargetPlan> targets, Function<AccessComparison, Stream<String>> linesOf) {
+        long total = targets.stream()
+                .flatMap(target -> verifiedOn(target).stream())
+                .distinct()
+                .count();
+        Map<String, Set<String>> nodes = new HashMap<>();
+        targets.stream()
+                .flatMap(target -> target.access().nodes().stream())
+                .forEach(node -> linesOf.apply(node)
+                        .filter(text -> !MemberLines.word(node.node(), text).find())
+                        .forEach(text -> nodes.computeIfAbsent(text, first -> new LinkedHashSet<>())
+                                .add(node.node())));
+        return texts.stream()
+                .map(text -> {
+                    Set<String> names = nodes.getOrDefault(text, Set.of());
+                    return names.isEmpty() || names.size() >= total
+                            ? text
+                            : "on %s: %s".formatted(Plural.list(names, 5), text);
+                })
+                .toList();
     }
 
     private void shortened(String label, List<String> shown, int total) {

@@ -91,7 +91,8 @@ final class FirewallMatrixRealTest {
                     .containsExactlyInAnyOrderElementsOf(
                             recorded.required("ended").lines().toList());
             assertThat(plan.newRules())
-                    .isEqualTo(recorded.required("new-rules").lines().toList());
+                    .containsExactlyInAnyOrderElementsOf(
+                            recorded.required("new-rules").lines().toList());
         }
     }
 

@@ -109,6 +109,8 @@ record PlanClaims(String plan) {
                                                                         .replace("--iface", "-i")
                                                                         .replace("--proto", "-p")
                                                                         .replace("--", "-"))))
+                // With -v, the finding has the same advice as the plan.
+                .distinct()
                 .toList();
     }
 }

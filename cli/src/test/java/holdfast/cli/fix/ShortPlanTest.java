@@ -101,6 +101,19 @@ final class ShortPlanTest {
     }
 
     @Test
+    void summaryNamesTheNodesOfALossThatOthersLack() throws IOException {
+        try (SimulatedCluster cluster = fresh()) {
+            cluster.node(3).file("/etc/ssh/sshd_config.d/00-a.conf", "PasswordAuthentication no\n");
+
+            String out = run(
+                            cluster, 400, "fix", "--check", "--checks", "sshd.password-authentication,firewall.enabled")
+                    .out();
+
+            assertThat(out.substring(out.indexOf("Summary: "))).contains("ends     on pve1, pve2: SSH login");
+        }
+    }
+
+    @Test
     void summaryNamesUnknownResults() throws IOException {
         try (SimulatedCluster cluster = fresh()) {
             cluster.nodes().getFirst().without("/etc/passwd");

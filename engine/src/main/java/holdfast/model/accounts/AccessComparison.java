@@ -229,11 +229,15 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
         if (hasNetwork && paths.contains(AccessPath.login("root", AccessPath.KEY))) {
             Map<String, String> affected = run.keys().of("root");
             affected.values().forEach(key -> keys.add("SSH login as root: " + key));
+            int count = affected.size();
             if (same.stream().anyMatch(rule -> rule.lost().equals(origins))) {
                 kept().filter(client -> client.path().user().equals("root"))
                         .forEach(client -> affected.remove(client.path().method()));
             }
-            text += affected.isEmpty() ? "" : "; this affects " + Plural.list(affected.values(), SHOWN);
+            text += affected.isEmpty()
+                    ? ""
+                    : "; this affects " + Plural.list(affected.values(), SHOWN)
+                            + (affected.size() < count ? ", and the kept keys elsewhere" : "");
         }
         List<String> entries = paths.stream()
                 .filter(path -> withEntries && path.isOfOwner())
