@@ -7,6 +7,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.audit.result.Headlines;
 import holdfast.audit.result.Subjects;
 import holdfast.base.problem.Problems;
 import holdfast.base.template.Templates;
@@ -125,6 +126,9 @@ public final class CheckBench {
             assertThat(failed.identity())
                     .as("keys for the fingerprint (comparedOn)")
                     .isNotEmpty();
+            assertThat(Subjects.of(check.id(), failed.identity()).faults())
+                    .as("faults with a line in headlines.txt")
+                    .allMatch(fault -> Headlines.covers(check.id(), fault));
             assertThat(failed.advice()).as("advice").isNotEmpty();
             failed.remedy().ifPresent(CheckBench::isWellFormed);
             failed.snippets()

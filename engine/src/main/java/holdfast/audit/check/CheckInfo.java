@@ -16,7 +16,7 @@ public @interface CheckInfo {
     /** The desired state as a statement, without "ensure" or a final period. */
     String title();
 
-    /** A short description of the problem, used as the headline of failures. */
+    /** A short description of the problem, used as the headline unless {@code headlines.txt} lists the check. */
     String problem();
 
     Severity severity();

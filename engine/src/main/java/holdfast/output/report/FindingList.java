@@ -1,6 +1,7 @@
 package holdfast.output.report;
 
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.Headlines;
 import holdfast.audit.result.Resolution;
 import holdfast.base.text.Advice;
 import holdfast.base.text.Plural;
@@ -200,7 +201,15 @@ final class FindingList {
             return (waived ? "Waived, result unknown: " : "Result unknown: ") + check.title();
         }
         return (waived ? "Waived failure: " : "")
-                + (about == null ? "Requirement not met: " + check.title() : about.problem());
+                + (about == null
+                        ? "Requirement not met: " + check.title()
+                        : Headlines.of(
+                                check.groups().stream()
+                                        .map(FindingGroups.Group::finding)
+                                        .filter(finding ->
+                                                finding.status() == worst.status() && !finding.undetermined())
+                                        .toList(),
+                                about.problem()));
     }
 
     private static boolean isPassedOrSkipped(FindingGroups.Group group) {

@@ -3,6 +3,7 @@ package holdfast.output.report;
 import holdfast.audit.result.Assessment;
 import holdfast.audit.result.Causes;
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.Headlines;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
@@ -172,7 +173,12 @@ final class HtmlSummary {
     private void row(Action action) {
         Finding worst = action.worst();
         String problem = Optional.ofNullable(report.checks().get(worst.check()))
-                .map(CheckPage::problem)
+                .map(about -> Headlines.of(
+                        run.findings()
+                                .filter(finding -> finding.status() == Finding.Status.FAIL
+                                        && finding.check().equals(worst.check()))
+                                .toList(),
+                        about.problem()))
                 .orElse("Requirement not met: " + worst.title());
         page.raw("<tr><td>");
         HtmlReport.severity(page, worst.severity());

@@ -6,6 +6,7 @@ import holdfast.audit.drift.Difference;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.Headlines;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
@@ -15,6 +16,8 @@ import holdfast.model.policy.Waiver;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -51,7 +54,7 @@ final class MarkdownReport {
         reported.run().discovery().ifPresent(report::discovery);
         report.waivers();
         report.policy();
-        report.failing(subjects);
+        report.failing(subjects, reported.checks());
         report.unknown(subjects);
         report.waived(subjects);
         return report.out.toString();
@@ -206,7 +209,7 @@ final class MarkdownReport {
                 MAX_LENGTH / 8);
     }
 
-    private void failing(List<Scope> subjects) {
+    private void failing(List<Scope> subjects, Map<String, CheckPage> pages) {
         List<Row> rows = rows(subjects, Finding.Status.FAIL);
         rows.sort(Comparator.comparing((Row row) -> row.finding().severity()).reversed());
         section(
@@ -218,12 +221,13 @@ final class MarkdownReport {
                                 row.finding().severity().label(),
                                 where(row.subject()),
                                 code(row.finding().check()),
-                                text(row.finding()
-                                                .waiver()
-                                                .map(waiver -> "waiver by %s expired after %s: "
-                                                        .formatted(waiver.owner(), waiver.expires()))
-                                                .orElse("")
-                                        + row.finding().message()),
+                                headline(row.finding(), pages)
+                                        + text(row.finding()
+                                                        .waiver()
+                                                        .map(waiver -> "waiver by %s expired after %s: "
+                                                                .formatted(waiver.owner(), waiver.expires()))
+                                                        .orElse("")
+                                                + row.finding().message()),
                                 text(row.finding().expected()),
                                 text(row.finding().actual()),
                                 row.finding()
@@ -232,6 +236,13 @@ final class MarkdownReport {
                                         .orElse("")))
                         .toList(),
                 MAX_LENGTH);
+    }
+
+    private static String headline(Finding failure, Map<String, CheckPage> pages) {
+        return Optional.ofNullable(pages.get(failure.check()))
+                .filter(page -> !failure.basis().subjects().isEmpty())
+                .map(page -> "**%s**: ".formatted(text(Headlines.of(List.of(failure), page.problem()))))
+                .orElse("");
     }
 
     private void unknown(List<Scope> subjects) {
