@@ -17,11 +17,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Starts three simulated nodes in this process and runs a real scan against them. */
+/** Starts three simulated nodes in this process and runs real commands against them. */
 @Command(
         name = "demo",
-        description = "Start three misconfigured simulated nodes locally and scan them over SSH.",
-        exitCodeList = {"0:success: the scan found the problems built into the demo", "3:some results are unknown"},
+        description = "Scan and fix three simulated nodes on this machine.",
+        exitCodeList = {"0:success", "3:a command of the demo did not end as expected"},
         footer = {
             "",
             "Examples:",
@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         })
 final class DemoCommand implements Callable<Integer> {
 
-    @Option(names = "--keep", description = "Keep the nodes running until Ctrl-C")
+    @Option(names = "--keep", description = "Only scan, and keep the nodes running until Ctrl-C")
     private boolean keep;
 
     @Option(
@@ -54,43 +54,54 @@ final class DemoCommand implements Callable<Integer> {
         System.setProperty(Settings.PROPERTY, "none");
         String program = RunOptions.program();
         prepare();
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays()) {
             cluster.closeAtExit();
-            terminal.out()
-                    .println("Started a simulated three-node cluster on 127.0.0.1. Each node has deliberate problems.");
-            terminal.out()
-                    .println("This is a real scan over SSH; the nodes' output is modeled on real Proxmox VE nodes.");
-            terminal.out().println();
+
             List<String> where = List.of(
                     "-i",
                     cluster.inventory().toString(),
                     "-F",
                     cluster.sshConfig().toString());
-            List<String> words = new ArrayList<>(where);
-            words.add(0, "scan");
-            String scanCommand = program + " " + String.join(" ", words);
-            // Keep simulated nodes out of the user's history.
-            words.addAll(List.of("--store", "none", "--called-as", keep ? scanCommand + " -u ops -b" : ""));
+            List<String> options = new ArrayList<>(where);
+            // As root, the plan would refuse the changes that lock root out.
+            options.addAll(List.of("-u", "ops", "-b"));
             if (verbose) {
-                words.add("-v");
+                options.add("-v");
             }
             if (colours.off) {
-                words.add("--no-color");
-            }
-            int code = Main.run(environment, words.toArray(String[]::new));
-            terminal.out().println();
-            // On a busy machine a check may time out, but the nodes are still usable.
-            if (code > ExitCode.NEGATIVE && !(keep && code == ExitCode.INCOMPLETE)) {
-                return code;
+                options.add("--no-color");
             }
             if (keep) {
-                suggest(program, scanCommand, where, cluster);
-                terminal.out().flush();
-                Thread.currentThread().join();
+                return keepRunning(program, where, options, cluster.withDemoFaults());
             }
-            nextSteps(program);
+            if (!new DemoTour(environment.with(colours.off ? terminal.withoutColour() : terminal), cluster, options)
+                    .run()) {
+                return ExitCode.INCOMPLETE;
+            }
+            terminal.out().println("To try your own commands on these nodes: %s demo --keep".formatted(program));
+            terminal.out().println("To scan a real node, which changes nothing: %s scan root@HOST".formatted(program));
             return ExitCode.OK;
         }
+    }
+
+    private int keepRunning(String program, List<String> where, List<String> options, SimulatedCluster cluster)
+            throws InterruptedException {
+        terminal.out().println("This is a real scan, over SSH, of three simulated nodes with deliberate faults.");
+        terminal.out().println();
+        String scanCommand = program + " scan " + String.join(" ", where);
+        // Keep simulated nodes out of the user's history.
+        List<String> words =
+                new ArrayList<>(List.of("scan", "--store", "none", "--called-as", scanCommand + " -u ops -b"));
+        words.addAll(options);
+        int code = Main.run(environment, words.toArray(String[]::new));
+        // On a busy machine a check may time out, but the nodes are still usable.
+        if (code <= ExitCode.NEGATIVE || code == ExitCode.INCOMPLETE) {
+            terminal.out().println();
+            suggest(program, scanCommand, where, cluster);
+            terminal.out().flush();
+            Thread.currentThread().join();
+        }
+        return code;
     }
 
     private static void prepare() throws InterruptedException {
@@ -106,21 +117,10 @@ final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    private void nextSteps(String program) {
-        terminal.out()
-                .println("To try fixing these problems, keep the nodes running: %s demo --keep".formatted(program));
-        terminal.out().println("To scan your own nodes (uses your SSH key; nothing is changed or installed):");
-        terminal.out().println("  %s scan -i root@pve1.example.com,".formatted(program));
-        terminal.out()
-                .println(
-                        "  %s inventory discover root@pve1.example.com -o lab.yml     # inventory for the entire cluster"
-                                .formatted(program));
-    }
-
     private void suggest(String program, String scanCommand, List<String> where, SimulatedCluster cluster) {
         terminal.out().println("The nodes keep running until you press Ctrl-C. Try these in another terminal:");
         terminal.out().println("  %s -v".formatted(scanCommand));
-        // Log in as ops: as root, the plan would refuse the changes that lock root out.
+
         String fix = "%s fix %s -u ops -b".formatted(program, String.join(" ", where));
         terminal.out().println("  %s --check --diff     # preview the changes".formatted(fix));
         terminal.out().println("  %s                    # apply them after confirmation".formatted(fix));

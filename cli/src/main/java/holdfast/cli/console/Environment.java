@@ -61,6 +61,10 @@ public record Environment(
         return new Environment(terminal, connector, clock, stateDirectory, limits, builtInChecks, Optional.of(shared));
     }
 
+    public Environment withState(Path directory) {
+        return new Environment(terminal, connector, clock, () -> directory, limits, builtInChecks, loginPrompts);
+    }
+
     public Instant now() {
         return clock.instant();
     }
