@@ -69,11 +69,9 @@ final class Obstacles {
             return !sources.isEmpty()
                     ? this
                     : advising(
-                            "add this to %s in the policy, with the clients' network: - { protocol: %s,%s from: [NETWORK] }"
+                            "add this to the policy, with the clients' network:\nfirewall:\n  private_services:\n    - { protocol: %s,%s from: [NETWORK] }"
                                     .formatted(
-                                            PrivateService.KEY,
-                                            PrivateService.name(protocol),
-                                            port == 0 ? "" : " ports: [" + port + "],"));
+                                            PrivateService.name(protocol), port == 0 ? "" : " ports: [" + port + "],"));
         }
 
         /** Proposes an ACCEPT rule that no policy entry can express, or that must take effect before the steps. */
@@ -162,11 +160,10 @@ final class Obstacles {
         List<String> advice = new ArrayList<>();
         List<Opening> approvals = all(reason -> reason.approvals);
         if (!approvals.isEmpty()) {
-            boolean isFirst = policy.privateServices().isEmpty();
+
             advice.add(Advice.block(
-                    "review these sources, and add the lines under '%s:' in the policy"
-                            .formatted(isFirst ? "firewall" : "private_services"),
-                    Stream.concat(Stream.of("  private_services:").filter(key -> isFirst), entries(approvals))
+                    "review these sources, and add them to the policy",
+                    Stream.concat(Stream.of("firewall:", "  private_services:"), entries(approvals))
                             .toList()));
         }
         List<Integer> ports = Stream.concat(policy.publicPorts().stream(), all(reason -> reason.publicPorts).stream())
@@ -174,7 +171,7 @@ final class Obstacles {
                 .toList();
         if (!ports.equals(policy.publicPorts())) {
             advice.add(Advice.block(
-                    "set this under 'firewall:' in the policy", List.of("  public_ports: " + Policy.yaml(ports))));
+                    "set this in the policy", List.of("firewall:", "  public_ports: " + Policy.yaml(ports))));
         }
         Map<String, List<String>> commands = Stream.concat(
                         all(reason -> reason.sharedRules).stream()

@@ -2,6 +2,7 @@ package holdfast.cli.console;
 
 import holdfast.base.text.Advice;
 import java.io.PrintStream;
+import java.util.List;
 
 /**
  * Prints remediation steps. Commands are never wrapped, so that they can be copied; one that does not fit after its
@@ -38,7 +39,12 @@ public final class StepPrinter {
      * @param text a sentence, a command, or both separated by a colon
      */
     public void print(String text) {
-        String step = Advice.forExistingPolicy(text);
+        print(text, List.of());
+    }
+
+    /** Prints one step for these nodes and clusters. */
+    public void print(String text, List<String> places) {
+        String step = typed.policy().placed(text, places);
         Advice parsed = Advice.of(step);
         Advice advice = new Advice(parsed.instruction(), typed.completed(parsed.command()));
         String oneLine =
@@ -54,8 +60,7 @@ public final class StepPrinter {
             head = " ".repeat(Text.width(prefix));
         }
         for (String line : advice.command().lines().toList()) {
-            // The indentation of YAML must fit the file that it is pasted into.
-            out.println(Advice.isBlock(step) && line.startsWith(" ") ? line : head + line);
+            out.println(head + line);
             head = " ".repeat(Text.width(prefix));
         }
     }

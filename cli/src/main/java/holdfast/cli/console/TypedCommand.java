@@ -15,11 +15,13 @@ import java.util.stream.Stream;
  * @param line the complete command line, shell-quoted; empty to suppress suggestions
  * @param targetOptions its inventory and connection options, shell-quoted
  * @param lacksProject whether the command ran without a project and without any policy
+ * @param policy where an entry for these nodes belongs in the policy
  */
-public record TypedCommand(String program, String line, String targetOptions, boolean lacksProject) {
+public record TypedCommand(
+        String program, String line, String targetOptions, boolean lacksProject, PolicyBlocks policy) {
 
     public TypedCommand(String program, String line, String targetOptions) {
-        this(program, line, targetOptions, false);
+        this(program, line, targetOptions, false, PolicyBlocks.NONE);
     }
 
     /** Suppresses follow-up suggestions. */
@@ -39,7 +41,11 @@ public record TypedCommand(String program, String line, String targetOptions, bo
     private static final Pattern HOST_LIST = Pattern.compile(" -i ('?)([^\\s'/]*,[^\\s'/]*)\\1(?= |$)");
 
     public TypedCommand withoutProject() {
-        return new TypedCommand(program, line, targetOptions, !line.isEmpty());
+        return new TypedCommand(program, line, targetOptions, !line.isEmpty(), policy);
+    }
+
+    public TypedCommand with(PolicyBlocks blocks) {
+        return new TypedCommand(program, line, targetOptions, lacksProject, blocks);
     }
 
     public boolean selectsChecks() {

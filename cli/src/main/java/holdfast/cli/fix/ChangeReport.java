@@ -3,6 +3,7 @@ package holdfast.cli.fix;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
+import holdfast.cli.console.PolicyBlocks;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.history.Archive;
@@ -16,6 +17,7 @@ import holdfast.output.report.ReportFormat;
 import holdfast.output.report.ReportModel;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -27,7 +29,7 @@ final class ChangeReport {
     private final RunOptions options;
     private final FixOptions fixing;
     private final CheckRegistry registry;
-    private final TypedCommand typed;
+    private TypedCommand typed;
     private Optional<PlanDocument> document = Optional.empty();
 
     ChangeReport(JournaledRun journaled, RunOptions options, FixOptions fixing, CheckRegistry registry) {
@@ -56,6 +58,11 @@ final class ChangeReport {
                 options.verbose(),
                 fixing.timer(journaled.fleet().sessions().factor()),
                 typed);
+    }
+
+    /** Lets advice name the overrides of this fleet. */
+    void place(PolicyBlocks blocks) {
+        typed = typed.with(blocks);
     }
 
     /** Adds a plan that was not applied to the reports. */
@@ -119,14 +126,18 @@ final class ChangeReport {
         outcomes(outcomes, done, run, unread);
         // After an interrupt, show only what was done and exit.
         if (!done.declined() && !journaled.isInterrupted()) {
-            screen.out().println();
+            Set<String> applied = done.outcomes().stream()
+                    .filter(outcome -> outcome.state() == State.APPLIED)
+                    .flatMap(outcome -> PlanSteps.checks(outcome.plan()).stream())
+                    .collect(Collectors.toSet());
             // The findings of a fix that was not applied would push its reason off the screen.
-            view().afterFix(
-                            run,
-                            done.outcomes().stream()
-                                    .filter(outcome -> outcome.state() == State.APPLIED)
-                                    .flatMap(outcome -> PlanSteps.checks(outcome.plan()).stream())
-                                    .collect(Collectors.toSet()));
+            if (!applied.isEmpty()
+                    || options.verbose()
+                    || options.all
+                    || done.outcomes().stream().noneMatch(outcome -> outcome.state() == State.ROLLED_BACK)) {
+                screen.out().println();
+                view().afterFix(run, applied);
+            }
             if (!isReviewed) {
                 outcomes.showResume(run.id(), done.outcomes());
             } else if (!done.isAllApplied()) {

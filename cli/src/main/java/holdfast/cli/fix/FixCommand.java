@@ -17,6 +17,7 @@ import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
+import holdfast.cli.console.PolicyBlocks;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
@@ -258,6 +259,7 @@ public final class FixCommand implements Callable<Integer> {
                                 new Planner.Restoring(Set.copyOf(restoredKeys), others(in)))),
                         before));
         ChangeReport report = new ChangeReport(run, options, fixing, in.registry());
+        report.place(PolicyBlocks.of(in.inventory(), before));
         Inventory shared = inventory.withoutExtraVars(in.inventory());
         AnsibleConfig ansible = inventory.ansible.ofAnsible();
         List<PlanLine> advice = Stream.concat(

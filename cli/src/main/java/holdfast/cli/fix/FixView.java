@@ -5,6 +5,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Text;
 import holdfast.cli.options.RunOptions;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Stage;
@@ -61,11 +62,20 @@ public final class FixView {
                         outcome -> outcome.state() + describe(outcome), LinkedHashMap::new, Collectors.toList()));
         for (List<Outcome> group : same.values()) {
             String names = Plural.list(group.stream().map(this::shortName).toList(), NAMES);
-            out.println("%s %-12s %s".formatted(mark(group.getFirst().state()), names, describe(group.getFirst())));
+            String line = "%-12s %s".formatted(names, describe(group.getFirst()));
+            String mark = mark(group.getFirst().state()) + " ";
+            // The other results can have a command, which must stay on one line.
+            (terminal.outIsTerminal() && group.getFirst().state() == State.ROLLED_BACK
+                            ? Text.wrap(mark, line, terminal.columns())
+                            : List.of(mark + line))
+                    .forEach(out::println);
         }
         out.println();
         out.println((undoing ? "undone:      " : "changed:     ") + changed(outcomes));
-        out.println((undoing ? "not undone:  " : "not changed: ") + unchanged(outcomes, unread));
+        String unchanged = unchanged(outcomes, unread);
+        if (!unchanged.isEmpty()) {
+            out.println((undoing ? "not undone:  " : "not changed: ") + unchanged);
+        }
         out.println((undoing ? "to redo:     " : "to undo:     ") + undo(run, outcomes));
         List<TargetPlan> applied = outcomes.stream()
                 .filter(outcome -> outcome.state() == State.APPLIED)
@@ -171,7 +181,7 @@ public final class FixView {
                 .filter(outcome -> outcome.state() != State.APPLIED)
                 .forEach(outcome -> names.computeIfAbsent(outcome.state(), state -> new LinkedHashSet<>())
                         .add(begun.contains(shortName(outcome)) ? name(outcome) : shortName(outcome)));
-        String parts = Stream.concat(
+        return Stream.concat(
                         names.entrySet().stream()
                                 .map(entry -> "%s (%s)"
                                         .formatted(String.join(", ", entry.getValue()), label(entry.getKey()))),
@@ -181,7 +191,6 @@ public final class FixView {
                                         .map(this::withAliases)
                                         .collect(Collectors.joining(", ", "", " (not read)"))))
                 .collect(Collectors.joining("; "));
-        return parts.isEmpty() ? "nothing" : parts;
     }
 
     private String undo(String run, List<Outcome> outcomes) {

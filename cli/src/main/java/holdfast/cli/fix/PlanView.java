@@ -11,6 +11,7 @@ import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
 import holdfast.model.accounts.AccessComparison;
 import holdfast.model.accounts.PlannedLoss;
+import holdfast.model.accounts.PolicyEntry;
 import holdfast.operation.fix.AccessSummary;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.PlannedFile;
@@ -52,6 +53,7 @@ public final class PlanView {
     private final TypedCommand typed;
 
     private final LongPlan longPlan = new LongPlan();
+    private final Set<String> nodes = new LinkedHashSet<>();
 
     /** Long diffs that were already shown, and for which target. */
     private final Map<List<PlanLine>, String> shown = new HashMap<>();
@@ -86,6 +88,7 @@ public final class PlanView {
 
     /** Prints the plan, with further lines in its summary. */
     void show(Plan plan, List<String> unreachable, List<String> unknown, List<PlanLine> advice) {
+        plan.changing().forEach(target -> nodes.addAll(verifiedOn(target)));
         if (!plan.targets().isEmpty() && !plan.aliases().isEmpty()) {
             plan.aliases().forEach(this::alias);
             out.println();
@@ -289,7 +292,7 @@ public final class PlanView {
                 Text.wrap("    %d. ".formatted(i), lines.get(i), terminal.columns())
                         .forEach(out::println);
             }
-            group.lines().stream().skip(1).forEach(step -> steps.print(Clean.block(step.text())));
+            group.lines().stream().skip(1).forEach(step -> steps.print(Clean.block(step.text()), group.targets()));
         }
         if (refusals.stream().anyMatch(refusal -> !shownSteps(refusal).equals(refusal.instead()))) {
             out.println("  -v shows all steps and alternatives");
@@ -437,16 +440,16 @@ public final class PlanView {
                 .flatMap(target -> verifiedOn(target).stream())
                 .distinct()
                 .count();
-        Map<String, Set<String>> nodes = new HashMap<>();
+        Map<String, Set<String>> byLine = new HashMap<>();
         targets.stream()
                 .flatMap(target -> target.access().nodes().stream())
                 .forEach(node -> linesOf.apply(node)
                         .filter(text -> !MemberLines.word(node.node(), text).find())
-                        .forEach(text -> nodes.computeIfAbsent(text, first -> new LinkedHashSet<>())
+                        .forEach(text -> byLine.computeIfAbsent(text, first -> new LinkedHashSet<>())
                                 .add(node.node())));
         return texts.stream()
                 .map(text -> {
-                    Set<String> names = nodes.getOrDefault(text, Set.of());
+                    Set<String> names = byLine.getOrDefault(text, Set.of());
                     return names.isEmpty() || names.size() >= total
                             ? text
                             : "on %s: %s".formatted(Plural.list(names, 5), text);
@@ -492,18 +495,29 @@ public final class PlanView {
     private void line(String label, String text) {
         List<String> lines = new ArrayList<>();
         int width = Math.max(30, terminal.columns() - INDENT);
-        // A policy entry is easier to copy from a line of its own.
-        displayable(text)
+        boolean canHaveEntry = label.matches("ends|ansible");
+        displayable(
+                        canHaveEntry
+                                ? PolicyEntry.withBlock(
+                                        text, step -> typed.policy().placed(step, placesIn(text)))
+                                : text)
                 .lines()
-                .flatMap(one -> label.matches("ends|ansible") && one.length() > width
-                        ? one.replace(": {", ":\n{").lines()
-                        : Stream.of(one))
-                .forEach(one -> lines.addAll(Text.wrap(one, width)));
+                .forEach(one ->
+                        lines.addAll(canHaveEntry && one.startsWith(" ") ? List.of(one) : Text.wrap(one, width)));
         String lead = "  %-8s ".formatted(label);
         for (String one : lines) {
             out.println((lead + one).stripTrailing());
             lead = " ".repeat(INDENT);
         }
+    }
+
+    /** Returns the changed nodes that a line names, or all if it names none. */
+    private List<String> placesIn(String text) {
+        List<String> named = nodes.stream()
+                .filter(node ->
+                        text.contains(node) && MemberLines.word(node, text).find())
+                .toList();
+        return named.isEmpty() ? List.copyOf(nodes) : named;
     }
 
     private String displayable(String text) {

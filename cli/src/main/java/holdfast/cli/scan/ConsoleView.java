@@ -80,7 +80,7 @@ public final class ConsoleView {
      * @param omitted sentences about the cluster members that were not scanned
      */
     void show(Run run, Optional<Drift> drift, List<String> omitted) {
-        found(run, drift, check -> true);
+        found(run, drift, check -> true, /* isScan= */ true);
         omitted.stream()
                 .limit(DIFFERENCES)
                 .forEach(sentence ->
@@ -100,16 +100,16 @@ public final class ConsoleView {
 
     /** Prints one entry for each failed check, without advice or next steps. */
     public void showBriefly(Run run) {
-        found(run, Optional.empty(), check -> false);
+        found(run, Optional.empty(), check -> false, /* isScan= */ false);
     }
 
     /** Prints what still fails: in full for the checks that the fix was meant to resolve, and briefly for the others. */
     public void afterFix(Run run, Set<String> attempted) {
-        found(run, Optional.empty(), attempted::contains);
+        found(run, Optional.empty(), attempted::contains, /* isScan= */ false);
         next(run, true);
     }
 
-    private void found(Run run, Optional<Drift> drift, Predicate<String> inFull) {
+    private void found(Run run, Optional<Drift> drift, Predicate<String> inFull, boolean isScan) {
         Optional<String> worst = Optional.empty();
         if (all) {
             matrix(run);
@@ -128,6 +128,9 @@ public final class ConsoleView {
         waivers(run);
         drift.ifPresent(found -> new DriftView(terminal, verbose).show(found, run));
         compliance.showScores();
+        if (!all && isScan) {
+            new Overview(terminal, registry, typed, inFull).counts(run);
+        }
         summary(run);
         worst.ifPresent(text -> Text.wrap("  worst: ", text, terminal.columns()).forEach(out::println));
     }
@@ -137,10 +140,29 @@ public final class ConsoleView {
     /** Prints the exemptions, the active waivers and those that need attention. */
     private void waivers(Run run) {
         ExemptedCheck.of(run)
-                .forEach(exempted -> out.println(
-                        "  %s %s".formatted(symbols.of(Finding.Status.WAIVED), Clean.line(exempted.sentence(), 400))));
+                .forEach(exempted -> Text.wrap(
+                                "  exempted: ",
+                                Clean.line(
+                                        "%s on %s (%s)"
+                                                .formatted(
+                                                        exempted.check(),
+                                                        Plural.list(exempted.subjects(), 10),
+                                                        exempted.exemption()),
+                                        400),
+                                terminal.columns())
+                        .forEach(out::println));
         for (WaiverReview review : run.waivers()) {
-            if (review.state() == WaiverReview.State.USED) {
+            if (review.state() == WaiverReview.State.USED && !all) {
+                Waiver waiver = review.waiver();
+                Text.wrap(
+                                "  waived: ",
+                                Clean.line(
+                                        "%s on %s until %s"
+                                                .formatted(waiver.check(), few(waiver.nodes()), waiver.expires()),
+                                        400),
+                                terminal.columns())
+                        .forEach(out::println);
+            } else if (review.state() == WaiverReview.State.USED) {
                 out.println("  %s %s  waived until %s"
                         .formatted(
                                 symbols.of(Finding.Status.WAIVED),
@@ -168,7 +190,7 @@ public final class ConsoleView {
             }
         }
         Counts counts = run.counts();
-        if (counts.of(Finding.Status.WAIVED) > 0 || counts.expired() > 0) {
+        if ((all && counts.of(Finding.Status.WAIVED) > 0) || counts.expired() > 0) {
             out.println("  failures: %d before waivers, %d after%s"
                     .formatted(
                             counts.beforeWaivers(),
@@ -321,7 +343,7 @@ public final class ConsoleView {
                     .ifPresent(waiver -> labelled("expired", "waiver was valid " + terms(waiver)));
             finding.basis().waivers().forEach(waiver -> labelled("waived", terms(waiver)));
             finding.refusal().ifPresent(why -> labelled("refused", why));
-            steps(finding);
+            steps(finding, reason.where());
         }
         if (verbose) {
             finding.evidence().forEach(line -> labelled("evidence", line));
@@ -329,7 +351,7 @@ public final class ConsoleView {
     }
 
     /** Prints the fix steps. Files come before the last step, which applies them. */
-    private void steps(Finding finding) {
+    private void steps(Finding finding, List<String> places) {
         List<String> advice = finding.advice();
         String label = "fix";
         for (int i = 0; i < advice.size(); i++) {
@@ -341,17 +363,16 @@ public final class ConsoleView {
                 }
                 label = "";
             }
-            step(label, advice.get(i));
+            step(label, typed.policy().placed(advice.get(i), places));
             label = "";
         }
     }
 
     /** Prints a step without wrapping its command, so that it can be copied. */
-    private void step(String label, String text) {
-        String step = Advice.forExistingPolicy(text);
-        if (!step.equals(text)) {
+    private void step(String label, String step) {
+        if (Advice.isBlock(step)) {
             labelled(label, Advice.of(step).instruction() + ":");
-            out.println(Advice.of(step).command());
+            Clean.block(Advice.of(step).command()).lines().forEach(line -> out.println(" ".repeat(INDENT + 10) + line));
             return;
         }
         String copy = Advice.of(step).command();
@@ -534,7 +555,7 @@ public final class ConsoleView {
      * @param fixable whether a fix may have something to do
      */
     public void next(Run run, boolean fixable) {
-        new NextSteps(typed, verbose, all)
+        new NextSteps(typed, verbose)
                 .lines(run, fixable, !all && Overview.isCrowded(registry, run))
                 .forEach(line -> out.println("  " + line));
     }

@@ -18,9 +18,8 @@ import java.util.regex.Pattern;
  *
  * @param typed the command line that produced the result
  * @param verbose whether the evidence was already shown
- * @param all whether every check on every node was already shown
  */
-record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
+record NextSteps(TypedCommand typed, boolean verbose) {
 
     /**
      * Options that only scan accepts, as quoted by this program. A fix neither compares runs nor sends notifications.
@@ -49,42 +48,31 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
         if (crowded) {
             return forManyFailures(run, fixable, isShard);
         }
+        // Do not suggest re-running a fix just to see evidence.
+        if (hasMore && !typed.line().matches("\\S+ fix\\b.*") && worst(run).isPresent()) {
+            lines.add("evidence and alternatives: " + withoutReports() + " -v");
+        }
         if (!isShard && needsInit(run)) {
             lines.add("next: " + typed.completed(Advice.INIT));
-            if (hasMore) {
-                lines.add("to see the evidence and the manual steps: " + withoutReports() + " -v");
-            }
-            return lines;
-        }
-        if (fixable && run.findings().anyMatch(Finding::fixable) && fix().isPresent()) {
+        } else if (fixable && run.findings().anyMatch(Finding::fixable) && fix().isPresent()) {
             lines.add((isShard ? "next (covers all shards): " : "next: ") + fix().get());
-            if (hasMore) {
-                lines.add("to see the evidence: " + withoutReports() + " -v");
-            }
-            return lines;
-        }
-        if (run.findings()
+        } else if (run.findings()
                 .anyMatch(finding -> finding.refusal().isPresent()
                         && finding.advice().stream().anyMatch(Advice::isSync))) {
-            return List.of("next: " + typed.completed(Advice.SYNC));
+            lines.add("next: " + typed.completed(Advice.SYNC));
+        } else {
+            worst(run)
+                    .ifPresent(check ->
+                            lines.add("next: %s checks %s%s".formatted(typed.program(), check, typed.checkOptions())));
         }
-        // Do not suggest re-running a fix just to see evidence.
-        boolean fixed = typed.line().matches("\\S+ fix\\b.*");
-        run.findings()
+        return lines;
+    }
+
+    private static Optional<String> worst(Run run) {
+        return run.findings()
                 .filter(finding -> finding.status() == Finding.Status.FAIL)
                 .max(Comparator.comparing(Finding::severity))
-                .ifPresent(worst -> {
-                    String explained = "%s checks %s%s".formatted(typed.program(), worst.check(), typed.checkOptions());
-                    if (all && hasMore && !fixed) {
-                        lines.add("next: %s -v   or   %s".formatted(withoutReports(), explained));
-                        return;
-                    }
-                    lines.add("next: " + explained);
-                    if (hasMore && !fixed) {
-                        lines.add("to see the evidence: " + withoutReports() + " -v");
-                    }
-                });
-        return lines;
+                .map(finding -> Shell.word(Clean.line(finding.check(), 80)));
     }
 
     private boolean needsInit(Run run) {
@@ -104,11 +92,7 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
     /** The evidence and the diffs of so many failures fill many screens, so these steps start smaller. */
     private List<String> forManyFailures(Run run, boolean fixable, boolean isShard) {
         List<String> lines = new ArrayList<>();
-        String worst = run.findings()
-                .filter(finding -> finding.status() == Finding.Status.FAIL)
-                .max(Comparator.comparing(Finding::severity))
-                .map(finding -> Shell.word(Clean.line(finding.check(), 80)))
-                .orElseThrow();
+        String worst = worst(run).orElseThrow();
         if (typed.line().matches("\\S+ (scan|fix)\\b.*")) {
             lines.add("to see one finding: " + typed.completed("holdfast scan --checks %s -v".formatted(worst)));
         } else {
@@ -118,8 +102,7 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
         if (!isShard && needsInit(run)) {
             lines.add("next: " + typed.completed(Advice.INIT));
         } else if (fixable && run.findings().anyMatch(Finding::fixable)) {
-            fix().ifPresent(fix ->
-                    lines.add((isShard ? "next (covers all shards): " : "next: ") + fix.replaceFirst(" --diff$", "")));
+            fix().ifPresent(fix -> lines.add((isShard ? "next (covers all shards): " : "next: ") + fix));
         }
         return lines;
     }
@@ -129,12 +112,12 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
         return REPORT_AND_NOTIFY_OPTIONS.matcher(typed.line()).replaceAll("");
     }
 
-    /** Returns the dry run that follows a scan, or the fix that follows a dry run. */
+    /** Returns the fix that follows a scan or a dry run. It shows its plan and prompts. */
     private Optional<String> fix() {
         String[] words = typed.line().split(" ", 3);
         if (words.length > 1 && words[1].equals("scan")) {
             String rest = words.length > 2 ? SCAN_ONLY.matcher(" " + words[2]).replaceAll("") : "";
-            return Optional.of("%s fix%s --check --diff".formatted(words[0], rest));
+            return Optional.of("%s fix%s".formatted(words[0], rest));
         }
         String without = typed.line().replaceAll(" (--check|-C|--diff|-D)(?= |$)", "");
         return words.length > 1 && words[1].equals("fix") && !without.equals(typed.line())

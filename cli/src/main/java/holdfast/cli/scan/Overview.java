@@ -6,6 +6,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.DataGap;
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.Headlines;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
@@ -21,12 +22,12 @@ import holdfast.remote.remedy.Lockout;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -173,9 +174,11 @@ final class Overview {
                             : ""));
         }
         worst(run);
-        passed(run);
+
         return failing.stream()
                 .findFirst()
+                // A short list is still on the screen.
+                .filter(group -> full.size() > 1)
                 .map(group ->
                         "%s (%s)".formatted(group.headline(), group.everywhere().names(3)));
     }
@@ -292,11 +295,12 @@ final class Overview {
                 .toList();
     }
 
-    /** Returns the check's problem statement, or the finding's message for a check that is not loaded. */
+    /** Returns the headline, or the finding's message for a check that is not loaded. */
     private static String problem(CheckRegistry registry, String id, List<FindingGroup> reasons) {
         return registry.find(id)
                 .map(Check::definition)
-                .map(info -> Clean.line(info.problem(), 200))
+                .map(info -> Clean.line(
+                        Headlines.of(reasons.stream().map(FindingGroup::finding).toList(), info.problem()), 200))
                 .orElseGet(() ->
                         Clean.line(reasons.get(0).finding().message(), 200).replaceFirst(": .*", ""));
     }
@@ -329,7 +333,7 @@ final class Overview {
             String message = Clean.line(reason.finding().message());
             wrapped(group.reasons().size() == 1 ? message : "%s: %s".formatted(reason.names(NAMES), message));
             if (!sameAdvice) {
-                steps(reason.finding());
+                steps(reason);
             }
         }
         if (group.reasons().size() > shown.size()) {
@@ -337,7 +341,7 @@ final class Overview {
                     .formatted(Plural.count(group.reasons().size() - shown.size(), "other message")));
         }
         if (sameAdvice) {
-            steps(group.reasons().get(0).finding());
+            steps(group.everywhere());
         }
         related.accept(group);
         out.println();
@@ -375,13 +379,10 @@ final class Overview {
     }
 
     /** Prints the fix steps. Files come before the last step, which applies them. */
-    private void steps(Finding finding) {
-        if (finding.fixable()) {
-            steps.print("fix it, or add -v for the manual steps: holdfast fix");
-            return;
-        }
-        if (lacksProject && NextSteps.isResolvedByInit(finding)) {
-            steps.print("set up a project, in which 'holdfast fix' resolves this: " + Advice.INIT);
+    private void steps(FindingGroup group) {
+        Finding finding = group.finding();
+        // The last line of the output has the command for these.
+        if (finding.fixable() || (lacksProject && NextSteps.isResolvedByInit(finding))) {
             return;
         }
         finding.refusal().ifPresent(why -> wrapped("not fixed automatically: " + Clean.line(why)));
@@ -398,10 +399,7 @@ final class Overview {
                         .forEach(file -> steps.print(
                                 "write %s (use -v to show its content)".formatted(Clean.line(file.path()))));
             }
-            steps.print(Clean.block(advice.get(i)));
-        }
-        if (hasAlternatives) {
-            wrapped("-v shows the alternatives");
+            steps.print(Clean.block(advice.get(i)), group.where());
         }
     }
 
@@ -575,37 +573,28 @@ final class Overview {
                 .sum();
     }
 
-    /** Prints, by area, how many checks pass on every node they apply to. */
-    private void passed(Run run) {
-        Map<String, Boolean> byCheck = new HashMap<>();
-        Stream.concat(
-                        run.nodes().stream()
-                                .filter(node -> node.error().isEmpty())
-                                .flatMap(node -> node.findings().stream()),
-                        run.clusters().stream().flatMap(cluster -> cluster.findings().stream()))
-                .filter(finding -> finding.status() != Finding.Status.SKIP)
-                .forEach(finding ->
-                        byCheck.merge(finding.check(), finding.status() == Finding.Status.PASS, Boolean::logicalAnd));
-        Map<String, int[]> areas = new TreeMap<>();
-        byCheck.forEach((check, passes) -> {
-            int[] count = areas.computeIfAbsent(check.replaceFirst("\\..*", ""), area -> new int[2]);
-            count[0] += passes ? 1 : 0;
-            count[1]++;
-        });
-        List<String> words = areas.entrySet().stream()
-                .filter(area -> area.getValue()[0] > 0)
-                .map(area -> Clean.line(area.getKey(), 80) + " " + share(area.getValue()))
-                .toList();
-        if (!words.isEmpty()) {
-            Text.wrap(
-                            "  " + symbols.of(Finding.Status.PASS) + " ",
-                            "checks passed: " + String.join(", ", words),
-                            terminal.columns())
-                    .forEach(out::println);
+    /** Counts each check once, with its worst result. */
+    void counts(Run run) {
+        Set<String> counted = new HashSet<>();
+        List<String> words = new ArrayList<>();
+        for (Map.Entry<Finding.Status, String> status : List.of(
+                Map.entry(Finding.Status.FAIL, "failed"),
+                Map.entry(Finding.Status.UNKNOWN, "unknown"),
+                Map.entry(Finding.Status.WAIVED, "waived"),
+                Map.entry(Finding.Status.PASS, "passed"))) {
+            long count = Stream.concat(
+                            run.nodes().stream()
+                                    .filter(node -> node.error().isEmpty())
+                                    .flatMap(node -> node.findings().stream()),
+                            run.clusters().stream().flatMap(cluster -> cluster.findings().stream()))
+                    .filter(finding -> finding.status() == status.getKey() && counted.add(finding.check()))
+                    .count();
+            if (count > 0) {
+                words.add(count + " " + status.getValue());
+            }
         }
-    }
-
-    private static String share(int[] count) {
-        return count[0] == count[1] ? Integer.toString(count[0]) : "%d of %d".formatted(count[0], count[1]);
+        if (!words.isEmpty()) {
+            out.println("  checks: " + String.join(", ", words));
+        }
     }
 }

@@ -18,6 +18,7 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OnInterrupt;
+import holdfast.cli.console.PolicyBlocks;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
@@ -242,7 +243,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                 ReportFormat format = options.printed().get();
                 RunOptions.print(screen, format, reported.apply(format));
             } else {
-                TypedCommand typed = named.asOption(typed(), spec);
+                TypedCommand typed = named.asOption(typed(), spec).with(scanned.blocks());
                 boolean hasPolicy = !inventory.policyFiles().isEmpty()
                         || hosts.stream().anyMatch(host -> host.vars().containsKey("holdfast"));
                 new ConsoleView(
@@ -314,7 +315,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     }
 
     /** The run, the API usage of its clusters, and the members that it left out. */
-    private record ScanResult(Run run, Map<String, ApiUse> uses, List<String> omitted) {}
+    private record ScanResult(Run run, Map<String, ApiUse> uses, List<String> omitted, PolicyBlocks blocks) {}
 
     @SuppressWarnings("try") // the interrupt hook is only opened and closed
     private ScanResult collect(
@@ -361,7 +362,11 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             if (discover) {
                 run = run.withDiscovery(Comparison.of(Candidates.of(loaded.hosts(), result)));
             }
-            return new ScanResult(run, result.uses(), OmittedMembers.of(result));
+            return new ScanResult(
+                    run,
+                    result.uses(),
+                    OmittedMembers.of(result),
+                    options.printed().isEmpty() ? PolicyBlocks.of(loaded, result) : PolicyBlocks.NONE);
         }
     }
 }

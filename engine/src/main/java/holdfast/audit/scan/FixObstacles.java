@@ -80,7 +80,7 @@ public final class FixObstacles {
 
     public static Remedy.Refused onlyRoot(String node) {
         return Remedy.refused(
-                "no break-glass login was verified on %s: sshd.break_glass names no user except root, and root's authorized_keys is on /etc/pve, which is unavailable if pve-cluster stops or hangs"
+                "%s needs a second administrator login first, because root's SSH keys are unavailable when pve-cluster stops"
                         .formatted(node),
                 Lockout.ADD_ACCOUNT,
                 "or name an existing user with an SSH key under /home and sudo access without a password in the policy: sshd: { break_glass: [USER] }");

@@ -85,15 +85,14 @@ public record Advice(String instruction, String command) {
         return of(step).command().equals(SYNC);
     }
 
-    /** Turns a policy snippet into the lines of its section, because a policy cannot have a section twice. */
-    public static String forExistingPolicy(String step) {
+    /** Turns a policy snippet into a YAML block with its section. */
+    public static String withPolicyBlock(String step) {
         Advice advice = of(step);
         if (advice.instruction.isEmpty() || !POLICY.matcher(advice.command).matches()) {
             return step;
         }
         String[] parts = advice.command.split(" ?[{}] ?", -1);
-        return "%s, in the section %s\n  %s"
-                .formatted(advice.instruction, parts[0], parts[1].replaceAll(", (?=[a-z_]+: )", "\n  "));
+        return "%s:\n%s\n  %s".formatted(advice.instruction, parts[0], parts[1].replaceAll(", (?=[a-z_]+: )", "\n  "));
     }
 
     private static int after(String step, int at) {

@@ -252,7 +252,8 @@ public final class Yaml {
                 repeated.accept(
                         keyWhere,
                         "duplicate key \"" + name + "\": first defined on line "
-                                + earlier.where().line());
+                                + earlier.where().line()
+                                + (earlier.value() instanceof Mapping ? "; move these lines under that key" : ""));
                 value = earlier.value() instanceof Mapping lower && value instanceof Mapping upper
                         ? lower.merge(upper)
                         : value;

@@ -1,16 +1,25 @@
 package holdfast.model.accounts;
 
+import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PrivateService;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The policy entries that keep an access, as a plan prints them. Each is one item of a list. */
 public final class PolicyEntry {
+    private static final String ADVICE = "\nto keep it, add to ";
+
     private PolicyEntry() {}
 
     /** For a port, or with port 0 for a protocol. Without sources, the reader fills them in. */
@@ -45,7 +54,34 @@ public final class PolicyEntry {
 
     /** Returns the lines that follow a loss. */
     public static String advice(Collection<String> entries) {
-        return entries.stream().distinct().map("\nto keep it, add to "::concat).collect(Collectors.joining());
+        return entries.stream().distinct().map(ADVICE::concat).collect(Collectors.joining());
+    }
+
+    /**
+     * Replaces the {@link #advice} in a text with one YAML block.
+     *
+     * @param placed adapts that step to the cluster
+     */
+    public static String withBlock(String text, UnaryOperator<String> placed) {
+        return Pattern.compile("(?:" + ADVICE + "\\w+\\.\\w+: .*)++")
+                .matcher(text)
+                .replaceAll(found -> {
+                    List<String> lines = new ArrayList<>();
+                    Set<String> headings = new HashSet<>();
+                    Stream.of(found.group().split(ADVICE, -1))
+                            .skip(1)
+                            .sorted()
+                            .map(entry -> entry.split("\\.|: ", 3))
+                            .forEach(parts -> {
+                                Stream.of(parts[0] + ":", "  " + parts[1] + ":")
+                                        .filter(headings::add)
+                                        .forEach(lines::add);
+                                lines.add("    - " + parts[2]);
+                            });
+                    return Matcher.quoteReplacement("\n"
+                            + placed.apply(Advice.block("to keep it, add to the policy", lines))
+                                    .replace("\n", "\n  "));
+                });
     }
 
     /** Returns the entries for a client that these rules block. */

@@ -9,6 +9,7 @@ import holdfast.inventory.Assignment;
 import holdfast.model.policy.Policy;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Target;
+import holdfast.remote.node.ssh.LoginRefused;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
@@ -113,6 +114,14 @@ final class ChangeVerifier {
         attempt.requireTimeLeft();
     }
 
+    /** The same credentials worked before the change, so advice about them would mislead. */
+    private static String failedLogin(String node, NodeException e) {
+        return "a new login on %s failed: %s"
+                .formatted(
+                        node,
+                        Clean.line(e.getCause() instanceof LoginRefused refused ? refused.problem() : e.why(), 500));
+    }
+
     /** Returns an error if this run's user or a break-glass user cannot log in to the node. */
     private Optional<String> loginFailure(Assignment assignment, LoginRound round, long until)
             throws InterruptedException {
@@ -123,7 +132,7 @@ final class ChangeVerifier {
             Logins.requireRoot(session);
             login = session.login();
         } catch (NodeException e) {
-            return Optional.of("a new login on %s failed: %s".formatted(target.name(), Clean.line(e.why(), 500)));
+            return Optional.of(failedLogin(target.name(), e));
         }
         for (String user : assignment.policy().sshd().breakGlass()) {
             if (user.equals("root") || Logins.isBreakGlass(login, user)) {
@@ -221,7 +230,7 @@ final class ChangeVerifier {
                 sources.put(name, tryRead(session, checks, assignment.policy()));
                 return Optional.empty();
             } catch (NodeException e) {
-                return Optional.of("a new login on %s failed: %s".formatted(name, Clean.line(e.why(), 500)));
+                return Optional.of(failedLogin(name, e));
             }
         });
         Optional<String> denied =
