@@ -13,6 +13,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.model.access.GuestPools;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Guest;
@@ -25,8 +26,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -54,7 +57,12 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
      * @param addresses each member's names and addresses, to recognize a storage that is on the same machine as a guest
      */
     record Facts(
-            String node, Map<String, Set<String>> addresses, List<Guest> guests, StoredBackups stored, Instant now) {}
+            String node,
+            Map<String, Set<String>> addresses,
+            List<Guest> guests,
+            StoredBackups stored,
+            GuestPools pools,
+            Instant now) {}
 
     /** The maximum number of guests that a message lists. */
     private static final int MAX_LISTED = 6;
@@ -63,12 +71,19 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 Probe.both(Membership.PROBE, ClusterFiles.PROBE, Map::entry),
-                Probe.both(StoredBackups.PROBE, new Probe.Now(), Map::entry),
+                Probe.both(
+                        Probe.both(
+                                StoredBackups.PROBE,
+                                GuestPools.probe(policy.backup().guestsWithout()),
+                                Map::entry),
+                        new Probe.Now(),
+                        Map::entry),
                 (cluster, stored) -> new Facts(
                         cluster.getKey().nodeName(),
                         addresses(cluster.getKey()),
                         known(cluster.getValue().guests()),
-                        stored.getKey(),
+                        stored.getKey().getKey(),
+                        stored.getKey().getValue(),
                         stored.getValue()));
     }
 
@@ -109,17 +124,17 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         if (read.isEmpty()) {
             return unknown("the backups could not be listed: %s", unread.getFirst());
         }
-        Set<String> exempt = Set.copyOf(policy.backup().guestsWithout());
+        Function<Guest, Optional<String>> exemption = guest ->
+                read.getFirst().pools().exemption(policy.backup().guestsWithout(), Integer.toString(guest.id()));
         List<Guest> guests = read.getFirst().guests().stream()
-                .filter(guest -> !exempt.contains(Integer.toString(guest.id())))
+                .filter(guest -> exemption.apply(guest).isEmpty())
                 .toList();
         if (read.stream().allMatch(facts -> facts.stored().known().isEmpty())
                 != read.getFirst().guests().isEmpty()) {
             return unknown("the list of guests changed during the scan");
         }
         List<String> exempted = read.getFirst().guests().stream()
-                .map(guest -> Integer.toString(guest.id()))
-                .filter(exempt::contains)
+                .flatMap(guest -> exemption.apply(guest).stream())
                 .toList();
         if (guests.isEmpty()) {
             return read.getFirst().guests().isEmpty()

@@ -8,6 +8,7 @@ import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
+import holdfast.model.access.GuestPools;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Guest;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
 
@@ -35,17 +37,18 @@ import java.util.function.Predicate;
         })
 public final class Jobs implements Check.OfCluster<Jobs.Facts> {
 
-    record Facts(String node, List<Guest> guests, BackupJobs config) {}
-
-    private static final Probe<Facts> PROBE = Probe.both(
-            Probe.both(Membership.OF_COROSYNC, ClusterFiles.PROBE, Map::entry),
-            BackupJobs.PROBE,
-            (cluster, jobs) -> new Facts(
-                    cluster.getKey().nodeName(), cluster.getValue().guests().orThrow(), jobs));
+    record Facts(String node, List<Guest> guests, BackupJobs config, GuestPools pools) {}
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return PROBE;
+        return Probe.both(
+                Probe.both(Membership.OF_COROSYNC, ClusterFiles.PROBE, Map::entry),
+                Probe.both(BackupJobs.PROBE, GuestPools.probe(policy.backup().guestsWithout()), Map::entry),
+                (cluster, jobs) -> new Facts(
+                        cluster.getKey().nodeName(),
+                        cluster.getValue().guests().orThrow(),
+                        jobs.getKey(),
+                        jobs.getValue()));
     }
 
     @Override
@@ -74,8 +77,10 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
             if (selections.stream().anyMatch(selection -> selection.test(guest))) {
                 continue;
             }
-            if (policy.backup().guestsWithout().contains(Integer.toString(guest.id()))) {
-                exempted.add(Integer.toString(guest.id()));
+            Optional<String> exemption =
+                    first.pools().exemption(policy.backup().guestsWithout(), Integer.toString(guest.id()));
+            if (exemption.isPresent()) {
+                exempted.add(exemption.get());
             } else {
                 faults.add(
                         FaultId.of("no-job", guest.serviceId()),

@@ -8,12 +8,14 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
+import holdfast.model.access.GuestPools;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.GuestSettings;
 import holdfast.remote.probe.Probe;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Checks that the kernel filters every network device of every guest, where the policy requires it. */
@@ -28,11 +30,16 @@ import java.util.Set;
             "Proxmox VE Administration Guide, Firewall, VM/Container Configuration",
             "pve-firewall src/PVE/Firewall.pm, generate_tap_rules_direction"
         })
-public final class Firewall implements Check.OfNode<GuestFilters> {
+public final class Firewall implements Check.OfNode<Firewall.Facts> {
+
+    record Facts(GuestFilters node, GuestPools pools) {}
 
     @Override
-    public Probe<GuestFilters> probe(Policy policy) {
-        return wanted(policy) == GuestFilters.Level.NONE ? GuestFilters.NOT_READ : GuestFilters.PROBE;
+    public Probe<Facts> probe(Policy policy) {
+        return wanted(policy) == GuestFilters.Level.NONE
+                ? Probe.both(GuestFilters.NOT_READ, GuestPools.probe(List.of()), Facts::new)
+                : Probe.both(
+                        GuestFilters.PROBE, GuestPools.probe(policy.guests().withoutFirewall()), Facts::new);
     }
 
     private static GuestFilters.Level wanted(Policy policy) {
@@ -42,7 +49,8 @@ public final class Firewall implements Check.OfNode<GuestFilters> {
     }
 
     @Override
-    public Verdict evaluate(GuestFilters node, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
+        GuestFilters node = facts.node();
         GuestFilters.Level wanted = wanted(policy);
         if (wanted == GuestFilters.Level.NONE) {
             return Verdict.notConfigured("not required: set guests.firewall or guests.ip_filter in the policy");
@@ -51,12 +59,13 @@ public final class Firewall implements Check.OfNode<GuestFilters> {
         Set<String> exempted = new LinkedHashSet<>();
         List<String> filtered = new ArrayList<>();
         for (GuestSettings guest : node.guests()) {
+            Optional<String> exemption = facts.pools().exemption(policy.guests().withoutFirewall(), guest.id());
             for (GuestSettings.Nic nic : guest.template() ? List.<GuestSettings.Nic>of() : guest.nics()) {
                 GuestFilters.Level level = node.level(guest, nic);
                 if (level.compareTo(wanted) >= 0) {
                     filtered.add(nic.name() + " of " + guest.name());
-                } else if (policy.guests().withoutFirewall().contains(guest.id())) {
-                    exempted.add(guest.id());
+                } else if (exemption.isPresent()) {
+                    exempted.add(exemption.get());
                 } else {
                     faults.add(
                             FaultId.of("unfiltered", guest.name(), nic.name(), level),

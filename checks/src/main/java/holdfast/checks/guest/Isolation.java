@@ -7,11 +7,13 @@ import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
+import holdfast.model.access.GuestPools;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.GuestSettings;
 import holdfast.remote.probe.Probe;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Checks that only the guests that the policy names have access to the host. */
 @CheckInfo(
@@ -25,19 +27,21 @@ import java.util.List;
             "Proxmox VE Administration Guide, Proxmox Container Toolkit, Security Considerations",
             "pct.conf(5), qm.conf(5)"
         })
-public final class Isolation implements Check.OfNode<List<GuestSettings>> {
+public final class Isolation implements Check.OfNode<Isolation.Facts> {
+
+    record Facts(List<GuestSettings> guests, GuestPools pools) {}
 
     private static final String SOURCE = "/etc/pve/local/qemu-server; /etc/pve/local/lxc";
 
     @Override
-    public Probe<List<GuestSettings>> probe(Policy policy) {
-        return GuestSettings.PROBE;
+    public Probe<Facts> probe(Policy policy) {
+        return Probe.both(GuestSettings.PROBE, GuestPools.probe(policy.guests().unconfined()), Facts::new);
     }
 
     @Override
-    public Verdict evaluate(List<GuestSettings> all, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         List<GuestSettings> guests =
-                all.stream().filter(guest -> !guest.template()).toList();
+                facts.guests().stream().filter(guest -> !guest.template()).toList();
         if (guests.isEmpty()) {
             // Not a skip, because a migration would then be drift.
             return Verdict.pass("the node has no guests").examining(guests).evidence("guests: none", SOURCE);
@@ -45,8 +49,9 @@ public final class Isolation implements Check.OfNode<List<GuestSettings>> {
         Faults faults = new Faults();
         List<String> exempted = new ArrayList<>();
         for (GuestSettings guest : guests) {
-            if (!guest.hostAccess().isEmpty() && policy.guests().unconfined().contains(guest.id())) {
-                exempted.add(guest.id());
+            Optional<String> exemption = facts.pools().exemption(policy.guests().unconfined(), guest.id());
+            if (!guest.hostAccess().isEmpty() && exemption.isPresent()) {
+                exempted.add(exemption.get());
                 continue;
             }
             for (GuestSettings.HostAccess access : guest.hostAccess()) {

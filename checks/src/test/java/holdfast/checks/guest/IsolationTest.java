@@ -111,4 +111,27 @@ final class IsolationTest {
                         Policies.builtIn("baseline").base()))
                 .identity();
     }
+
+    @Test
+    void poolExemptsOnlyItsOwnGuests() {
+        FakeSource node = new FakeSource()
+                .outputs("guest.settings", Transcripts.read("guests-pve9/guests-faulty.txt"))
+                .outputs(
+                        "access.files",
+                        section("version", "libpve-access-control 9.0.3 installed\n")
+                                + section("users", "pool:lab::101::\npool:lab/a::201::\n")
+                                + section("realms", "")
+                                + section("digests", "absent user.cfg\nabsent domains.cfg\nabsent datacenter.cfg\n")
+                                + finished());
+        bench(new Isolation(), node)
+                .under("guests: {unconfined: [pool:lab]}")
+                .fails("ct:201")
+                .notShowing("vm:101");
+        bench(new Isolation(), node)
+                .under("guests: {unconfined: [101, pool:lab/a]}")
+                .passesThoughUnread("101, 201 in pool:lab/a");
+        bench(new Isolation(), node.unavailable("access.files", "timed out"))
+                .under("guests: {unconfined: [pool:lab]}")
+                .isUnknown("timed out");
+    }
 }

@@ -134,7 +134,10 @@ public final class PolicyKeys {
                 "an SSH key fingerprint such as SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU, or the word host.admins",
                 "SSH key fingerprints as printed by ssh-keygen -l, or the word host.admins",
                 "^(SHA256:[A-Za-z0-9+/]{43}|host[.]admins)$"),
-        GUEST("a guest ID such as 100", "guest IDs such as 100", "^[1-9][0-9]{2,8}$"),
+        GUEST(
+                "a guest ID such as 100, or a pool such as pool:lab",
+                "guest IDs such as 100, or pools such as pool:lab",
+                "^([1-9][0-9]{2,8}|pool:[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+){0,2})$"),
         BACKUP_KEY(
                 "a backup key fingerprint such as 4a:5b:6c:7d:8e:9f:a0:b1",
                 "backup key fingerprints as printed by proxmox-backup-client key show",
