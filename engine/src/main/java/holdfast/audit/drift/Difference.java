@@ -33,17 +33,22 @@ public record Difference(
         return cluster ? "cluster " + subject : subject;
     }
 
-    /** Whether a changed failure has only lost faults, or a skipped check now passes. It still counts as drift. */
+    /** Whether a changed failure has only lost faults or severity, or a skipped check now passes. */
     public boolean improved() {
-        return kind == Kind.CHANGED
-                && before.isPresent()
-                && after.isPresent()
-                && ((before.get().status() == Finding.Status.SKIP && after.get().status() == Finding.Status.PASS)
-                        || (after.get().severity().compareTo(before.get().severity()) <= 0
-                                && new FaultChange(
-                                                before.get().basis(),
-                                                after.get().basis())
-                                        .isImprovement()));
+        if (kind != Kind.CHANGED || before.isEmpty() || after.isEmpty()) {
+            return false;
+        }
+        if (!after.get().failing()) {
+            return after.get().status() == Finding.Status.PASS;
+        }
+        FaultChange faults = new FaultChange(before.get().basis(), after.get().basis());
+        int order = after.get().severity().compareTo(before.get().severity());
+        return order == 0 ? faults.isImprovement() : order < 0 && faults.isKnown() && !faults.hasNewFault();
+    }
+
+    /** Whether this is a regression. */
+    public boolean worse() {
+        return kind.worse && !improved();
     }
 
     /** Returns the words that reports show for this difference. */
@@ -89,11 +94,6 @@ public record Difference(
         /** Returns the name used in headings. */
         public String displayName() {
             return displayName;
-        }
-
-        /** Whether the change needs attention, which is true of everything except improvements. */
-        public boolean worse() {
-            return worse;
         }
 
         /** Returns the name used in machine-readable reports, which is the same for all ends of a failure. */

@@ -56,7 +56,7 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
 
     /** Whether any difference needs attention. */
     public boolean worse() {
-        return differences.stream().anyMatch(difference -> difference.kind().worse());
+        return differences.stream().anyMatch(Difference::worse);
     }
 
     /** Returns the number of differences of this kind. */

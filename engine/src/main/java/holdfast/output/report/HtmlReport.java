@@ -364,10 +364,7 @@ public final class HtmlReport {
         page.raw(
                         switch (first.kind()) {
                             case ALLOWED, UNCHECKED -> "<h3>";
-                            default ->
-                                first.kind().worse() && !first.improved()
-                                        ? "<h3 class=\"worse\">▲ "
-                                        : "<h3 class=\"better\">▼ ";
+                            default -> first.worse() ? "<h3 class=\"worse\">▲ " : "<h3 class=\"better\">▼ ";
                         })
                 .text(Html.format("%s: %,d", title, differences.size()))
                 .raw("</h3>\n<ul class=\"turns\">");

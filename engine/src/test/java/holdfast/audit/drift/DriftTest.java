@@ -9,11 +9,13 @@ import static holdfast.audit.scan.Runs.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.Basis;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.scan.Runs;
+import holdfast.output.report.FrameworkSamples;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -293,5 +295,29 @@ class DriftTest {
         assertThat(drift.remarks())
                 .anyMatch(remark -> remark.contains("lab"))
                 .noneMatch(remark -> remark.contains("policy"));
+    }
+
+    private static NodeResult failing(Severity severity, String... faults) {
+        return node(
+                "pve1",
+                FrameworkSamples.with(
+                        finding("a.check", severity, Status.FAIL, String.join(" ", faults)),
+                        Basis.of(List.of(faults), List.of(), List.of())));
+    }
+
+    @Test
+    void improvementIsNoRegression() {
+        NodeResult two = failing(Severity.HIGH, "ann", "bob");
+        assertThat(List.of(
+                        between(two, failing(Severity.HIGH, "ann")),
+                        between(two, failing(Severity.LOW, "ann", "bob")),
+                        between(node("pve1", one(Status.SKIP)), node("pve1", one(Status.PASS)))))
+                .allMatch(Drift::any)
+                .noneMatch(Drift::worse);
+        assertThat(List.of(
+                        between(two, failing(Severity.LOW, "eve")),
+                        between(two, failing(Severity.CRITICAL, "ann")),
+                        between(node("pve1", one(Status.PASS)), node("pve1", one(Status.SKIP)))))
+                .allMatch(Drift::worse);
     }
 }

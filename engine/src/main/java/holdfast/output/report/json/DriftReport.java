@@ -43,7 +43,7 @@ public final class DriftReport {
             JsonObject one = differences.addObject();
             one.put("kind", difference.kind().label());
             one.put("description", difference.label());
-            one.put("worse", difference.kind().worse());
+            one.put("worse", difference.worse());
             one.put("subject", difference.subject());
             one.put("scope", difference.cluster() ? "cluster" : "node");
             one.put("check", difference.check().orElse(null));
