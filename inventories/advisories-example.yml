@@ -3,6 +3,7 @@ advisories:
   - id: EXAMPLE-1
     package: libpve-access-control
     link: https://example.com/advisories/1
+    published: 2026-03-31
     releases:
       8: { affected: "7.0-7", fixed: "8.0.4" }
       9: unaffected

@@ -5,6 +5,7 @@ import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.names;
 
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -15,6 +16,7 @@ import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.time.LocalDate;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,7 +57,7 @@ public final class RootDailyUse implements AccessCheck {
             }
         }
         if (days.size() > allowed) {
-            return Verdict.fail(
+            Verdict.Fail failure = Verdict.fail(
                             "the access log shows root@pam in use on %s, from %s",
                             "%d of %d days"
                                     .formatted(
@@ -75,6 +77,9 @@ public final class RootDailyUse implements AccessCheck {
                             NamedAdministrators.ADD_USER,
                             NamedAdministrators.APPROVE,
                             "reserve root@pam for emergencies and store its password securely; the finding remains until these days have left the access log");
+            return allowed == 0
+                    ? FaultId.of("last-day", Collections.max(days.keySet())).recordIn(failure)
+                    : failure;
         }
         return switch (access.log()) {
             case Reading.Unknown<AccessLog>(var why) -> access.unknown(why);

@@ -121,7 +121,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
     }
 
     /** Proxmox VE copies only its own kernels. On other systems, GRUB boots the newest of all. */
-    private static Optional<String> newest(Startup startup) {
+    static Optional<String> newest(Startup startup) {
         return startup.kernels().keySet().stream()
                 .filter(file -> file.startsWith(IMAGE) && (!startup.isProxmox() || file.endsWith("-pve")))
                 .map(file -> file.substring(IMAGE.length()))

@@ -1,6 +1,8 @@
 package holdfast.checks.host;
 
+import holdfast.base.text.PackageVersion;
 import holdfast.model.proxmox.NodeFacts;
+import holdfast.model.proxmox.PinnedKernel;
 import holdfast.remote.probe.Probe;
 import java.util.Optional;
 
@@ -10,7 +12,8 @@ import java.util.Optional;
  * @param isContainer whether the node runs on another machine's kernel
  * @param next empty if no kernel is installed
  */
-public record NextKernel(boolean isContainer, String running, Optional<String> next, boolean isPinned) {
+public record NextKernel(
+        boolean isContainer, String running, Optional<String> next, boolean isPinned, Optional<String> newest) {
 
     public static final Probe<NextKernel> PROBE = Probe.both(
             Startup.PROBE,
@@ -19,5 +22,14 @@ public record NextKernel(boolean isContainer, String running, Optional<String> n
                     startup.isContainer(),
                     node.kernel(),
                     KernelBoot.next(startup),
-                    startup.pinned().isPresent()));
+                    startup.pinned().isPresent(),
+                    KernelBoot.newest(startup)));
+
+    /** A default entry in GRUB counts as a pin. */
+    public Optional<PinnedKernel> outdatedPin() {
+        return newest.filter(kernel -> !isContainer
+                        && next.equals(Optional.of(running))
+                        && PackageVersion.ORDER.compare(kernel, running) > 0)
+                .map(kernel -> new PinnedKernel(running, kernel));
+    }
 }

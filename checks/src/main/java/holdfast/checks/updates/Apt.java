@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
  * @param pending the first of them
  * @param withheld the packages whose pins exclude such an update
  * @param historyStart the first scan of the node in the history
+ * @param withoutUpgrade the time until now that dpkg's log covers without an upgrade; read only if updates are pending
  * @param lacksKeyring whether the keyring that the fix refers to is missing
  * @param lacksCredentials whether apt cannot log in to the enterprise repository
  */
@@ -36,6 +37,7 @@ record Apt(
         List<Update> pending,
         List<String> withheld,
         Optional<Instant> historyStart,
+        Duration withoutUpgrade,
         boolean lacksKeyring,
         boolean lacksCredentials) {
 
@@ -88,8 +90,19 @@ record Apt(
                         .flatMap(section -> section.text().lines())
                         .toList(),
                 times.stream().findFirst(),
+                Duration.ofSeconds(
+                        sections.section("without-upgrade").stream().findAny().isPresent()
+                                ? sections.number("without-upgrade")
+                                : 0),
                 sections.section("no-keyring").stream().findAny().isPresent(),
                 sections.section("no-credentials").stream().findAny().isPresent());
+    }
+
+    /** The updates that the first scan found, and which can therefore have any age. */
+    List<Update> undated() {
+        return pending.stream()
+                .filter(update -> update.firstSeen().equals(historyStart))
+                .toList();
     }
 
     /** Returns Debian's own repository for the same release, if apt prefers its versions to the updates in this one. */

@@ -12,6 +12,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.checks.host.NextKernel;
 import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.PinnedKernel;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
@@ -95,7 +96,10 @@ public final class Running implements Check.OfNode<Running.Facts> {
         Optional<String> other = kernel.next().filter(next -> !kernel.isContainer() && !next.equals(kernel.running()));
         List<Stale> stale = facts.processes().orElse(List.of());
         if (other.isPresent() || !stale.isEmpty()) {
-            return failure(kernel, other, stale);
+            Verdict.Fail failure = failure(kernel, other, stale);
+            return kernel.outdatedPin()
+                    .map(pin -> detail(pin).recordIn(failure).alsoEvidence(List.of(pin.describe())))
+                    .orElse(failure);
         }
         if (facts.processes() instanceof Reading.Unknown<List<Stale>>(var why)) {
             return unknown("%s", why);
@@ -103,7 +107,7 @@ public final class Running implements Check.OfNode<Running.Facts> {
         if (!kernel.isContainer() && kernel.next().isEmpty()) {
             return unknown("no kernel was found in /boot; see host.boots");
         }
-        return pass(
+        Verdict.Pass passed = pass(
                         "%s, and no service or VM uses a deleted program or library",
                         kernel.isContainer()
                                 ? "a container uses its host's kernel"
@@ -112,9 +116,16 @@ public final class Running implements Check.OfNode<Running.Facts> {
                 .evidence(
                         kernel.isContainer() ? "a container" : "kernel " + kernel.running(),
                         kernel.isContainer() ? "systemd-detect-virt" : "uname -r");
+        return kernel.outdatedPin()
+                .map(pin -> passed.and("; " + pin.describe()).withDetail(detail(pin)))
+                .orElse(passed);
     }
 
-    private static Verdict failure(NextKernel kernel, Optional<String> other, List<Stale> stale) {
+    private static FaultId detail(PinnedKernel pin) {
+        return FaultId.of(PinnedKernel.KEY, pin.running(), pin.newer());
+    }
+
+    private static Verdict.Fail failure(NextKernel kernel, Optional<String> other, List<Stale> stale) {
         List<String> services =
                 stale.stream().filter(one -> !one.isVm()).map(Stale::name).toList();
         List<String> vms = stale.stream().filter(Stale::isVm).map(Stale::name).toList();

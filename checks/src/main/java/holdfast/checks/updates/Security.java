@@ -6,6 +6,7 @@ import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
@@ -57,8 +58,15 @@ public final class Security implements Check.OfNode<Security.Facts> {
                 .filter(update -> days == 0 || facts.age(update).compareTo(Duration.ofDays(days)) > 0)
                 .sorted(Comparator.comparing(facts::age).reversed())
                 .toList();
+        boolean isNeglected = overdue.isEmpty()
+                && !apt.undated().isEmpty()
+                && apt.withoutUpgrade().compareTo(Duration.ofDays(days)) >= 0;
         if (!apt.withheld().isEmpty()) {
-            return withheld(apt.withheld(), overdue);
+            Verdict pins = withheld(apt.withheld(), overdue);
+            return isNeglected ? FaultId.withFurther(pins, neglected(apt, days)) : pins;
+        }
+        if (isNeglected) {
+            return neglected(apt, days);
         }
         if (!overdue.isEmpty()) {
             return failure(facts, overdue, days);
@@ -85,8 +93,7 @@ public final class Security implements Check.OfNode<Security.Facts> {
         }
         String pending = Plural.count(apt.pendingCount(), "update is", "updates are") + " pending";
         String names = Plural.list(apt.pending().stream().map(Update::name).toList(), 10);
-        // An update that the first scan found can have any age.
-        if (apt.pending().stream().anyMatch(update -> update.firstSeen().equals(apt.historyStart()))) {
+        if (!apt.undated().isEmpty()) {
             return Verdict.skip(
                     SkipReason.COLLECTING,
                     "%s: %s, and the history does not show since when: %s",
@@ -95,6 +102,20 @@ public final class Security implements Check.OfNode<Security.Facts> {
                     names);
         }
         return observed(pass("%s, none for more than %s: %s", pending, Plural.count(days, "day"), names), names);
+    }
+
+    /** The age of the updates is unknown, so the message claims none. */
+    private static Verdict neglected(Apt apt, int days) {
+        return fail(
+                        "%s pending, and dpkg's log shows no upgrade in the last %s: %s",
+                        Plural.count(apt.pendingCount(), "update is", "updates are"),
+                        Plural.count(apt.withoutUpgrade().toDays(), "day"),
+                        Plural.list(apt.pending().stream().map(Update::name).toList(), 5))
+                .comparedOn("overdue", apt.undated().stream().map(Update::name).toList())
+                .expected("no pending update, or an upgrade in the last " + Plural.count(days, "day"))
+                .actual(Plural.count(apt.pendingCount(), "pending update"))
+                .evidence(apt.pending().stream().map(Security::text).toList())
+                .advice(UPGRADE, RELEASE_HOLD);
     }
 
     private static Verdict observed(Verdict.Pass passed, String pending) {

@@ -17,6 +17,9 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +114,9 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
         int days = policy.updates().maxDays();
         List<List<Exposure>> overdue = open.values().stream()
                 .filter(same -> days == 0
+                        || same.stream()
+                                .flatMap(one -> daysSincePublished(one, now).stream())
+                                .anyMatch(age -> age > days)
                         || node.firstSeen()
                                 .getOrDefault(same.getFirst().subject(), now)
                                 .plus(Duration.ofDays(days))
@@ -134,8 +140,11 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
                     "Debian's data is not configured, and none of your advisories is overdue%s", advisories);
         }
         String names = Plural.list(open.keySet(), SHOWN);
-        // A vulnerability that the first scan found can have any age.
-        if (open.keySet().stream()
+        // A vulnerability that the first scan found can have any age, unless its advisory has a date.
+        if (open.values().stream()
+                .flatMap(List::stream)
+                .filter(one -> daysSincePublished(one, now).isEmpty())
+                .map(Exposure::subject)
                 .anyMatch(subject ->
                         !node.firstSeen().getOrDefault(subject, Instant.MIN).isAfter(node.historyStart()))) {
             return Verdict.skip(
@@ -157,6 +166,17 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
                         "not covered by Debian's data: "
                                 + Plural.count(matched.notCovered().size(), "source package"),
                         "holdfast vulnerabilities -v");
+    }
+
+    /** A date in the future says nothing about the age. */
+    private Optional<Long> daysSincePublished(Exposure exposure, Instant now) {
+        return data.advisories().stream()
+                .filter(advisory -> advisory.ids().contains(exposure.id())
+                        && advisory.name().equals(exposure.name()))
+                .flatMap(advisory -> advisory.published().stream())
+                .map(day -> ChronoUnit.DAYS.between(day, LocalDate.ofInstant(now, ZoneOffset.UTC)))
+                .filter(age -> age >= 0)
+                .max(Long::compare);
     }
 
     private static String note(String label, List<String> advisories) {

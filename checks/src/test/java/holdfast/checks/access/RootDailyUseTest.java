@@ -43,4 +43,11 @@ final class RootDailyUseTest {
         bench(new RootDailyUse(), compliant().member(1, 2).source(), unreachable)
                 .isUnknown("the access log of pve2 (the command timed out after 20 s) could not be read");
     }
+
+    @Test
+    void daysAreNoSubjectsOfWaivers() {
+        bench(new RootDailyUse(), compliant().log(log("root@pam")).source())
+                .under("access: {root_days: 0}")
+                .withSubjects("address 192.0.2.77");
+    }
 }

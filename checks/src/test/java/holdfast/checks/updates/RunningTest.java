@@ -51,7 +51,8 @@ final class RunningTest {
         check(node).passes("the running kernel 6.8.12-11-pve is selected").detectsMutations();
         check(node.file("/boot/vmlinuz-6.8.12-13-pve", "kernel"))
                 .failsAs(Severity.MEDIUM, "6.8.12-11-pve is running, but 6.8.12-13-pve is selected");
-        check(node.file("/etc/kernel/proxmox-boot-pin", "6.8.12-11-pve\n")).passes("is selected");
+        check(node.file("/etc/kernel/proxmox-boot-pin", "6.8.12-11-pve\n"))
+                .passes("a pin on 6.8.12-11-pve keeps the newer kernel 6.8.12-13-pve from running");
         check(node.file("/etc/kernel/next-boot-pin", "6.8.12-9-pve\n")).fails("6.8.12-9-pve is pinned");
     }
 
@@ -110,5 +111,17 @@ final class RunningTest {
         bench(new Running(), read(node).gives("updates.processes", hung)).isUnknown("timed out");
         node.file("/boot/vmlinuz-6.8.12-13-pve", "kernel");
         bench(new Running(), read(node).gives("updates.processes", hung)).fails("is running, but");
+    }
+
+    @Test
+    void pinIsNoFaultBesideAnother(@TempDir Path root) {
+        ScriptNode node =
+                process(node(root), 2, "/system.slice/chrony.service", MAP.formatted("r-xp", "/usr/lib/libc.so"));
+
+        check(node.file("/boot/vmlinuz-6.8.12-13-pve", "kernel")
+                        .file("/etc/kernel/proxmox-boot-pin", "6.8.12-11-pve\n"))
+                .withSubjects("stale-service chrony.service")
+                .showing("the newer kernel")
+                .notAdvising("reboot");
     }
 }

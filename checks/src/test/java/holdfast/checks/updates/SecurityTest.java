@@ -70,4 +70,13 @@ final class SecurityTest {
         check(seen(PENDING, 90, 1, 31)).fails("pve-manager").advising("apt-mark unhold");
         check("#: withheld\nopenssl\n#= 0\n" + PENDING).fails("pins").advising("apt-mark unhold");
     }
+
+    @Test
+    void undatedUpdatesFailAfterMaxDaysWithoutAnyUpgrade() {
+        String log = "#: without-upgrade\n" + 40 * 86_400 + "\n#= 0\n";
+        check(log + PENDING).fails("2 updates are pending, and dpkg's log shows no upgrade in the last 40 days");
+        check(seen(log + PENDING, 5, 5, 5)).isTheSameAfter(pve(9, seen(log + PENDING, 31, 31, 31)));
+        check(log + PENDING).under("updates: { max_days: 41 }").skips("collecting data");
+        check(seen(log + PENDING, 90, 2, 1)).passesThoughUnread("none for more than 30 days");
+    }
 }

@@ -5,6 +5,8 @@ import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.FeedSamples;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -110,5 +112,19 @@ final class VulnerabilitiesTest {
     @Test
     void adviceCoversHeldPackagesAndRestarts() {
         check(OLD, "", 90, 31, 90).fails("openssl").advising("apt-mark unhold").advising("--checks updates.running");
+    }
+
+    @Test
+    void publishedDateNeedsNoHistory() {
+        Function<Integer, CheckBench> daysAgo = days -> check(
+                FeedSamples.data(
+                        1,
+                        "[{id: PSA-1, package: pve-manager, published: %s, releases: {9: {fixed: 9.0.4}}}]"
+                                .formatted(LocalDate.ofInstant(FakeSource.NOW, ZoneOffset.UTC)
+                                        .minusDays(days))),
+                FeedSamples.node(CURRENT, ""));
+        daysAgo.apply(31).fails("more than 30 days: pve-manager");
+        daysAgo.apply(30).passesThoughUnread("exposed: PSA-1");
+        daysAgo.apply(-9).skips("collecting data");
     }
 }

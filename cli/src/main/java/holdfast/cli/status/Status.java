@@ -8,6 +8,7 @@ import holdfast.audit.result.TrendPoint;
 import holdfast.audit.result.WaiverReview;
 import holdfast.cli.schedule.TimerState;
 import holdfast.model.policy.Waiver;
+import holdfast.model.proxmox.PinnedKernel;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.output.store.StoredRun;
 import java.time.Duration;
@@ -114,6 +115,19 @@ record Status(
             left.values().forEach(node -> groups.add(Group.of(node.name(), false, List.of(node), List.of())));
         });
         return groups;
+    }
+
+    /** The nodes on which a pin keeps a newer kernel from running. */
+    Map<PinnedKernel, List<String>> pinnedKernels() {
+        Map<PinnedKernel, List<String>> nodes = new LinkedHashMap<>();
+        for (NodeResult node : run.map(Run::nodes).orElse(List.of())) {
+            node.findings().stream()
+                    .flatMap(finding -> finding.basis().details().stream())
+                    .flatMap(detail -> PinnedKernel.of(detail).stream())
+                    .forEach(pin -> nodes.computeIfAbsent(pin, first -> new ArrayList<>())
+                            .add(node.name()));
+        }
+        return nodes;
     }
 
     Optional<Duration> age() {

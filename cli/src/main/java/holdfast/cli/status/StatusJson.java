@@ -59,6 +59,14 @@ final class StatusJson {
                         .put("unknown", point.counts().of(Finding.Status.UNKNOWN)));
         list(
                 root,
+                "pinnedKernels",
+                List.copyOf(status.pinnedKernels().entrySet()),
+                (json, pin) -> pin.getValue()
+                        .forEach(json.put("running", pin.getKey().running())
+                                .put("newer", pin.getKey().newer())
+                                .putArray("nodes")::add));
+        list(
+                root,
                 "waivers",
                 status.endingWaivers(),
                 (json, waiver) -> waiver.nodes()

@@ -62,6 +62,12 @@ record StatusView(Terminal terminal, Status status) {
         results();
         trend();
         rows(
+                "kernel",
+                status.pinnedKernels().entrySet().stream()
+                        .map(pin -> Plural.list(pin.getValue(), NAMES) + ": "
+                                + pin.getKey().describe())
+                        .toList());
+        rows(
                 "waivers",
                 status.endingWaivers().stream()
                         .map(waiver -> "%s on %s %s %s (%s)"

@@ -4,6 +4,7 @@ import holdfast.base.text.Plural;
 import holdfast.model.policy.Waiver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -28,9 +29,25 @@ public record FaultChange(Basis before, Basis after) {
         return isKnown() && !added().isEmpty();
     }
 
+    /** Whether the fault has occurred again on a later day. */
+    public boolean hasRecurred() {
+        return lastDay(before)
+                .flatMap(old -> lastDay(after).filter(day -> day.compareTo(old) > 0))
+                .isPresent();
+    }
+
+    private static Optional<String> lastDay(Basis basis) {
+        return basis.details().stream()
+                .filter(detail -> detail.startsWith(Subjects.LAST_DAY + " "))
+                .findFirst();
+    }
+
     /** Whether faults have ended, and none has begun. */
     public boolean isImprovement() {
-        return isKnown() && added().isEmpty() && !before.subjects().equals(after.subjects());
+        return isKnown()
+                && added().isEmpty()
+                && !hasRecurred()
+                && !before.subjects().equals(after.subjects());
     }
 
     /** Names the old and the new values; empty if they are not known or are the same. */

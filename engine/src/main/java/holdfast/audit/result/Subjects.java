@@ -22,17 +22,31 @@ public record Subjects(List<String> faults, List<String> details) {
 
     private static final int LENGTH = 400;
 
+    /** The key of the latest date of a fault whose every repetition is notified. */
+    static final String LAST_DAY = "last-day";
+
     /** The keys that repeat the policy or describe the circumstances of a fault, by area. */
     private static final Map<String, Set<String>> CIRCUMSTANCES = Map.of(
-            "access", Set.of("allowed", "warn-days", "max-days", "min-keys", "required-for", "served-name", "setting"),
-            "backup", Set.of("max-days", "max-hours", "other-jobs"),
-            "certificate", Set.of("limit-days", "served", "on-disk", "certificate", "port"),
-            "cluster", Set.of("min-margin", "view", "members", "configured-votes", "wait-for-all"),
-            "firewall", Set.of("required-input-policy", "services", "file", "kernel"),
-            "logging", Set.of("max-failed-logins"),
-            "pveproxy", Set.of("required-address", "service", "settings", "setting", "port"),
-            "sshd", Set.of("allowed", "allowed-from-members", "set-in-file", "default-value", "user"),
-            "time", Set.of("max-skew-ms", "max-offset-ms", "daemon"));
+            "access",
+            Set.of("allowed", "warn-days", "max-days", "min-keys", "required-for", "served-name", "setting", LAST_DAY),
+            "backup",
+            Set.of("max-days", "max-hours", "other-jobs"),
+            "certificate",
+            Set.of("limit-days", "served", "on-disk", "certificate", "port"),
+            "cluster",
+            Set.of("min-margin", "view", "members", "configured-votes", "wait-for-all"),
+            "firewall",
+            Set.of("required-input-policy", "services", "file", "kernel"),
+            "logging",
+            Set.of("max-failed-logins"),
+            "pveproxy",
+            Set.of("required-address", "service", "settings", "setting", "port"),
+            "sshd",
+            Set.of("allowed", "allowed-from-members", "set-in-file", "default-value", "user"),
+            "time",
+            Set.of("max-skew-ms", "max-offset-ms", "daemon"),
+            "updates",
+            Set.of("pinned-kernel"));
 
     /** The attributes of a user or token that are no fault: by name, or by name and harmless value. */
     private static final Set<String> ATTRIBUTES = Set.of(

@@ -33,15 +33,14 @@ final class FailureChanges {
         String before = FailureState.fingerprint(former);
         String after = FailureState.fingerprint(now.state());
         return Fingerprint.areComparable(before, after)
-                ? !before.equals(after)
-                        || (!former.equals(now.state()) && change(now, former).hasNewFault())
+                ? !before.equals(after) || (!former.equals(now.state()) && isFurther(change(now, former)))
                 : otherSeverity(now, former).isPresent();
     }
 
     Notification.Detail detail(Condition now, String former) {
         FaultChange change = change(now, former);
         if (!change.isKnown()
-                || change.hasNewFault()
+                || isFurther(change)
                 || otherSeverity(now, former)
                         .filter(old -> old.compareTo(now.severity().orElse(old)) < 0)
                         .isPresent()) {
@@ -87,6 +86,10 @@ final class FailureChanges {
                             .filter(added -> !added.isEmpty())
                             .map(added -> "%s; result: %s".formatted(Plural.list(added, 5), now.message()));
                 });
+    }
+
+    private static boolean isFurther(FaultChange change) {
+        return change.hasNewFault() || change.hasRecurred();
     }
 
     private static FaultChange change(Condition now, String former) {
