@@ -138,7 +138,7 @@ public final class RunLookup {
     }
 
     /** Returns the approval of a series, or else that of the complete scans of the same inventory. */
-    static Optional<Approval> approval(Store store, String series) throws StoreException {
+    public static Optional<Approval> approval(Store store, String series) throws StoreException {
         Optional<Approval> own = store.approved(series);
         return own.isPresent() ? own : store.approved(RunOptions.fullSeriesOf(series));
     }

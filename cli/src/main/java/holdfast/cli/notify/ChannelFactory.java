@@ -70,7 +70,12 @@ record ChannelFactory(
         Optional<Secret> key = secret.map(file -> secret("--notify-secret", file));
         try {
             return new WebhookChannel(
-                    new URI(address), key, trust(), WebhookChannel.RetryPolicy.DEFAULT, Clock.systemUTC());
+                    new URI(address),
+                    key,
+                    trust(),
+                    WebhookChannel.RetryPolicy.DEFAULT,
+                    Clock.systemUTC(),
+                    System.getenv());
         } catch (URISyntaxException e) {
             // The URL may contain a secret, so it is not echoed.
             throw new UsageError("--notify webhook: " + WebhookChannel.INVALID_URL);

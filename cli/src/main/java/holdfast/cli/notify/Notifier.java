@@ -11,15 +11,19 @@ import holdfast.cli.history.RunLookup;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.output.notify.Channel;
+import holdfast.output.notify.ConfigEvents;
+import holdfast.output.notify.Dispatch;
 import holdfast.output.notify.KnownChecks;
 import holdfast.output.notify.Notice;
 import holdfast.output.notify.Notification;
 import holdfast.output.notify.NotifyException;
 import holdfast.output.notify.Topic;
+import holdfast.output.store.Approval;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +45,9 @@ public final class Notifier {
     private final Set<Topic> topics;
     private final Notices notices;
     private final String showOptions;
+
+    /** The events that this run could not deliver, by channel id. */
+    private final Map<String, List<Notification.Event>> undelivered = new HashMap<>();
 
     public Notifier(List<Channel> channels, Set<Topic> topics, Notices notices) {
         this(channels, topics, notices, "");
@@ -94,14 +101,12 @@ public final class Notifier {
         boolean all = true;
         for (Channel channel : channels) {
             try {
-                String last = archive.store()
-                        .notifications()
-                        .sent(series, channel.id())
-                        .get(DELIVERED);
+                Optional<Instant> last = lastDelivery(archive.store(), channel, series);
                 // A time in the future means that the clock was set back.
-                if (last == null
-                        || Duration.between(Instant.parse(last), now).abs().compareTo(SUMMARY_AFTER) >= 0) {
-                    channel.send(Notice.summary(run, Operator.machine(), now).withShowOptions(showOptions));
+                if (last.isEmpty() || Duration.between(last.get(), now).abs().compareTo(SUMMARY_AFTER) >= 0) {
+                    channel.send(Notice.summary(
+                                    run, undelivered.getOrDefault(channel.id(), List.of()), Operator.machine(), now)
+                            .withShowOptions(showOptions));
                     recordDelivery(archive.store(), channel, series);
                     notices.accept("sent a summary (%s)".formatted(channel.name()));
                 }
@@ -114,6 +119,31 @@ public final class Notifier {
             }
         }
         return all;
+    }
+
+    private static Optional<Instant> lastDelivery(Store store, Channel channel, String series) throws StoreException {
+        return Optional.ofNullable(store.notifications()
+                        .sent(RunOptions.fullSeriesOf(series), channel.id())
+                        .get(DELIVERED))
+                .map(Instant::parse);
+    }
+
+    /** Whether the events only confirm an approval that was given since the channel's last message. */
+    private static boolean followsApproval(Store store, Channel channel, Run run, List<Notification.Event> events) {
+        if (!ConfigEvents.areRecoveries(events, run)) {
+            return false;
+        }
+        try {
+            Instant last = lastDelivery(store, channel, run.context().series()).orElse(Instant.MIN);
+            Optional<Approval> approval = RunLookup.approval(
+                            store, run.context().series())
+                    .filter(one -> one.at().isAfter(last));
+            return approval.isPresent()
+                    && ConfigEvents.wereOpenIn(events, store.read(approval.get().run()));
+        } catch (StoreException e) {
+            // An unreadable approval must not prevent a notification.
+            return false;
+        }
     }
 
     private void recordDelivery(Store store, Channel channel, String series) throws StoreException {
@@ -143,9 +173,7 @@ public final class Notifier {
             // notification.
             Notification notification = Notification.ofFailure(message, Map.of(), topics);
             for (Channel channel : channels) {
-                if (!notification.events().isEmpty()) {
-                    deliver(channel, series, Optional.empty(), notification);
-                }
+                deliver(channel, series, Optional.empty(), notification, Map.of());
             }
         }
     }
@@ -188,28 +216,34 @@ public final class Notifier {
             throws InterruptedException, StoreException {
         Map<String, String> before = store.notifications().sent(series, channelKey);
         Notification notification = source.after(before);
+        if (channel.isMail() && run.isPresent() && followsApproval(store, channel, run.get(), notification.events())) {
+            notification = new Notification(List.of(), notification.conditions());
+        }
         if (before.isEmpty() && notification.events().isEmpty() && !isReachable(channel)) {
             // Store nothing, so that the next run treats the channel as new again.
             return false;
         }
-        boolean succeeded = notification.events().isEmpty() || deliver(channel, series, run, notification);
-        store.notifications()
-                .recordSent(
-                        series,
-                        channelKey,
-                        succeeded ? notification.conditions() : notification.withoutEvents(before),
-                        notices.environment().now());
+        String backlogKey = channelKey + " backlog";
+        Map<String, String> backlog = store.notifications().sent(series, backlogKey);
+        Dispatch dispatch = deliver(channel, series, run, notification, backlog);
+        Notification left = dispatch.undelivered();
+        undelivered.put(channel.id(), left.events());
+        Instant now = notices.environment().now();
+        store.notifications().recordSent(series, channelKey, left.withoutEvents(before), now);
+        if (run.isPresent() && !backlog.equals(dispatch.backlog())) {
+            store.notifications().recordSent(series, backlogKey, dispatch.backlog(), now);
+        }
+        int delivered = notification.events().size() - left.events().size();
         if (notification.events().isEmpty()) {
             notices.accept(
                     before.isEmpty()
                             ? "%s will report changes from now on".formatted(channel.name())
                             : "no new events for %s".formatted(channel.name()));
-        } else if (succeeded) {
+        } else if (delivered > 0) {
             recordDelivery(store, channel, series);
-            notices.accept("reported %s (%s)"
-                    .formatted(Plural.count(notification.events().size(), "event"), channel.name()));
+            notices.accept("reported %s (%s)".formatted(Plural.count(delivered, "event"), channel.name()));
         }
-        return succeeded;
+        return left.events().isEmpty();
     }
 
     /** Tests a new channel before there is anything to send. */
@@ -223,22 +257,23 @@ public final class Notifier {
         }
     }
 
-    private boolean deliver(Channel channel, String series, Optional<Run> run, Notification notification)
+    private Dispatch deliver(
+            Channel channel, String series, Optional<Run> run, Notification notification, Map<String, String> backlog)
             throws InterruptedException {
-        try {
+        Dispatch dispatch = new Dispatch(notification, part -> {
             Notice notice = Notice.of(
                             series,
                             run.map(Run::id),
                             Operator.machine(),
                             run.map(Run::counts),
-                            notification,
+                            part,
                             notices.environment().now())
                     .withShowOptions(showOptions);
             channel.send(run.map(notice::explainedBy).orElse(notice));
-            return true;
-        } catch (NotifyException e) {
-            notices.error("failed to deliver the notification (the next run will retry): " + e.why());
-            return false;
-        }
+        });
+        dispatch.send(backlog)
+                .ifPresent(
+                        why -> notices.error("failed to deliver the notification (the next run will retry): " + why));
+        return dispatch;
     }
 }

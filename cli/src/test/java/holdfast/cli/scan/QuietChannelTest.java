@@ -81,4 +81,17 @@ final class QuietChannelTest {
                 .asString()
                 .startsWith("- pve3: unreachable");
     }
+
+    @Test
+    void summaryNamesUndeliveredEvents() {
+        Replay replay = Replay.of(Replay.PVE9, directory);
+        Path notices = directory.resolve("notices");
+        String channel = "command=grep 'holdfast: summary' >>" + notices;
+        replay.run("scan", "--checks", "sshd.root-login", "--notify", channel);
+        replay.down("pve3").run("scan", "--checks", "sshd.root-login", "--notify", channel, "--notify-summary");
+        assertThat(notices)
+                .content()
+                .contains("1 undelivered event", "pve3: unreachable")
+                .doesNotContain("no new events");
+    }
 }

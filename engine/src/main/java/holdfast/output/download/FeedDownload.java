@@ -9,8 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,16 +22,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Downloads Debian's vulnerability data. A file is replaced only by complete and current data.
@@ -45,9 +39,6 @@ import java.util.stream.Stream;
 public record FeedDownload(URI base, Map<String, String> variables, Duration limit) {
 
     public static final String DEBIAN = "https://security-tracker.debian.org/tracker/data/json";
-
-    private static final Pattern PROXY =
-            Pattern.compile("(?:http://)?([\\w.-]+|\\[[\\p{XDigit}:]+])(?::([1-5]?\\d{1,4}|6[0-4]\\d{3}))?/?");
 
     /** The names of the files that this address supplies. */
     public List<String> files() {
@@ -145,28 +136,7 @@ public record FeedDownload(URI base, Map<String, String> variables, Duration lim
         HttpClient.Builder client = HttpClient.newBuilder()
                 .followRedirects(HttpClient.Redirect.NORMAL)
                 .version(HttpClient.Version.HTTP_1_1);
-        String name = address.getScheme() + "_proxy";
-        String value = variable(name);
-        if (value.isEmpty()
-                || Stream.of(variable("no_proxy").split("[, ]+", -1))
-                        .anyMatch(entry -> isExempt(address.getHost(), entry))) {
-            return client.build();
-        }
-        Matcher proxy = PROXY.matcher(value);
-        if (!proxy.matches()) {
-            throw new IOException(
-                    "%s must have the form http://HOST:PORT; a proxy with a login is not supported".formatted(name));
-        }
-        int port = proxy.group(2) == null ? 80 : Integer.parseInt(proxy.group(2));
-        return client.proxy(ProxySelector.of(new InetSocketAddress(proxy.group(1), port)))
-                .build();
-    }
-
-    private String variable(String name) {
-        return variables.getOrDefault(name, variables.getOrDefault(name.toUpperCase(Locale.ROOT), ""));
-    }
-
-    private static boolean isExempt(String host, String entry) {
-        return entry.equals("*") || ("." + host).endsWith("." + entry.replaceFirst("^\\*?\\.", ""));
+        new ProxySettings(variables).of(address).ifPresent(client::proxy);
+        return client.build();
     }
 }

@@ -22,6 +22,10 @@ public sealed interface Channel permits CommandChannel, WebhookChannel, MailChan
      */
     void checkConnection() throws NotifyException, InterruptedException;
 
+    default boolean isMail() {
+        return this instanceof MailChannel || this instanceof SmtpChannel;
+    }
+
     /** Returns the name to use in messages. It contains no secrets. */
     String name();
 

@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
  * The events of a notice as lines of text, with one line for each cause.
  *
  * @param causes for each event that another one explains, that event
+ * @param evidence the lines to show below an event
  */
-record EventLines(List<Event> events, Map<Event, Event> causes) {
+record EventLines(List<Event> events, Map<Event, Event> causes, Map<Event, List<String>> evidence) {
 
     private static final int MAX_LINES = 40;
 
@@ -28,6 +29,12 @@ record EventLines(List<Event> events, Map<Event, Event> causes) {
     private static final int MANY_CHECKS = 20;
 
     private static final int MAX_SHORT_LINES = 15;
+
+    /** The length to which lines are cut before any is left out. */
+    private static final int CUT_LINE = 300;
+
+    /** The room for a line that counts what is left out. */
+    private static final int COUNT_LINE = 30;
 
     /** Finds the events that follow from an unreachable member, or from a failure that began or ended with them. */
     static Map<Event, Event> causes(List<Event> events, Run run) {
@@ -69,23 +76,56 @@ record EventLines(List<Event> events, Map<Event, Event> causes) {
                         || finding.flatMap(one -> Causes.causeOf(one, findings)).isPresent());
     }
 
-    List<String> lines() {
+    /** Returns the lines, worst first, in at most this many characters. Evidence gets the room that events leave. */
+    String text(int limit) {
         boolean isShort = events.stream().map(Event::check).distinct().count() > MANY_CHECKS;
         Map<List<?>, List<Event>> groups = events.stream()
                 .collect(Collectors.groupingBy(
-                        event -> key(root(event), isShort), LinkedHashMap::new, Collectors.toList()));
-        List<String> lines = new ArrayList<>();
-        int listed = 0;
-        for (List<Event> same : groups.values().stream()
+                        event -> List.of(key(root(event), isShort), evidence.getOrDefault(root(event), List.of())),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        List<List<Event>> shown = groups.values().stream()
                 .limit(isShort ? MAX_SHORT_LINES : MAX_LINES)
-                .toList()) {
-            lines.add(line(same, isShort));
-            listed += same.size();
+                .toList();
+        int room = limit - COUNT_LINE;
+        List<String> all =
+                shown.stream().map(same -> "- " + line(same, isShort)).toList();
+        List<String> lines = length(all) <= room
+                ? all
+                : first(all.stream().map(line -> Clean.line(line, CUT_LINE)).toList(), room);
+        room -= length(lines);
+        StringBuilder text = new StringBuilder();
+        int left = events.size();
+        for (int i = 0; i < lines.size(); i++) {
+            String below = evidenceOf(root(shown.get(i).getFirst()), room);
+            text.append(lines.get(i)).append('\n').append(below);
+            room -= below.length();
+            left -= shown.get(i).size();
         }
-        if (listed < events.size()) {
-            lines.add("and %d more".formatted(events.size() - listed));
+        return text + (left == 0 ? "" : "- and %d more\n".formatted(left));
+    }
+
+    private String evidenceOf(Event event, int room) {
+        List<String> all = evidence.getOrDefault(event, List.of()).stream()
+                .map(line -> "    " + Clean.line(line, 400))
+                .toList();
+        List<String> lines = first(all, room - COUNT_LINE);
+        if (!lines.isEmpty() && lines.size() < all.size()) {
+            lines.add("    and " + Plural.count(all.size() - lines.size(), "more line"));
         }
-        return lines;
+        return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+    }
+
+    private static List<String> first(List<String> lines, int room) {
+        List<String> kept = new ArrayList<>(lines);
+        while (!kept.isEmpty() && length(kept) > room) {
+            kept.removeLast();
+        }
+        return kept;
+    }
+
+    private static int length(List<String> lines) {
+        return lines.stream().mapToInt(line -> line.length() + 1).sum();
     }
 
     Event root(Event event) {

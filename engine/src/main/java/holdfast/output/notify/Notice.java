@@ -30,6 +30,8 @@ import tools.jackson.databind.node.ObjectNode;
  * @param events the events to report
  * @param showOptions the shell-quoted options that {@code report show} needs for this run
  * @param causes for each event that another one explains, that event
+ * @param evidence the lines to show below an event
+ * @param undelivered for a summary, the events that the channel did not accept
  */
 public record Notice(
         String id,
@@ -40,7 +42,9 @@ public record Notice(
         Optional<Counts> counts,
         List<Notification.Event> events,
         String showOptions,
-        Map<Notification.Event, Notification.Event> causes) {
+        Map<Notification.Event, Notification.Event> causes,
+        Map<Notification.Event, List<String>> evidence,
+        List<Notification.Event> undelivered) {
 
     /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.notice/1";
@@ -76,22 +80,34 @@ public record Notice(
                 counts,
                 notification.events(),
                 "",
-                Map.of());
+                Map.of(),
+                Map.of(),
+                List.of());
     }
 
     /** Returns a copy whose suggested command has these options. */
     public Notice withShowOptions(String options) {
-        return new Notice(id, at, series, run, controller, counts, events, options, causes);
+        return new Notice(id, at, series, run, controller, counts, events, options, causes, evidence, undelivered);
     }
 
     /** Returns a copy whose text lists each event that this run explains under its cause. */
     public Notice explainedBy(Run scanned) {
         return new Notice(
-                id, at, series, run, controller, counts, events, showOptions, EventLines.causes(events, scanned));
+                id,
+                at,
+                series,
+                run,
+                controller,
+                counts,
+                events,
+                showOptions,
+                EventLines.causes(events, scanned),
+                ConfigEvents.evidence(events, scanned),
+                undelivered);
     }
 
-    /** Creates a notice without events, which shows that scans are still running. */
-    public static Notice summary(Run run, String controller, Instant at) {
+    /** Creates a notice without events, which shows that scans are still running. It omits the messages of undelivered events, which may be what was rejected. */
+    public static Notice summary(Run run, List<Notification.Event> undelivered, String controller, Instant at) {
         return new Notice(
                 "notice_" + Digests.sha256("summary\n" + run.id()).substring(0, 32),
                 at,
@@ -101,7 +117,9 @@ public record Notice(
                 Optional.of(run.counts()),
                 List.of(),
                 "",
-                Map.of());
+                Map.of(),
+                Map.of(),
+                undelivered.stream().map(Notification.Event::withoutMessage).toList());
     }
 
     /** Creates a notice without events, for testing delivery. */
@@ -115,7 +133,9 @@ public record Notice(
                 Optional.empty(),
                 List.of(),
                 "",
-                Map.of());
+                Map.of(),
+                Map.of(),
+                List.of());
     }
 
     /** Returns the worst event, and the numbers of the others. */
@@ -125,9 +145,12 @@ public record Notice(
                             .formatted(
                                     Plural.count(known.of(Finding.Status.FAIL), "open failure"),
                                     Plural.count(known.of(Finding.Status.UNKNOWN), "unknown result")))
+                    .map(line -> undelivered.isEmpty()
+                            ? line
+                            : line + ", " + Plural.count(undelivered.size(), "undelivered event"))
                     .orElse("holdfast: test notification");
         }
-        Notification.Event worst = new EventLines(events, causes).root(events.getFirst());
+        Notification.Event worst = new EventLines(events, causes, evidence).root(events.getFirst());
         Map<Boolean, List<Notification.Event>> same = events.stream()
                 .collect(Collectors.partitioningBy(event -> event.check().equals(worst.check())
                         && event.isLike(worst)
@@ -153,13 +176,30 @@ public record Notice(
 
     /** Returns the human-readable text: the headline, a line for each of the first events, and the origin. */
     public String text() {
-        StringBuilder text = new StringBuilder(headline()).append('\n').append('\n');
-        new EventLines(events, causes)
-                .lines()
-                .forEach(line -> text.append("- ").append(line).append('\n'));
-        if (events.isEmpty()) {
-            text.append("This scan had no new events for this channel.\n");
+        return text(Integer.MAX_VALUE);
+    }
+
+    private String text(int limit) {
+        if (events.isEmpty() && counts.isEmpty()) {
+            return "%s\n\nNotifications about changes will be delivered here. Sent from %s.\n"
+                    .formatted(headline(), Clean.line(controller, 80));
         }
+        String head = headline() + "\n\n";
+        if (events.isEmpty()) {
+            head += undelivered.isEmpty()
+                    ? "This scan had no new events for this channel.\n"
+                    : "These events could not be delivered to this channel. The next scan will retry.\n";
+        }
+        // A command that is cut could not be pasted.
+        String origin = origin(Clean.line(showOptions).length() > limit / 5 ? "" : showOptions);
+        return head
+                + new EventLines(events.isEmpty() ? undelivered : events, causes, evidence)
+                        .text(limit - head.length() - origin.length())
+                + origin;
+    }
+
+    private String origin(String options) {
+        StringBuilder text = new StringBuilder();
         counts.ifPresent(known -> text.append('\n')
                 .append("%s (%d unreachable): %d passed, %d failed, %d unknown, %d waived\n"
                         .formatted(
@@ -169,10 +209,7 @@ public record Notice(
                                 known.of(Finding.Status.FAIL),
                                 known.of(Finding.Status.UNKNOWN),
                                 known.of(Finding.Status.WAIVED))));
-        if (events.isEmpty() && counts.isEmpty()) {
-            return "%s\n\nNotifications about changes will be delivered here. Sent from %s.\n"
-                    .formatted(headline(), Clean.line(controller, 80));
-        }
+
         text.append("series %s, sent from %s%s\n"
                 .formatted(
                         Clean.line(series, 300),
@@ -180,19 +217,24 @@ public record Notice(
                         run.map(id -> ", run " + Clean.line(id, 64)).orElse("")));
         run.ifPresent(id -> text.append("holdfast report show ")
                 .append(Clean.line(id, 64))
-                .append(Clean.line(showOptions))
+                .append(Clean.line(options))
                 .append('\n'));
         return text.toString();
     }
 
     /** Returns the JSON on one line, without a trailing newline. */
     public String json() {
+        return json(Integer.MAX_VALUE);
+    }
+
+    /** Like {@link #json()}, with at most this many characters in the field {@code text}. */
+    String json(int textLimit) {
         ObjectNode root = JsonMapper.shared().createObjectNode();
         root.put("schema", SCHEMA);
         root.put("id", id);
         root.put("at", at.truncatedTo(ChronoUnit.MILLIS).toString());
         // Slack and compatible services display the field with this name.
-        root.put("text", text());
+        root.put("text", text(textLimit));
         root.put("headline", headline());
         root.put("series", Clean.line(series, 1000));
         root.put("run", run.orElse(null));

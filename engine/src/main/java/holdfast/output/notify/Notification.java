@@ -126,6 +126,10 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                     .formatted(change, kind, subject, check, severity, topics, message);
         }
 
+        Event withoutMessage() {
+            return new Event(change, kind, subject, check, severity, topics, "", detail);
+        }
+
         boolean isLike(Event other) {
             return kind == other.kind && change == other.change && detail == other.detail;
         }

@@ -7,9 +7,21 @@ public final class NotifyException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
+    private final boolean isRejection;
+
     @FormatMethod
     NotifyException(String message, Object... args) {
-        super(message.formatted(args));
+        this(false, message.formatted(args));
+    }
+
+    NotifyException(boolean isRejection, String message) {
+        super(message);
+        this.isRejection = isRejection;
+    }
+
+    /** Whether the server may have refused only this content. */
+    boolean isRejection() {
+        return isRejection;
     }
 
     /** Returns the message, never null. */

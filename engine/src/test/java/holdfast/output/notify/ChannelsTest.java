@@ -8,9 +8,13 @@ import com.sun.net.httpserver.HttpsServer;
 import holdfast.audit.check.Severity;
 import holdfast.remote.node.Secret;
 import holdfast.testkit.Await;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -155,7 +160,8 @@ class ChannelsTest {
                 secret,
                 Optional.of(TlsTrust.with(authority)),
                 new WebhookChannel.RetryPolicy(SOON, Duration.ofMillis(5), total),
-                Clock.fixed(NOW, ZoneOffset.UTC));
+                Clock.fixed(NOW, ZoneOffset.UTC),
+                Map.of());
     }
 
     private static Notice notice() {
@@ -257,6 +263,67 @@ class ChannelsTest {
         assertThat(seen).hasSize(1);
     }
 
+    private static WebhookChannel webhook(String address, Map<String, String> variables) throws NotifyException {
+        return new WebhookChannel(
+                URI.create(address.replace("PORT", "" + server.getAddress().getPort())),
+                Optional.empty(),
+                Optional.of(TlsTrust.with(authority)),
+                new WebhookChannel.RetryPolicy(SOON, Duration.ZERO, Duration.ZERO),
+                Clock.systemUTC(),
+                variables);
+    }
+
+    @Test
+    void loginInTheUrlIsSent() throws Exception {
+        List<Seen> seen = respondingWith();
+        webhook("https://ann:p%40ss@localhost:PORT/", Map.of()).send(notice());
+        assertThat(seen.getFirst().header("Authorization")).isEqualTo("Basic YW5uOnBAc3M=");
+    }
+
+    @Test
+    void rejectionShowsTheReasonWithoutSecrets() throws Exception {
+        server.createContext("/reject", exchange -> {
+            exchange.sendResponseHeaders(400, 0);
+            exchange.getResponseBody()
+                    .write(("too\nlong for " + exchange.getRequestURI()).getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        WebhookChannel channel = webhook("https://localhost:PORT/reject/T0KEN?key=S3CRET", Map.of());
+        assertThatThrownBy(() -> channel.send(notice())).hasMessageEndingWith("400: too long for /***/***?key=***");
+    }
+
+    @Test
+    void proxyIsUsedOnlyWithoutADirectConnection() throws Exception {
+        try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Socket closed = new Socket()) {
+            closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            Map<String, String> variables = Map.of("https_proxy", "http://127.0.0.1:" + proxy.getLocalPort());
+            List<Seen> seen = respondingWith();
+            webhook("https://localhost:PORT/", variables).send(notice());
+            webhook("https://localhost:PORT/", Map.of("https_proxy", "not a proxy"))
+                    .send(notice());
+            Thread.ofVirtual().start(new FutureTask<>(() -> tunnel(proxy)));
+            webhook("https://localhost:" + closed.getLocalPort(), variables).send(notice());
+            assertThat(seen).hasSize(3);
+        }
+    }
+
+    /** Connects one client to the server, whatever it asks for. */
+    private static long tunnel(ServerSocket proxy) throws IOException {
+        try (Socket client = proxy.accept();
+                Socket target = new Socket(
+                        InetAddress.getLoopbackAddress(), server.getAddress().getPort())) {
+            assertThat(new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8))
+                            .lines()
+                            .takeWhile(line -> !line.isEmpty()))
+                    .anyMatch(line -> line.startsWith("CONNECT "));
+            client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            Thread.ofVirtual()
+                    .start(new FutureTask<>(() -> target.getInputStream().transferTo(client.getOutputStream())));
+            return client.getInputStream().transferTo(target.getOutputStream());
+        }
+    }
+
     /** An endless response must not block a scan. */
     @Test
     void endlessResponseTimesOut() throws Exception {
@@ -277,7 +344,8 @@ class ChannelsTest {
                 Optional.empty(),
                 Optional.of(TlsTrust.with(authority)),
                 new WebhookChannel.RetryPolicy(Duration.ofMillis(500), Duration.ofMillis(50), Duration.ZERO),
-                Clock.systemUTC());
+                Clock.systemUTC(),
+                Map.of());
         assertThatThrownBy(() -> channel.send(notice()))
                 .isInstanceOf(NotifyException.class)
                 .hasMessageContaining("timed out waiting for the complete response");
@@ -299,7 +367,8 @@ class ChannelsTest {
                 Optional.empty(),
                 Optional.empty(),
                 WebhookChannel.RetryPolicy.DEFAULT,
-                Clock.systemUTC());
+                Clock.systemUTC(),
+                Map.of());
         assertThatThrownBy(() -> channel.send(notice()))
                 .isInstanceOf(NotifyException.class)
                 .hasMessageContaining("--notify-ca");
@@ -319,7 +388,8 @@ class ChannelsTest {
                             Optional.empty(),
                             Optional.empty(),
                             WebhookChannel.RetryPolicy.DEFAULT,
-                            Clock.systemUTC()))
+                            Clock.systemUTC(),
+                            Map.of()))
                     .isInstanceOf(IllegalArgumentException.class);
         }
     }
@@ -344,7 +414,8 @@ class ChannelsTest {
                 Optional.empty(),
                 Optional.empty(),
                 WebhookChannel.RetryPolicy.DEFAULT,
-                Clock.systemUTC());
+                Clock.systemUTC(),
+                Map.of());
         assertThatThrownBy(distrusted::checkConnection).hasMessageContaining("--notify-ca");
     }
 

@@ -323,4 +323,40 @@ class NotificationTest {
         assertThat(text(next(day(1, manyFailures("pve1", "b"), manyFailures("pve2", "c")), before)))
                 .contains("pve1, pve2: changed: site.c0: on pve1: was: a; now: b");
     }
+
+    private static Run rootUsed(String... details) {
+        return day(
+                0,
+                node(
+                        "pve1",
+                        FrameworkSamples.with(
+                                time(Status.FAIL),
+                                Basis.of(List.of("address 192.0.2.7"), List.of(details), List.of()))));
+    }
+
+    @Test
+    void eachFurtherDayOfAFaultIsNotifiedOnce() {
+        Notification upgraded = next(rootUsed("last-day 2026-11-20"), first(rootUsed()));
+        assertThat(upgraded.events()).isEmpty();
+        Notification again = next(rootUsed("last-day 2026-11-21"), upgraded);
+        assertThat(again.events())
+                .singleElement()
+                .matches(event -> event.isWorse() && event.message().contains("2026-11-21"));
+        assertThat(next(rootUsed("last-day 2026-11-21"), again).events()).isEmpty();
+    }
+
+    @Test
+    void approvalExplainsOnlyARecoveryOfTheConfiguration() {
+        Finding unchanged = finding("config.drift", Severity.MEDIUM, Status.PASS, "unchanged");
+        Run changed = day(
+                0, node("pve1", finding("config.drift", Severity.MEDIUM, Status.FAIL, "changed"), time(Status.FAIL)));
+        Run later = day(1, node("pve1", unchanged, time(Status.FAIL)));
+        List<Notification.Event> events = next(later, first(changed)).events();
+        assertThat(ConfigEvents.areRecoveries(events, later)).isTrue();
+        assertThat(ConfigEvents.wereOpenIn(events, changed)).isTrue();
+        assertThat(ConfigEvents.wereOpenIn(events, later)).isFalse();
+        Run repaired = day(1, node("pve1", unchanged, time(Status.PASS)));
+        assertThat(ConfigEvents.areRecoveries(next(repaired, first(changed)).events(), repaired))
+                .isFalse();
+    }
 }
