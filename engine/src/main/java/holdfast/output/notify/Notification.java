@@ -485,7 +485,9 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 .sorted(Comparator.comparingInt(Event::rank)
                         .reversed()
                         .thenComparing(Event::change)
-                        .thenComparing(Event::kind))
+                        .thenComparing(Event::kind)
+                        .thenComparingInt(event ->
+                                -event.severity().map(Severity::ordinal).orElse(0)))
                 .toList();
     }
 }

@@ -274,7 +274,7 @@ public final class WebhookChannel implements Channel {
                 .filter(Objects::nonNull)
                 .flatMap(part -> Stream.of(part.split("[/:&=]", -1)))
                 .filter(word -> word.length() > 3)
-                .sorted(Comparator.comparing(String::length).reversed())
+                .sorted(Comparator.comparingInt(String::length).reversed())
                 .toList();
         String text = body;
         for (String word : secrets) {
