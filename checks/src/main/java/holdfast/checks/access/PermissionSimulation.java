@@ -1,10 +1,10 @@
 package holdfast.checks.access;
 
+import holdfast.model.access.ConfigEdit;
 import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Grant;
-import holdfast.model.access.UserConfig.Role;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.remote.remedy.Change;
 import java.util.ArrayList;
@@ -14,10 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -34,9 +31,7 @@ final class PermissionSimulation {
     private static final int MAX_MANUAL_COMMANDS = 20;
 
     private final UserConfig before;
-    private final SortedMap<String, Role> roles;
-    private final SortedMap<String, Token> tokens;
-    private final Map<EntryKey, Grant> grants = new LinkedHashMap<>();
+    private final ConfigEdit edit;
     private final Set<Change> roleChanges = new LinkedHashSet<>();
     private final Set<Map.Entry<Principal, Change.Run>> added = new LinkedHashSet<>();
     private final Set<Change> separated = new LinkedHashSet<>();
@@ -51,18 +46,9 @@ final class PermissionSimulation {
     private final Set<Token> separatedTokens = new LinkedHashSet<>();
     private final Set<Grant> removedGrants = new LinkedHashSet<>();
 
-    /** Identifies an entry. Of two entries with the same key, the later one applies. */
-    private record EntryKey(String path, Principal subject, String role) {
-        static EntryKey of(Grant grant) {
-            return new EntryKey(grant.path(), grant.subject(), grant.role());
-        }
-    }
-
     PermissionSimulation(UserConfig before) {
         this.before = before;
-        this.roles = new TreeMap<>(before.roles());
-        this.tokens = new TreeMap<>(before.tokens());
-        before.grants().forEach(grant -> grants.put(EntryKey.of(grant), grant));
+        this.edit = new ConfigEdit(before);
     }
 
     /** Creates a custom role or sets its privileges. */
@@ -70,13 +56,13 @@ final class PermissionSimulation {
         roleChanges.add(PveumFix.setRole(name, privileges, before.role(name)));
         roleCommands.add(PveumAdvice.role(before.role(name).isPresent() ? "modify" : "add", name, privileges));
         touched.add(name);
-        roles.put(name, new Role(name, privileges, new TreeSet<>(), /* builtIn= */ false, 0));
+        edit.role(name, privileges);
     }
 
     /** Adds an entry or changes its propagation. Does nothing if the entry already exists. */
     void add(String path, Principal subject, String role, boolean propagate) {
         Grant wanted = new Grant(path, subject, role, propagate, 0);
-        Optional<Grant> existing = Optional.ofNullable(grants.get(EntryKey.of(wanted)));
+        Optional<Grant> existing = edit.entry(path, subject, role);
         if (existing.filter(grant -> grant.propagate() == propagate).isPresent()) {
             return;
         }
@@ -86,7 +72,7 @@ final class PermissionSimulation {
                 .add(PveumAdvice.addAcl(path, subject, role, propagate));
         touched.add(subject.id());
         touched.add(role);
-        grants.put(EntryKey.of(wanted), wanted);
+        edit.grant(path, subject, role, propagate);
     }
 
     /** Removes an existing entry. */
@@ -95,7 +81,7 @@ final class PermissionSimulation {
         removedGrants.add(grant);
         touched.add(grant.subject().id());
         touched.add(grant.role());
-        grants.remove(EntryKey.of(grant));
+        edit.withdraw(grant.path(), grant.subject(), grant.role());
     }
 
     /** Enables privilege separation for a token. */
@@ -103,21 +89,12 @@ final class PermissionSimulation {
         separated.add(PveumFix.separate(token));
         separatedTokens.add(token);
         touched.add(token.id());
-        tokens.put(token.id(), token.asSeparated());
+        edit.token(Principal.token(token.id()), true, token.expires());
     }
 
     /** The resulting user.cfg. */
     UserConfig after() {
-        return new UserConfig(
-                before.release(),
-                before.users(),
-                tokens,
-                before.groups(),
-                before.pools(),
-                roles,
-                List.copyOf(grants.values()),
-                before.dropped(),
-                before.nativeNames());
+        return edit.result();
     }
 
     /**
@@ -186,7 +163,7 @@ final class PermissionSimulation {
 
     /** A command that verifies one of the privileges that the subject has from its own entries. */
     private Optional<String> verification(Permissions after, Principal subject) {
-        return grants.values().stream()
+        return after().grants().stream()
                 .filter(grant -> grant.subject().equals(subject))
                 .flatMap(grant -> after.at(subject, grant.path()).privileges().keySet().stream()
                         .limit(1)

@@ -3,6 +3,7 @@ package holdfast.checks.access;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.model.access.AccessEdits;
 import holdfast.model.access.Principal;
 import holdfast.model.access.Pveum;
 import holdfast.model.access.TokenPolicy;
@@ -116,11 +117,12 @@ final class PveumFix {
     static Change.Run keptWhileSeparated(Change.Run change, Principal token) {
         String undo = change.undo().startsWith(HAS) ? change.undo().substring(HAS.length()) : change.undo();
         return new Change.Run(
-                change.command(),
-                change.purpose(),
-                HAS + "has token %s 4 1 || %s".formatted(Shell.quote(token.id()), undo),
-                List.of(),
-                TIMEOUT);
+                        change.command(),
+                        change.purpose(),
+                        HAS + "has token %s 4 1 || %s".formatted(Shell.quote(token.id()), undo),
+                        List.of(),
+                        TIMEOUT)
+                .declaring(change.effects());
     }
 
     /** Removes the ACL entries first, because pveum would leave them for a new token of the same name. */
@@ -145,11 +147,12 @@ final class PveumFix {
                                         PveumAdvice.addAcl(grant.path(), subject, grant.role(), grant.propagate())))
                 .collect(Collectors.joining(" &&\n  "));
         return run(
-                // Use the node's clock, so that a wrong clock on the controller cannot remove a valid token.
-                "! has token %1$s 3 %2$d || [ \"$(date +%%s)\" -le %2$d ] || {\n  %3$s; }"
-                        .formatted(Shell.quote(token.id()), token.expires(), remove),
-                "remove the expired token %s".formatted(token.id()),
-                "! has user %s || {\n  %s; }".formatted(Shell.quote(token.user()), restore));
+                        // Use the node's clock, so that a wrong clock on the controller cannot remove a valid token.
+                        "! has token %1$s 3 %2$d || [ \"$(date +%%s)\" -le %2$d ] || {\n  %3$s; }"
+                                .formatted(Shell.quote(token.id()), token.expires(), remove),
+                        "remove the expired token %s".formatted(token.id()),
+                        "! has user %s || {\n  %s; }".formatted(Shell.quote(token.user()), restore))
+                .declaring(AccessEdits.remove(subject));
     }
 
     /**
@@ -160,9 +163,10 @@ final class PveumFix {
     static Change.Run expire(Token token, long expires) {
         // Use the node's clock here too: an expiry in the past would break the token's clients immediately.
         return run(
-                "[ \"$(date +%%s)\" -ge %d ] || %s".formatted(expires, expiry(token, token.expires(), expires)),
-                "set token %s to expire on %s".formatted(token.id(), Access.day(expires)),
-                expiry(token, expires, token.expires()));
+                        "[ \"$(date +%%s)\" -ge %d ] || %s".formatted(expires, expiry(token, token.expires(), expires)),
+                        "set token %s to expire on %s".formatted(token.id(), Access.day(expires)),
+                        expiry(token, expires, token.expires()))
+                .declaring(AccessEdits.expire(token.id(), expires));
     }
 
     private static String expiry(Token token, long from, long to) {
@@ -177,19 +181,21 @@ final class PveumFix {
      */
     static Change.Run addEntry(Grant wanted, Optional<Grant> existing) {
         return run(
-                modify(wanted),
-                "%s the ACL entry %s".formatted(existing.isPresent() ? "update" : "add", wanted.description()),
-                ifSubjectExists(
-                        wanted.subject(),
-                        existing.map(PveumFix::modify).orElseGet(() -> PveumAdvice.deleteAcl(wanted))));
+                        modify(wanted),
+                        "%s the ACL entry %s".formatted(existing.isPresent() ? "update" : "add", wanted.description()),
+                        ifSubjectExists(
+                                wanted.subject(),
+                                existing.map(PveumFix::modify).orElseGet(() -> PveumAdvice.deleteAcl(wanted))))
+                .declaring(AccessEdits.grant(wanted));
     }
 
     /** Removes an extra entry. Unlike with {@link #deleteEntry}, an undo always restores it. */
     static Change.Run removeEntry(Grant grant) {
         return run(
-                ifSubjectExists(grant.subject(), PveumAdvice.deleteAcl(grant)),
-                "remove the ACL entry %s".formatted(grant.description()),
-                ifSubjectExists(grant.subject(), modify(grant)));
+                        ifSubjectExists(grant.subject(), PveumAdvice.deleteAcl(grant)),
+                        "remove the ACL entry %s".formatted(grant.description()),
+                        ifSubjectExists(grant.subject(), modify(grant)))
+                .declaring(AccessEdits.grant(grant).reversed());
     }
 
     private static String modify(Grant grant) {
@@ -205,9 +211,10 @@ final class PveumFix {
 
     static Change.Run separate(Token token) {
         return run(
-                separation(token, 0, 1),
-                "enable privilege separation for token %s".formatted(token.id()),
-                separation(token, 1, 0));
+                        separation(token, 0, 1),
+                        "enable privilege separation for token %s".formatted(token.id()),
+                        separation(token, 1, 0))
+                .declaring(AccessEdits.separate(token.id()));
     }
 
     private static String separation(Token token, int from, int to) {
@@ -224,17 +231,21 @@ final class PveumFix {
         String role = Shell.quote(name);
         return before.isPresent()
                 ? run(
-                        "! has role %s || %s".formatted(role, PveumAdvice.role("modify", name, privileges)),
-                        "set the privileges of role %s to %s".formatted(name, privilegeList(privileges)),
-                        "! has role %s || %s"
-                                .formatted(
-                                        role,
-                                        PveumAdvice.role(
-                                                "modify", name, before.get().privileges())))
+                                "! has role %s || %s".formatted(role, PveumAdvice.role("modify", name, privileges)),
+                                "set the privileges of role %s to %s".formatted(name, privilegeList(privileges)),
+                                "! has role %s || %s"
+                                        .formatted(
+                                                role,
+                                                PveumAdvice.role(
+                                                        "modify",
+                                                        name,
+                                                        before.get().privileges())))
+                        .declaring(AccessEdits.role(name, privileges))
                 : run(
-                        "has role %s || %s".formatted(role, PveumAdvice.role("add", name, privileges)),
-                        "create role %s with privileges: %s".formatted(name, privilegeList(privileges)),
-                        "! has role %1$s || pveum role delete %1$s".formatted(role));
+                                "has role %s || %s".formatted(role, PveumAdvice.role("add", name, privileges)),
+                                "create role %s with privileges: %s".formatted(name, privilegeList(privileges)),
+                                "! has role %1$s || pveum role delete %1$s".formatted(role))
+                        .declaring(AccessEdits.role(name, privileges));
     }
 
     private static String privilegeList(SortedSet<String> privileges) {
@@ -244,40 +255,49 @@ final class PveumFix {
     /** Rewrites a role. No effective privilege changes, so there is nothing to undo. */
     static Change.Run writeRole(Role role) {
         return run(
-                "! has role %s || %s"
-                        .formatted(
-                                Shell.quote(role.name()), PveumAdvice.role("modify", role.name(), role.privileges())),
-                "rewrite role %s with only its valid privileges".formatted(role.name()),
-                "");
+                        "! has role %s || %s"
+                                .formatted(
+                                        Shell.quote(role.name()),
+                                        PveumAdvice.role("modify", role.name(), role.privileges())),
+                        "rewrite role %s with only its valid privileges".formatted(role.name()),
+                        "")
+                .declaring(AccessEdits.role(role.name(), role.privileges()));
     }
 
     /** Removes an entry on a path that no longer exists. */
     static Change.Run deleteEntry(Grant grant, boolean restore) {
         return run(
-                PveumAdvice.deleteAcl(grant),
-                "remove the ACL entry %s".formatted(grant.description()),
-                restore ? PveumAdvice.addAcl(grant.path(), grant.subject(), grant.role(), grant.propagate()) : "");
+                        PveumAdvice.deleteAcl(grant),
+                        "remove the ACL entry %s".formatted(grant.description()),
+                        restore
+                                ? PveumAdvice.addAcl(grant.path(), grant.subject(), grant.role(), grant.propagate())
+                                : "")
+                .declaring(AccessEdits.grant(grant).reversed());
     }
 
     /** Creates the user disabled and deletes it, which removes the entries and memberships of that name. */
     static Change.Run purgeUser(String user) {
         return run(
-                "has user %1$s || { pveum user add %1$s --enable 0 && pveum user delete %1$s; }"
-                        .formatted(Shell.quote(user)),
-                "remove the entries of nonexistent user %s".formatted(user),
-                "");
+                        "has user %1$s || { pveum user add %1$s --enable 0 && pveum user delete %1$s; }"
+                                .formatted(Shell.quote(user)),
+                        "remove the entries of nonexistent user %s".formatted(user),
+                        "")
+                .declaring(AccessEdits.remove(Principal.user(user)));
     }
 
     static Change.Run purgeGroup(String group) {
         return run(
-                "has group %1$s || { pveum group add %1$s && pveum group delete %1$s; }".formatted(Shell.quote(group)),
-                "remove the entries of nonexistent group %s".formatted(group),
-                "");
+                        "has group %1$s || { pveum group add %1$s && pveum group delete %1$s; }"
+                                .formatted(Shell.quote(group)),
+                        "remove the entries of nonexistent group %s".formatted(group),
+                        "")
+                .declaring(AccessEdits.remove(Principal.group(group)));
     }
 
     /** Any modification rewrites the file, and this one changes nothing else. */
     static Change.Run rewriteConfig(String what) {
-        return run("pveum user modify root@pam", "make Proxmox VE rewrite user.cfg " + what, "");
+        return run("pveum user modify root@pam", "make Proxmox VE rewrite user.cfg " + what, "")
+                .declaring(AccessEdits.REWRITE);
     }
 
     private static Change.Run run(String command, String purpose, String undo) {

@@ -4,6 +4,7 @@ import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Recipient;
 import holdfast.model.policy.Policy;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.List;
@@ -99,7 +100,9 @@ public final class DailyBackup {
                         new Change.WriteFile(SERVICE, "backup/holdfast-backup.service", new Service(target)),
                         new Change.WriteFile(TIMER, "backup/holdfast-backup.timer", new Timer()),
                         new Change.Validate("sh -n " + SCRIPT, "the backup script"),
-                        new Change.Reload(RELOAD, "make the first backup and schedule a daily one").keepingVote())
+                        new Change.Reload(RELOAD, "make the first backup and schedule a daily one")
+                                .declaring(Effect.unit("holdfast-backup.timer"))
+                                .keepingVote())
                 .settlingWithin(SETTLE)
                 .advising(
                         List.of(

@@ -4,6 +4,7 @@ import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,11 +149,13 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
             undo = "sleep 8; systemctl kill -s KILL %s; %s".formatted(unit, undo);
         }
         changes.add(new Change.Run(
-                (masked ? "systemctl unmask%s %s && ".formatted(runtime, unit) : "") + "systemctl enable --now " + unit,
-                "start %s and enable it at boot".formatted(unit),
-                undo,
-                List.of(),
-                Duration.ofSeconds(60)));
+                        (masked ? "systemctl unmask%s %s && ".formatted(runtime, unit) : "") + "systemctl enable --now "
+                                + unit,
+                        "start %s and enable it at boot".formatted(unit),
+                        undo,
+                        List.of(),
+                        Duration.ofSeconds(60))
+                .declaring(Effect.unit(unit)));
     }
 
     boolean loaded() {

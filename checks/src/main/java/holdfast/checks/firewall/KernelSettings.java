@@ -4,6 +4,7 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -50,6 +51,8 @@ final class KernelSettings {
                                                 .formatted(node, before.get("bridge/bridge-nf-call-iptables")))))
                 .orElse(restore);
         return new Change.SideEffect(
-                "let the firewall change kernel settings on %s (bridge netfilter, conntrack)".formatted(node), undo);
+                "let the firewall change kernel settings on %s (bridge netfilter, conntrack)".formatted(node),
+                undo,
+                address.isPresent() ? List.of(Effect.Kind.MEMBER.of(node)) : List.of());
     }
 }

@@ -5,11 +5,13 @@ import holdfast.base.text.Shell;
 import holdfast.model.accounts.AdminSudoRule;
 import holdfast.model.accounts.KeyAccess;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The fix that creates or completes the administrator account. A rollback also runs the undo of a command that failed,
@@ -19,6 +21,7 @@ final class AdminAccountFix {
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Duration INSTALL = Duration.ofMinutes(3);
+    private static final Effect SUDO = Effect.Kind.PACKAGE.of("sudo");
 
     /** The mark exists only if holdfast installed sudo. It records the rules, so that an undo can detect later ones. */
     private static final String SUDO_STATE = """
@@ -134,6 +137,7 @@ final class AdminAccountFix {
                         REMOVE_ACCOUNT,
                         "create the account %s without a password".formatted(user),
                         LIMIT)
+                .declaring(Effect.Kind.ACCOUNT.of(user))
                 .manual("useradd -m -s /bin/bash -p '*' -K PASS_MAX_DAYS=99999 -f -1 -e '' " + user);
         return steps(List.of(
                         sudo(user),
@@ -206,7 +210,7 @@ final class AdminAccountFix {
     }
 
     private static boolean installsSudo(Change change) {
-        return change instanceof Change.Run run && run.command().endsWith(INSTALL_SUDO);
+        return change instanceof Change.Run run && run.effects().contains(SUDO);
     }
 
     private static Remedy.Steps steps(List<Change> changes) {
@@ -215,6 +219,7 @@ final class AdminAccountFix {
 
     private static Change sudo(String user) {
         return run(user, "", INSTALL_SUDO, REMOVE_SUDO, "install sudo if it is missing", INSTALL)
+                .declaring(SUDO)
                 .manual("apt install sudo");
     }
 
@@ -229,12 +234,18 @@ final class AdminAccountFix {
                         REMOVE_KEYS,
                         "authorize the listed keys for " + user,
                         LIMIT)
+                .declaring(new Effect(
+                        Effect.Kind.ACCOUNT_KEYS,
+                        Stream.concat(Stream.of(user), keys.stream().map(PublicKeyLine::fingerprint))
+                                .toList(),
+                        false))
                 .manual("printf '%%s\\n' %s | su %s -c 'umask 077; mkdir -p ~/.ssh; cat >>~/.ssh/authorized_keys'"
                         .formatted(words, user));
     }
 
     private static Change rule(String user) {
         return run(user, "", ADD_RULE, REMOVE_RULE, "allow %s to use sudo without a password".formatted(user), LIMIT)
+                .declaring(Effect.file(AdminSudoRule.FILE + user, AdminSudoRule.text(user)))
                 .manual("echo '%s' | EDITOR=tee visudo -f %s"
                         .formatted(AdminSudoRule.line(user), AdminSudoRule.FILE + user));
     }

@@ -24,6 +24,7 @@ import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.Comparator;
@@ -307,11 +308,12 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     "%s is running but disabled, so it will not start at the next boot".formatted(name),
                     Severity.HIGH,
                     Remedy.steps(new Change.Run(
-                            name.equals("ssh.service") ? SSH : "systemctl enable -q " + name,
-                            "enable %s at boot".formatted(name),
-                            "systemctl disable -q " + name,
-                            List.of(),
-                            Duration.ofSeconds(30)))));
+                                    name.equals("ssh.service") ? SSH : "systemctl enable -q " + name,
+                                    "enable %s at boot".formatted(name),
+                                    "systemctl disable -q " + name,
+                                    List.of(),
+                                    Duration.ofSeconds(30))
+                            .declaring(Effect.unit(name)))));
         }
         return name.equals("networking.service") && service.active().equals("failed")
                 ? Optional.of(new BootFault(

@@ -153,6 +153,7 @@ public final class Fail2ban {
                                         "%s && %s".formatted(writeExemptions(jail), restart.undo()),
                                         List.of(),
                                         LIMIT)
+                                .declaring(restart.effects())
                                 .manual(restart.manual())
                         : restart);
         changes.add(new Change.Run(

@@ -23,6 +23,7 @@ import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -318,11 +319,12 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
     private static Change expire(Account account) {
         String user = Shell.quote(account.name());
         return new Change.Run(
-                "chage -E 0 -- " + user,
-                "expire the account %s".formatted(name(account.name())),
-                "chage -E %s -- %s".formatted(Shell.quote(account.expires()), user),
-                List.of(),
-                Duration.ofSeconds(20));
+                        "chage -E 0 -- " + user,
+                        "expire the account %s".formatted(name(account.name())),
+                        "chage -E %s -- %s".formatted(Shell.quote(account.expires()), user),
+                        List.of(),
+                        Duration.ofSeconds(20))
+                .declaring(Effect.Kind.ACCOUNT_EXPIRY.of(account.name()));
     }
 
     private static FaultId routesId(Account account, Accounts accounts, Set<String> privileged) {

@@ -193,11 +193,12 @@ public final class Rsyslog {
         return unit.isActive()
                 ? run
                 : new Change.Run(
-                        run.command(),
-                        run.purpose(),
-                        "systemctl stop syslog.socket; " + run.undo(),
-                        List.of(),
-                        LIMIT,
-                        run.manual());
+                                run.command(),
+                                run.purpose(),
+                                "systemctl stop syslog.socket; " + run.undo(),
+                                List.of(),
+                                LIMIT,
+                                run.manual())
+                        .declaring(run.effects());
     }
 }

@@ -11,6 +11,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Change.Precondition.Identity;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.ServiceUnit;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The fix that makes chrony the only time daemon, and adds the policy's servers if chrony is not synchronized to
@@ -205,12 +207,13 @@ public final class ChronyFix {
     /** Makes the command that activates chrony's sources wait for them, and report a step of the clock. */
     private static Change.Run reportingStep(Change.Run run) {
         return new Change.Run(
-                REPORT_STEP.replace("@COMMAND@", run.command()),
-                run.purpose(),
-                run.undo(),
-                run.touches(),
-                run.limit().plus(WAIT),
-                run.manual());
+                        REPORT_STEP.replace("@COMMAND@", run.command()),
+                        run.purpose(),
+                        run.undo(),
+                        run.touches(),
+                        run.limit().plus(WAIT),
+                        run.manual())
+                .declaring(run.effects());
     }
 
     /** For an installed chrony: stops the other daemons, starts chrony, and adds servers if it has no source. */
@@ -310,6 +313,12 @@ public final class ChronyFix {
                         uninstall(replaced),
                         List.of(),
                         INSTALL)
+                .declaring(Stream.concat(
+                                Stream.of(Effect.Kind.PACKAGE.of("chrony"), Effect.unit(CHRONY)),
+                                replaced.stream()
+                                        .map(name ->
+                                                Effect.Kind.PACKAGE.of(name).reversed()))
+                        .toList())
                 .manual("apt install chrony")));
         notes.add(
                 "packages are installed from the node's repositories, and nothing is removed except other time daemons");

@@ -18,6 +18,7 @@ import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.operation.fix.Plan;
 import holdfast.output.report.json.PlanJson;
 import java.io.IOException;
 import java.io.InputStream;
@@ -184,7 +185,7 @@ final class PlanOptions {
                                 (hosts, check) -> findings(scan, hosts::contains, check)
                                         .map(Finding::status)
                                         .toList(),
-                                target -> hostsOf(target, scan),
+                                target -> Plan.hostsOf(target, scan),
                                 check -> !registry.isBuiltIn(check))
                         .differences())
                 .orElse(Map.of());
@@ -216,18 +217,9 @@ final class PlanOptions {
         boolean isRefused = now.refusals().stream()
                 .filter(one -> saved.filter(reviewed -> reviewed.refuses(one)).isEmpty())
                 .anyMatch(one -> selectsChecks
-                        || findings(before, hostsOf(one.target(), before)::contains, one.check())
+                        || findings(before, Plan.hostsOf(one.target(), before)::contains, one.check())
                                 .anyMatch(Finding::fixable));
         return isRefused ? ExitCode.NEGATIVE : isDryRun && !now.targets().isEmpty() ? ExitCode.PENDING : ExitCode.OK;
-    }
-
-    private static List<String> hostsOf(String target, Scan.Result scan) {
-        return Stream.concat(
-                        Stream.of(target),
-                        scan.clusters().stream()
-                                .filter(cluster -> (target + " ").startsWith("cluster " + cluster.name() + " "))
-                                .flatMap(cluster -> cluster.members().stream()))
-                .toList();
     }
 
     private static Stream<Finding> findings(Scan.Result scan, Predicate<String> hosts, String check) {

@@ -203,8 +203,13 @@ public final class CheckSchema {
         key(run, "timeout", VALUE, "The time limit (default: 30s)");
         ObjectNode reload = object(steps.addObject(), "reload");
         key(reload, "reload", VALUE, "A command that activates the files, also after an undo");
-        Stream.of(run, reload)
-                .forEach(step -> flag(step, "keeps_vote", "Whether the step cannot cost a cluster member its vote"));
+        for (ObjectNode step : List.of(run, reload)) {
+            flag(step, "keeps_vote", "Whether the step cannot cost a cluster member its vote");
+            ObjectNode changes = object(key(step, "changes", "What the step changes, so that it is no drift"));
+            key(changes, "files", VALUES, "The files that it writes");
+            key(changes, "packages", VALUES, "The packages that it installs or removes");
+            key(changes, "units", VALUES, "The units that it enables, disables or masks");
+        }
     }
 
     private void test() {

@@ -10,6 +10,7 @@ import holdfast.model.fact.linux.FileWrites;
 import holdfast.model.fact.linux.ReplaceContent;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Edit;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.SshdService;
 import holdfast.remote.remedy.UndoScript;
@@ -33,8 +34,8 @@ final class StepReader {
         WRITE(0, "template", "mode"),
         LINE(0, "in", "replaces", "mode"),
         VALIDATE(1),
-        RUN(2, "undo", "timeout", "name", "keeps_vote"),
-        RELOAD(3, "keeps_vote");
+        RUN(2, "undo", "timeout", "name", "keeps_vote", "changes"),
+        RELOAD(3, "keeps_vote", "changes");
 
         final int phase;
         final String others;
@@ -133,6 +134,7 @@ final class StepReader {
                                                 ? command
                                                 : "sh -c " + Shell.quote(command),
                                         Change.brief(command))
+                                .declaring(effects(map))
                                 .manual(command)));
         };
         boolean keepsVote = map.get("keeps_vote")
@@ -141,6 +143,28 @@ final class StepReader {
         return changes.orElse(List.of()).stream()
                 .map(change -> keepsVote ? change.keepingVote() : change)
                 .toList();
+    }
+
+    private List<Effect> effects(Mapping step) {
+        Optional<Mapping> declared = step.get("changes").flatMap(value -> fields.map(value, "changes"));
+        if (declared.isEmpty()) {
+            return List.of(Effect.Kind.UNKNOWN.of());
+        }
+        Mapping map = declared.get();
+        fields.allowOnly(map, List.of("files", "packages", "units"), "changes");
+        if (names(map, "files").anyMatch(path -> !path.startsWith("/") || path.startsWith("/etc/pve/"))) {
+            fields.problems.add(map.where(), "files must be absolute paths outside /etc/pve");
+        }
+        return Stream.of(
+                        names(map, "files").map(Effect.Kind.FILE::of),
+                        names(map, "packages").map(Effect.Kind.PACKAGE::of),
+                        names(map, "units").map(Effect::unit))
+                .flatMap(some -> some)
+                .toList();
+    }
+
+    private Stream<String> names(Mapping map, String key) {
+        return map.get(key).flatMap(value -> fields.texts(value, key)).orElse(List.of()).stream();
     }
 
     /** An edit keeps the mode of an existing file, so the fix is refused if the step asks for another one. */
@@ -200,14 +224,16 @@ final class StepReader {
         Optional<String> name = map.get("name").flatMap(text -> fields.text(text, "name"));
         return fields.shell(value, "run")
                 .flatMap(command -> undo.map(reverse -> List.of(new Change.Run(
-                        command,
-                        Change.brief(name.orElse(command)),
-                        new UndoScript(
-                                        Change.brief(name.map("undo: "::concat).orElse(reverse)),
-                                        reverse + Change.Run.UNLESS_FAILED)
-                                .text(),
-                        List.of(),
-                        Duration.ofSeconds(seconds)))));
+                                command,
+                                Change.brief(name.orElse(command)),
+                                new UndoScript(
+                                                Change.brief(name.map("undo: "::concat)
+                                                        .orElse(reverse)),
+                                                reverse + Change.Run.UNLESS_FAILED)
+                                        .text(),
+                                List.of(),
+                                Duration.ofSeconds(seconds))
+                        .declaring(effects(map)))));
     }
 
     private Optional<String> path(Value value, String key) {

@@ -69,13 +69,39 @@ public final class ConfigEdit {
 
     /** Adds a user, or changes its state. */
     public ConfigEdit user(String id, boolean enabled, long expires) {
-        users.put(id, new User(id, enabled, expires, "", "", "", "", /* legacyKeys= */ false, 0));
+        User old = users.getOrDefault(id, new User(id, enabled, expires, "", "", "", "", /* legacyKeys= */ false, 0));
+        users.put(id, copy(old, enabled, expires, old.comment()));
+        return this;
+    }
+
+    private static User copy(User old, boolean enabled, long expires, String comment) {
+        return new User(
+                old.id(),
+                enabled,
+                expires,
+                old.firstName(),
+                old.lastName(),
+                old.email(),
+                comment,
+                old.legacyKeys(),
+                old.line());
+    }
+
+    /** Sets the comment of a user or token. */
+    public ConfigEdit comment(String id, String comment) {
+        users.computeIfPresent(id, (key, old) -> copy(old, old.enabled(), old.expires(), comment));
+        tokens.computeIfPresent(
+                id,
+                (key, old) -> new Token(old.user(), old.name(), old.expires(), old.separated(), comment, old.line()));
         return this;
     }
 
     /** Adds a token, or changes its settings. */
     public ConfigEdit token(Principal token, boolean separated, long expires) {
-        tokens.put(token.id(), new Token(token.owner(), token.tokenName(), expires, separated, "", 0));
+        tokens.merge(
+                token.id(),
+                new Token(token.owner(), token.tokenName(), expires, separated, "", 0),
+                (old, added) -> new Token(old.user(), old.name(), expires, separated, old.comment(), old.line()));
         return this;
     }
 
@@ -110,6 +136,11 @@ public final class ConfigEdit {
     public ConfigEdit grant(String path, Principal subject, String role, boolean propagate) {
         grants.put(List.of(path, subject, role), new Grant(path, subject, role, propagate, 0));
         return this;
+    }
+
+    /** Returns an ACL entry as it is after the edits so far. */
+    public Optional<Grant> entry(String path, Principal subject, String role) {
+        return Optional.ofNullable(grants.get(List.of(path, subject, role)));
     }
 
     /** Removes an ACL entry. */

@@ -14,6 +14,7 @@ import holdfast.operation.journal.Entry;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.session.RootSession;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -35,8 +35,6 @@ import java.util.stream.Stream;
 public record AccessRecord(AccessState before, AccessState after, boolean isMeasured) {
 
     static final String HEADER = "version 1";
-
-    private static final Pattern USER_TOOL = Pattern.compile("\\bpveum\\b|\\bpvesh\\b.* .?/access");
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
@@ -75,8 +73,9 @@ public record AccessRecord(AccessState before, AccessState after, boolean isMeas
     /** Whether these commands can change the users of Proxmox VE. */
     public static boolean changesUsers(List<Entry.CommandChange> commands) {
         return commands.stream()
-                .anyMatch(
-                        step -> USER_TOOL.matcher(step.command() + step.undo()).find());
+                .flatMap(step -> step.effects().stream())
+                .map(Effect::kind)
+                .anyMatch(kind -> kind.editsUsers() || kind == Effect.Kind.UNKNOWN);
     }
 
     static AccessRecord between(AccessState before, AccessState after) {

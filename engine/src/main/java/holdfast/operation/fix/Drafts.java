@@ -138,8 +138,7 @@ final class Drafts {
                 (cluster, proposals) -> drafts.add(draft(targetName(cluster, scanned), cluster, proposals, seenOf)));
         ofMembers.forEach((cluster, proposals) -> proposals.stream()
                 .collect(Collectors.groupingBy(Proposal::node, LinkedHashMap::new, Collectors.toList()))
-                .forEach((node, own) ->
-                        drafts.add(draft(targetName(cluster, scanned) + " on " + node, cluster, own, seenOf))));
+                .forEach((node, own) -> drafts.add(draft(targetName(cluster, node, scanned), cluster, own, seenOf))));
         return drafts;
     }
 
@@ -208,6 +207,11 @@ final class Drafts {
                 > 1;
         return "cluster " + cluster.name()
                 + (shared ? " of " + cluster.members().get(0) : "");
+    }
+
+    /** Names a change to the cluster that only this member can make. */
+    static String targetName(ClusterResult cluster, String member, Scan.Result scanned) {
+        return targetName(cluster, scanned) + " on " + member;
     }
 
     /** Refuses a cluster-wide change that would harm a member or cannot be evaluated on one. */

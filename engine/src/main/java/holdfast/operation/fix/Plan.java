@@ -1,6 +1,7 @@
 package holdfast.operation.fix;
 
 import holdfast.audit.scan.Alias;
+import holdfast.audit.scan.Scan;
 import holdfast.inventory.Assignment;
 import java.util.List;
 
@@ -17,6 +18,17 @@ public record Plan(List<TargetPlan> targets, List<Refusal> refusals, List<Alias>
         aliases = List.copyOf(aliases);
         targets = List.copyOf(targets);
         refusals = List.copyOf(refusals);
+    }
+
+    /** Returns the hosts of a target or refusal in a plan for this scan. */
+    public static List<String> hostsOf(String target, Scan.Result scan) {
+        return scan.clusters().stream()
+                .filter(cluster -> target.equals(Drafts.targetName(cluster, scan))
+                        || cluster.members().stream()
+                                .anyMatch(member -> target.equals(Drafts.targetName(cluster, member, scan))))
+                .map(cluster -> cluster.members())
+                .findFirst()
+                .orElse(List.of(target));
     }
 
     /** Returns the targets that have changes. */

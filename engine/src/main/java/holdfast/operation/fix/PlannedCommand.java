@@ -1,5 +1,6 @@
 package holdfast.operation.fix;
 
+import holdfast.remote.remedy.Effect;
 import java.time.Duration;
 import java.util.List;
 
@@ -23,23 +24,32 @@ public record PlannedCommand(
         Duration limit,
         boolean guarded,
         boolean revokesToken,
-        boolean keepsVote) {
+        boolean keepsVote,
+        List<Effect> effects) {
     public PlannedCommand {
         touches = List.copyOf(touches);
     }
 
     public PlannedCommand(
             String command, String purpose, String undo, List<String> touches, Duration limit, boolean guarded) {
-        this(command, purpose, undo, touches, limit, guarded, false, false);
+        this(command, purpose, undo, touches, limit, guarded, false, false, List.of());
     }
 
     /** Returns this command, marked as one that revokes a token. */
     public PlannedCommand revokingToken() {
-        return new PlannedCommand(command, purpose, undo, touches, limit, guarded, true, keepsVote);
+        return new PlannedCommand(command, purpose, undo, touches, limit, guarded, true, keepsVote, effects);
+    }
+
+    public PlannedCommand declaring(Effect... declared) {
+        return declaring(List.of(declared));
+    }
+
+    public PlannedCommand declaring(List<Effect> declared) {
+        return new PlannedCommand(command, purpose, undo, touches, limit, guarded, revokesToken, keepsVote, declared);
     }
 
     PlannedCommand keepingVote(boolean keeps) {
-        return new PlannedCommand(command, purpose, undo, touches, limit, guarded, revokesToken, keeps);
+        return new PlannedCommand(command, purpose, undo, touches, limit, guarded, revokesToken, keeps, effects);
     }
 
     /** Whether nothing is run, and there is only something to undo. */

@@ -202,7 +202,8 @@ public final class Planner {
                         touched.addAll(run.touches());
                         commands.add(new PlannedCommand(
                                         run.command(), run.purpose(), run.undo(), run.touches(), run.limit(), guarded)
-                                .keepingVote(run.keepsVote()));
+                                .keepingVote(run.keepsVote())
+                                .declaring(run.effects()));
                     }
                     case Change.Reload reload -> reloads.add(reload);
                     case Change.Precondition precondition -> {}
@@ -213,7 +214,8 @@ public final class Planner {
                     case Change.Rescue rescue -> rescues.add(rescue);
                     case Change.SideEffect effect ->
                         commands.add(new PlannedCommand(
-                                "", effect.purpose(), effect.undo(), List.of(), Duration.ZERO, guarded));
+                                        "", effect.purpose(), effect.undo(), List.of(), Duration.ZERO, guarded)
+                                .declaring(effect.effects()));
                 }
             }
         }

@@ -8,6 +8,7 @@ import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.node.NodeException;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.session.Lanes;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
@@ -31,12 +32,6 @@ import java.util.stream.Collectors;
  * same time, and applies cluster-wide changes after node changes. Stops when the failure limit is exceeded.
  */
 public final class Rollout {
-
-    /**
-     * The first line of a node's command that only prepares a cluster-wide change. It precedes that change also in an
-     * undo, and is reverted if that change is not made. Journals store this line.
-     */
-    public static final String PREPARES_CLUSTER = ": prepares-cluster\n";
 
     private final Sessions sessions;
     private final RolloutListener watcher;
@@ -179,12 +174,15 @@ public final class Rollout {
                 && plan.changing().stream()
                         .allMatch(target ->
                                 target.files().isEmpty() && target.reloads().isEmpty())
-                && commands.stream().allMatch(one -> (one.command() + one.undo()).contains(PREPARES_CLUSTER));
+                && commands.stream()
+                        .allMatch(one ->
+                                one.effects().stream().anyMatch(effect -> effect.kind() == Effect.Kind.PREPARATION));
     }
 
     private static List<PlannedCommand> preparations(TargetPlan target) {
         return target.commands().stream()
-                .filter(command -> command.command().contains(PREPARES_CLUSTER))
+                .filter(command ->
+                        command.effects().stream().anyMatch(effect -> effect.applies(Effect.Kind.PREPARATION)))
                 .toList();
     }
 

@@ -5,8 +5,8 @@ import holdfast.base.text.PublicKeyLine;
 import holdfast.inventory.Assignment;
 import holdfast.model.accounts.PlannedLoss;
 import holdfast.operation.journal.Entry;
-import holdfast.operation.journal.StepKind;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Lockout;
 import java.time.Duration;
 import java.time.Instant;
@@ -200,7 +200,16 @@ public record TargetPlan(
     boolean changesLogins() {
         return stage() == Stage.ACCOUNT
                 || stage() == Stage.INVENTORY
-                || commands.stream().anyMatch(step -> StepKind.of(step.command()) == StepKind.CREATE_ACCOUNT);
+                || effects().stream().anyMatch(effect -> effect.applies(Effect.Kind.ACCOUNT));
+    }
+
+    /** Returns what the commands and reloads declare, in order. */
+    List<Effect> effects() {
+        return Stream.concat(
+                        commands.stream().map(PlannedCommand::effects),
+                        reloads.stream().map(Change.Reload::effects))
+                .flatMap(List::stream)
+                .toList();
     }
 
     TargetPlan noting(String note) {
@@ -250,20 +259,19 @@ public record TargetPlan(
                 files.stream().map(PlannedFile::entry).toList(),
                 commands.stream()
                         .map(command -> new Entry.CommandChange(
-                                command.command(),
-                                command.purpose(),
-                                command.undo(),
-                                command.touches(),
-                                Optional.empty(),
-                                Optional.of(command.keepsVote())))
+                                        command.command(),
+                                        command.purpose(),
+                                        command.undo(),
+                                        command.touches(),
+                                        Optional.empty(),
+                                        Optional.of(command.keepsVote()),
+                                        Optional.empty())
+                                .declaring(command.effects()))
                         .toList(),
                 validations.stream()
                         .map(validate -> new Entry.Purpose(validate.command(), validate.purpose()))
                         .toList(),
-                reloads.stream()
-                        .map(reload ->
-                                new Entry.Purpose(reload.command(), reload.purpose(), Optional.of(reload.keepsVote())))
-                        .toList(),
+                reloads.stream().map(Entry.Purpose::of).toList(),
                 Optional.of(stage.label()),
                 account,
                 RecordedAccess.of(access));

@@ -9,6 +9,7 @@ import holdfast.model.proxmox.Membership;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.remote.node.NodeException;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.time.Duration;
@@ -31,7 +32,6 @@ final class UndoMembers {
     static final String LEAVE = "to revert the hardening from the present state, follow the guide 'Remove holdfast'";
 
     private static final Pattern ROOT_KEY = Pattern.compile("root@([A-Za-z0-9-]{1,63})(?:\\..*)?");
-    private static final Pattern PEER_LOGIN = Pattern.compile("\\bpeer_ssh '([^']+)'");
     private static final Pattern MATCH = Pattern.compile("(?m)^Match .*?\\bAddress (\\S+)");
 
     /**
@@ -106,14 +106,13 @@ final class UndoMembers {
                         .toList();
     }
 
-    /** Omits the commands whose undo logs in to a former member. Journals name that member only in the script. */
+    /** Omits the commands whose undo logs in to a former member. */
     List<Entry.CommandChange> commands(Entry.Planned entry) {
         return entry.commands().stream()
-                .filter(command -> PEER_LOGIN
-                        .matcher(command.undo())
-                        .results()
-                        .noneMatch(login -> entry.members().stream()
-                                .anyMatch(host -> isSame(host, login.group(1)) && hasLeft(host))))
+                .filter(command -> command.effects().stream()
+                        .filter(effect -> effect.kind() == Effect.Kind.MEMBER)
+                        .noneMatch(login ->
+                                entry.members().stream().anyMatch(host -> isSame(host, login.name()) && hasLeft(host))))
                 .toList();
     }
 

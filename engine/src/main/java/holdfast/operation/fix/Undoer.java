@@ -15,6 +15,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.UndoScript;
 import holdfast.remote.remedy.WithdrawnContent;
 import holdfast.remote.session.RootSession;
@@ -286,7 +287,11 @@ public final class Undoer {
                                     : entry.reloads().stream()
                                             .filter(one -> !LegacyFail2ban.replaces(one.command()))
                                             .map(one -> new Change.Reload(
-                                                    one.command(), one.purpose(), one.command(), one.keepsVote()))
+                                                    one.command(),
+                                                    one.purpose(),
+                                                    one.command(),
+                                                    one.keepsVote(),
+                                                    Effect.reversed(one.effects())))
                                             .toList(),
                             List.of(),
                             Stream.concat(notes.stream(), reverted(run, entry).stream())
@@ -540,7 +545,8 @@ public final class Undoer {
                                 List.of(),
                                 COMMAND_LIMIT,
                                 entry.guarded())
-                        .keepingVote(command.keepsVote()));
+                        .keepingVote(command.keepsVote())
+                        .declaring(Effect.reversed(command.effects())));
             } else if (!command.undo().isBlank()) {
                 commands.add(new PlannedCommand(
                         /* command= */ command.undo(),
@@ -551,8 +557,9 @@ public final class Undoer {
                         COMMAND_LIMIT,
                         entry.guarded(),
                         run.started().command().startsWith("token ")
-                                && command.undo().contains("pveum user token remove "),
-                        command.keepsVote()));
+                                && command.effects().stream().anyMatch(effect -> effect.applies(Effect.Kind.TOKEN)),
+                        command.keepsVote(),
+                        Effect.reversed(command.effects())));
             }
         }
         return commands;

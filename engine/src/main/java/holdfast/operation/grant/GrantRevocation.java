@@ -2,6 +2,7 @@ package holdfast.operation.grant;
 
 import holdfast.audit.poll.AccessPoll;
 import holdfast.base.text.Shell;
+import holdfast.model.access.AccessEdits;
 import holdfast.model.access.AccessFiles;
 import holdfast.model.access.AccessImpact;
 import holdfast.model.access.ConfigEdit;
@@ -89,12 +90,15 @@ public record GrantRevocation(String id) implements AccessChange {
                         Pveum.grant(entry.path(), config.nativeForm(entry.subject()), role.name(), entry.propagate())
                                 + " || exit"));
         PlannedCommand step = WritableCluster.step(
-                "end the grant: delete role %s and its ACL entries".formatted(role.name()),
-                "! %s || { %s; } || exit\nlogger -t holdfast %s || :"
-                        .formatted(
-                                exists, role.endCommand(), Shell.quote("revoked the temporary grant " + role.name())),
-                "restore the grant until " + role.end(),
-                String.join("\n", restore));
+                        "end the grant: delete role %s and its ACL entries".formatted(role.name()),
+                        "! %s || { %s; } || exit\nlogger -t holdfast %s || :"
+                                .formatted(
+                                        exists,
+                                        role.endCommand(),
+                                        Shell.quote("revoked the temporary grant " + role.name())),
+                        "restore the grant until " + role.end(),
+                        String.join("\n", restore))
+                .declaring(AccessEdits.role(role.name(), privileges).reversed());
         plan.targets().add(cluster.plan(new DirectPlans.Steps(List.of(step), List.of(), List.of(), false)));
         DirectPlans.Steps removal = new DirectPlans.Steps(List.of(timer.remove(30)), List.of(), List.of(), false);
         cluster.members()

@@ -4,8 +4,8 @@ import holdfast.base.text.Shell;
 import holdfast.model.access.TemporaryRole;
 import holdfast.model.proxmox.PmxcfsMount;
 import holdfast.operation.fix.PlannedCommand;
-import holdfast.operation.fix.Rollout;
 import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Effect;
 
 /** The service that ends one grant. Each grant has its own, so that removing it affects no other grant. */
 record GrantTimer(TemporaryRole role, String id) {
@@ -36,12 +36,15 @@ record GrantTimer(TemporaryRole role, String id) {
                 WantedBy=multi-user.target
                 """.formatted(role.name(), script(), role.end().getEpochSecond(), unit());
         return WritableCluster.step(
-                "start %s, which ends the grant, also after a reboot".formatted(unit()),
-                Rollout.PREPARES_CLUSTER
-                        + "PROGRAM=%s\nSERVICE=%s\n".formatted(Shell.quote(SCRIPT), Shell.quote(service))
-                        + withNames(INSTALL),
-                "remove " + unit(),
-                withNames(REMOVE));
+                        "start %s, which ends the grant, also after a reboot".formatted(unit()),
+                        "PROGRAM=%s\nSERVICE=%s\n".formatted(Shell.quote(SCRIPT), Shell.quote(service))
+                                + withNames(INSTALL),
+                        "remove " + unit(),
+                        withNames(REMOVE))
+                .declaring(
+                        Effect.Kind.PREPARATION.of(),
+                        Effect.file("/etc/systemd/system/" + unit(), service),
+                        Effect.unit(unit()));
     }
 
     private String script() {
@@ -56,11 +59,12 @@ record GrantTimer(TemporaryRole role, String id) {
     PlannedCommand remove(long marginSeconds) {
         PlannedCommand install = install();
         return WritableCluster.step(
-                "remove " + unit(),
-                withNames(REMOVE),
-                install.purpose(),
-                "[ \"$(date +%%s)\" -lt %d ] || exit 0\n%s"
-                        .formatted(role.end().getEpochSecond() - marginSeconds, install.command()));
+                        "remove " + unit(),
+                        withNames(REMOVE),
+                        install.purpose(),
+                        "[ \"$(date +%%s)\" -lt %d ] || exit 0\n%s"
+                                .formatted(role.end().getEpochSecond() - marginSeconds, install.command()))
+                .declaring(Effect.reversed(install.effects()));
     }
 
     /** Fails unless this node's timer will still see a role that exists now. */

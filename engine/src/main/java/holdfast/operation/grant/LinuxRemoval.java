@@ -12,6 +12,7 @@ import holdfast.operation.grant.WritableCluster.Member;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.session.Sessions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,10 +97,11 @@ public record LinuxRemoval(List<String> accounts, List<String> keys) {
             }
             if (!account.isExpired(sessions.time().instant().getEpochSecond())) {
                 steps.add(WritableCluster.step(
-                        "expire the Linux account %s; its files stay".formatted(name),
-                        "chage -E 1 -- " + Shell.quote(name),
-                        "restore the expiry date of the Linux account " + name,
-                        "chage -E %s -- %s".formatted(account.expiry(), Shell.quote(name))));
+                                "expire the Linux account %s; its files stay".formatted(name),
+                                "chage -E 1 -- " + Shell.quote(name),
+                                "restore the expiry date of the Linux account " + name,
+                                "chage -E %s -- %s".formatted(account.expiry(), Shell.quote(name)))
+                        .declaring(Effect.Kind.ACCOUNT_EXPIRY.of(name)));
             }
             plan.verifications()
                     .add(new Verification(

@@ -5,13 +5,12 @@ import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
-import holdfast.operation.journal.StepKind;
+import holdfast.remote.remedy.Effect;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
  * A grant as this machine's journals show it.
@@ -20,8 +19,6 @@ import java.util.regex.Pattern;
  * @param reason as it was typed; a node has only the part that fits into the role's name
  */
 public record RecordedGrant(TemporaryRole role, String description, String reason) {
-
-    private static final Pattern ROLE = Pattern.compile("pveum role (?:add|delete) ([\\w.-]+)");
 
     /** Replays the steps that created and deleted the roles of grants. */
     public static List<RecordedGrant> notRevoked(JournalDirectory runs, List<RecordedRun.Summary> summaries)
@@ -35,33 +32,29 @@ public record RecordedGrant(TemporaryRole role, String description, String reaso
             RecordedRun run = runs.read(summary.id());
             run.planned().values().stream()
                     .filter(plan -> run.stateOf(plan.target()).equals(Optional.of(Entry.State.APPLIED)))
-                    .forEach(plan -> plan.commands()
-                            .forEach(step -> roles(step).forEach(role -> {
-                                if (step.is(StepKind.ADD_ROLE)) {
-                                    open.put(
-                                            role.name(),
-                                            known.computeIfAbsent(role.name(), first -> of(role, run, plan)));
-                                } else if (step.is(StepKind.DELETE_ROLE)) {
-                                    open.remove(role.name());
-                                }
-                            })));
+                    .forEach(plan -> plan.commands().stream()
+                            .flatMap(step -> step.effects().stream())
+                            .forEach(effect -> TemporaryRole.parse(effect.name())
+                                    .ifPresent(role -> {
+                                        if (effect.applies(Effect.Kind.ROLE)) {
+                                            open.put(
+                                                    role.name(),
+                                                    known.computeIfAbsent(role.name(), first -> of(role, run, plan)));
+                                        } else if (effect.reverts(Effect.Kind.ROLE)) {
+                                            open.remove(role.name());
+                                        }
+                                    })));
         }
         return List.copyOf(open.values());
-    }
-
-    private static List<TemporaryRole> roles(Entry.CommandChange step) {
-        return ROLE.matcher(step.command())
-                .results()
-                .flatMap(name -> TemporaryRole.parse(name.group(1)).stream())
-                .toList();
     }
 
     private static RecordedGrant of(TemporaryRole role, RecordedRun run, Entry.Planned plan) {
         return new RecordedGrant(
                 role,
                 plan.commands().stream()
-                        .filter(step -> step.is(StepKind.ADD_PERMISSION)
-                                && step.command().contains(role.name()))
+                        .filter(step -> step.effects().stream()
+                                .anyMatch(effect -> effect.applies(Effect.Kind.PERMISSION)
+                                        && effect.name().equals(role.name())))
                         .map(Entry.CommandChange::purpose)
                         .findFirst()
                         .orElse(role.label()),

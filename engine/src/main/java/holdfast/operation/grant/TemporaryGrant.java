@@ -4,6 +4,7 @@ import holdfast.audit.poll.AccessPoll;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.model.access.AccessEdits;
 import holdfast.model.access.AccessImpact;
 import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
@@ -195,35 +196,43 @@ public record TemporaryGrant(Principal user, String role, String path, Duration 
         List<PlannedCommand> steps = new ArrayList<>();
         // The second test covers a slow pveum: the role must exist before the first timer looks for it.
         steps.add(WritableCluster.step(
-                "create role " + name,
-                "%1$s\npveum role add %2$s --privs %3$s || exit\n%1$s"
-                        .formatted(
-                                timer.precondition(MAX_SKEW_SECONDS),
-                                name,
-                                Shell.quote(String.join(",", entries.privileges()))),
-                "end the grant: delete role %s and its ACL entries".formatted(name),
-                "! %s || { %s; }"
-                        .formatted(
-                                WritableCluster.has("role", name), timer.role().endCommand())));
+                        "create role " + name,
+                        "%1$s\npveum role add %2$s --privs %3$s || exit\n%1$s"
+                                .formatted(
+                                        timer.precondition(MAX_SKEW_SECONDS),
+                                        name,
+                                        Shell.quote(String.join(",", entries.privileges()))),
+                        "end the grant: delete role %s and its ACL entries".formatted(name),
+                        "! %s || { %s; }"
+                                .formatted(
+                                        WritableCluster.has("role", name),
+                                        timer.role().endCommand()))
+                .declaring(AccessEdits.role(name, entries.privileges())));
         for (String other : entries.earlier()) {
             String unlessEnded = "! %s || ".formatted(WritableCluster.has("role", other));
             steps.add(WritableCluster.step(
-                    "keep the earlier grant %s in effect on %s".formatted(other, path),
-                    unlessEnded + Pveum.grant(path, own, other, true),
-                    "remove the entry of %s on %s".formatted(other, path),
-                    unlessEnded + Pveum.withdraw(path, own, other)));
+                            "keep the earlier grant %s in effect on %s".formatted(other, path),
+                            unlessEnded + Pveum.grant(path, own, other, true),
+                            "remove the entry of %s on %s".formatted(other, path),
+                            unlessEnded + Pveum.withdraw(path, own, other))
+                    .declaring(AccessEdits.grant(path, user, other, true)));
         }
         steps.add(WritableCluster.step(
-                "grant %s to %s on %s".formatted(role, user, path),
-                "%s || exit\nlogger -t holdfast %s || :"
-                        .formatted(
-                                Pveum.grant(path, own, name, true),
-                                Shell.quote("granted %s on %s to %s until %s: %s"
-                                        .formatted(
-                                                role, path, user, timer.role().end(), reason))),
-                // Deleting the role would be enough, but a redo repeats only the steps that were undone.
-                "remove the entry of %s on %s".formatted(user, path),
-                "! %s || %s".formatted(WritableCluster.has("role", name), Pveum.withdraw(path, own, name))));
+                        "grant %s to %s on %s".formatted(role, user, path),
+                        "%s || exit\nlogger -t holdfast %s || :"
+                                .formatted(
+                                        Pveum.grant(path, own, name, true),
+                                        Shell.quote("granted %s on %s to %s until %s: %s"
+                                                .formatted(
+                                                        role,
+                                                        path,
+                                                        user,
+                                                        timer.role().end(),
+                                                        reason))),
+                        // Deleting the role would be enough, but a redo repeats only the steps that were undone.
+                        "remove the entry of %s on %s".formatted(user, path),
+                        "! %s || %s".formatted(WritableCluster.has("role", name), Pveum.withdraw(path, own, name)))
+                .declaring(AccessEdits.grant(path, user, name, true)));
         return steps;
     }
 

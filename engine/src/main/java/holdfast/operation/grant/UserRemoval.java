@@ -1,6 +1,7 @@
 package holdfast.operation.grant;
 
 import holdfast.base.text.Shell;
+import holdfast.model.access.AccessEdits;
 import holdfast.model.access.AccessFiles;
 import holdfast.model.access.ConfigEdit;
 import holdfast.model.access.Permissions;
@@ -49,26 +50,28 @@ record UserRemoval(UserConfig config, Principal user) {
         String modify = "%spveum user modify %s ".formatted(Pveum.LOCALE, Shell.quote(own.id()));
         if (config.user(user.id()).filter(User::enabled).isPresent()) {
             steps.add(WritableCluster.step(
-                    "disable " + user,
-                    modify + "--enable 0",
-                    "enable " + user + (tokens().isEmpty() ? "" : " (its revoked tokens cannot be restored)"),
-                    modify + "--enable 1"));
+                            "disable " + user,
+                            modify + "--enable 0",
+                            "enable " + user + (tokens().isEmpty() ? "" : " (its revoked tokens cannot be restored)"),
+                            modify + "--enable 1")
+                    .declaring(AccessEdits.disable(user)));
         }
         List<String> groups =
                 config.groupsOf(user.id()).stream().map(Group::name).toList();
         if (!groups.isEmpty()) {
             String names = "@" + String.join(", @", groups);
             steps.add(WritableCluster.step(
-                    "remove %s from %s".formatted(user, names),
-                    modify + "--groups ''",
-                    "add %s to %s".formatted(user, names),
-                    groups.stream()
-                            .map(group -> "if %s; then groups=$groups,%s; fi\n"
-                                    .formatted(WritableCluster.has("group", group), group))
-                            .collect(Collectors.joining(
-                                    "",
-                                    "groups=\n",
-                                    "[ -z \"$groups\" ] || " + modify + "--append 1 --groups=\"${groups#,}\""))));
+                            "remove %s from %s".formatted(user, names),
+                            modify + "--groups ''",
+                            "add %s to %s".formatted(user, names),
+                            groups.stream()
+                                    .map(group -> "if %s; then groups=$groups,%s; fi\n"
+                                            .formatted(WritableCluster.has("group", group), group))
+                                    .collect(Collectors.joining(
+                                            "",
+                                            "groups=\n",
+                                            "[ -z \"$groups\" ] || " + modify + "--append 1 --groups=\"${groups#,}\"")))
+                    .declaring(AccessEdits.leaveGroups(user)));
         }
         for (Grant grant : entries()) {
             // The role of a temporary grant can end at any time.
@@ -76,10 +79,11 @@ record UserRemoval(UserConfig config, Principal user) {
                     ? ""
                     : "! %s || ".formatted(WritableCluster.has("role", grant.role()));
             steps.add(WritableCluster.step(
-                    "remove the ACL entry " + grant.description(),
-                    ifRoleExists + Pveum.withdraw(grant.path(), own, grant.role()),
-                    "restore the ACL entry " + grant.description(),
-                    ifRoleExists + Pveum.grant(grant.path(), own, grant.role(), grant.propagate())));
+                            "remove the ACL entry " + grant.description(),
+                            ifRoleExists + Pveum.withdraw(grant.path(), own, grant.role()),
+                            "restore the ACL entry " + grant.description(),
+                            ifRoleExists + Pveum.grant(grant.path(), own, grant.role(), grant.propagate()))
+                    .declaring(AccessEdits.grant(grant).reversed()));
         }
         for (Principal token : tokens()) {
             Principal exact = config.nativeForm(token);
@@ -90,6 +94,7 @@ record UserRemoval(UserConfig config, Principal user) {
                                     .formatted(Pveum.exists(exact), Pveum.remove(exact), Pveum.REWRITE_CONFIG),
                             "",
                             "")
+                    .declaring(AccessEdits.remove(token))
                     .revokingToken());
         }
         return steps;

@@ -2,6 +2,8 @@ package holdfast.operation.journal;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -318,15 +320,18 @@ public sealed interface Entry {
             @JsonProperty("kind") Optional<String> kind,
 
             @JsonProperty("voteKept") @JsonInclude(JsonInclude.Include.NON_ABSENT)
-            Optional<Boolean> voteKept) {
+            Optional<Boolean> voteKept,
+
+            @JsonProperty("effects") @JsonInclude(JsonInclude.Include.NON_ABSENT)
+            Optional<List<List<String>>> stored) {
         public CommandChange {
             touches = List.copyOf(touches);
-            // Journals of older versions have no kinds.
-            kind = kind.or(() -> Optional.of(StepKind.of(command).label()));
+            kind = kind.or(() -> Optional.of(
+                    StepKind.of(StoredEffects.read(stored, command, undo)).label()));
         }
 
         public CommandChange(String command, String purpose, String undo, List<String> touches) {
-            this(command, purpose, undo, touches, Optional.empty(), Optional.empty());
+            this(command, purpose, undo, touches, Optional.empty(), Optional.empty(), Optional.empty());
         }
 
         /** Older journals declare nothing. Of their commands, only those of the fail2ban fix keep the vote. */
@@ -334,8 +339,17 @@ public sealed interface Entry {
             return voteKept.orElseGet(() -> command.contains("fail2ban") && !namesClusterService(command));
         }
 
-        public boolean is(StepKind wanted) {
-            return kind.equals(Optional.of(wanted.label()));
+        public CommandChange declaring(Effect... declared) {
+            return declaring(List.of(declared));
+        }
+
+        public CommandChange declaring(List<Effect> declared) {
+            return new CommandChange(
+                    command, purpose, undo, touches, Optional.empty(), voteKept, StoredEffects.write(declared));
+        }
+
+        public List<Effect> effects() {
+            return StoredEffects.read(stored, command, undo);
         }
     }
 
@@ -345,9 +359,24 @@ public sealed interface Entry {
             @JsonProperty("purpose") String purpose,
 
             @JsonProperty("voteKept") @JsonInclude(JsonInclude.Include.NON_ABSENT)
-            Optional<Boolean> voteKept) {
+            Optional<Boolean> voteKept,
+
+            @JsonProperty("effects") @JsonInclude(JsonInclude.Include.NON_ABSENT)
+            Optional<List<List<String>>> stored) {
         public Purpose(String command, String purpose) {
-            this(command, purpose, Optional.empty());
+            this(command, purpose, Optional.empty(), Optional.empty());
+        }
+
+        public static Purpose of(Change.Reload reload) {
+            return new Purpose(
+                    reload.command(),
+                    reload.purpose(),
+                    Optional.of(reload.keepsVote()),
+                    StoredEffects.write(reload.effects()));
+        }
+
+        public List<Effect> effects() {
+            return StoredEffects.read(stored, command, "");
         }
 
         /** For a reload. Older journals declare nothing. */

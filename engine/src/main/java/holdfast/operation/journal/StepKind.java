@@ -1,33 +1,31 @@
 package holdfast.operation.journal;
 
+import holdfast.remote.remedy.Effect;
+import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
-/** What a command of a plan does, independently of the wording of its purpose. */
-public enum StepKind {
-    CREATE_ACCOUNT("(?m)^\\s*useradd "),
-    ADD_ROLE("pveum role add "),
-    DELETE_ROLE("pveum role delete "),
-    ADD_PERMISSION("pveum acl modify "),
-    OTHER("");
+/** The field {@code kind} of a command in a journal, which summarizes its effects. */
+enum StepKind {
+    CREATE_ACCOUNT,
+    ADD_ROLE,
+    DELETE_ROLE,
+    ADD_PERMISSION,
+    OTHER;
 
-    private final Pattern program;
-
-    StepKind(String regex) {
-        this.program = Pattern.compile(regex);
-    }
-
-    /** Classifies a command by the program that it calls. */
-    public static StepKind of(String command) {
-        return Stream.of(values())
-                .filter(kind -> kind.program.matcher(command).find())
+    static StepKind of(List<Effect> effects) {
+        return effects.stream()
+                .map(effect -> switch (effect.kind()) {
+                    case ACCOUNT -> effect.isReversed() ? OTHER : CREATE_ACCOUNT;
+                    case ROLE -> effect.isReversed() ? DELETE_ROLE : ADD_ROLE;
+                    case PERMISSION -> effect.isReversed() ? OTHER : ADD_PERMISSION;
+                    default -> OTHER;
+                })
+                .sorted()
                 .findFirst()
                 .orElse(OTHER);
     }
 
-    /** The value in a journal. */
-    public String label() {
+    String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

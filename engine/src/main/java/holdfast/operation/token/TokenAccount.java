@@ -2,6 +2,7 @@ package holdfast.operation.token;
 
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.model.access.AccessEdits;
 import holdfast.model.access.AccessFiles;
 import holdfast.model.access.AccessImpact;
 import holdfast.model.access.AccessList.RoleEntry;
@@ -65,19 +66,21 @@ public record TokenAccount(List<CommandChange> steps, UserConfig after) {
             Grant entry = TokenRequest.grant(wanted.path(), user, wanted.role(), wanted.propagate());
             if (isMissing(config, entry)) {
                 steps.add(step(
-                        "add the ACL entry " + entry.description(),
-                        Pveum.grant(entry.path(), own, entry.role(), entry.propagate()),
-                        "remove the ACL entry %s, unless the user now has a newer token".formatted(entry.description()),
-                        // Either write also drops the entries of the removed token.
-                        "! %s || if %s; then %s; else %s%s; fi"
-                                .formatted(
-                                        Pveum.exists(own),
-                                        hasNewerToken(config, own, request.token()),
-                                        Pveum.REWRITE_CONFIG,
-                                        config.release().isBuiltIn(entry.role())
-                                                ? ""
-                                                : "! %s || ".formatted(exists(entry.role())),
-                                        Pveum.withdraw(entry.path(), own, entry.role()))));
+                                "add the ACL entry " + entry.description(),
+                                Pveum.grant(entry.path(), own, entry.role(), entry.propagate()),
+                                "remove the ACL entry %s, unless the user now has a newer token"
+                                        .formatted(entry.description()),
+                                // Either write also drops the entries of the removed token.
+                                "! %s || if %s; then %s; else %s%s; fi"
+                                        .formatted(
+                                                Pveum.exists(own),
+                                                hasNewerToken(config, own, request.token()),
+                                                Pveum.REWRITE_CONFIG,
+                                                config.release().isBuiltIn(entry.role())
+                                                        ? ""
+                                                        : "! %s || ".formatted(exists(entry.role())),
+                                                Pveum.withdraw(entry.path(), own, entry.role())))
+                        .declaring(AccessEdits.grant(entry)));
                 edit.grant(entry.path(), user, entry.role(), entry.propagate());
             }
         }
@@ -138,11 +141,13 @@ public record TokenAccount(List<CommandChange> steps, UserConfig after) {
                             .formatted(user));
         }
         String id = Shell.quote(user.id());
+        String comment = "Created by holdfast for API tokens";
         return step(
-                "create user %s without a password".formatted(user),
-                Pveum.LOCALE + "pveum user add %s --comment 'Created by holdfast for API tokens'".formatted(id),
-                "delete user %s, unless it now has other tokens, ACL entries, groups or a password".formatted(user),
-                """
+                        "create user %s without a password".formatted(user),
+                        Pveum.LOCALE + "pveum user add %s --comment %s".formatted(id, Shell.quote(comment)),
+                        "delete user %s, unless it now has other tokens, ACL entries, groups or a password"
+                                .formatted(user),
+                        """
                 ! %s ||
                     grep -v '^user:' /etc/pve/user.cfg | tr ':,!' '\\n\\n\\n' | grep -qxF %s ||
                     grep -qs %s /etc/pve/priv/shadow.cfg ||
@@ -152,21 +157,23 @@ public record TokenAccount(List<CommandChange> steps, UserConfig after) {
                                 Shell.quote("^%s\\(@pve\\)\\?:"
                                         .formatted(user.id().replace("@pve", "").replace(".", "\\."))),
                                 Pveum.LOCALE,
-                                id));
+                                id))
+                .declaring(AccessEdits.addUser(user, comment));
     }
 
     private static CommandChange addRole(RoleEntry role) {
         String name = Shell.quote(role.name());
         return step(
-                "create role %s with %s".formatted(role.name(), String.join(", ", role.privileges())),
-                Pveum.LOCALE
-                        + "pveum role add %s --privs %s"
-                                .formatted(name, Shell.quote(String.join(",", role.privileges()))),
-                "delete role %s, unless another ACL entry now uses it".formatted(role.name()),
-                """
+                        "create role %s with %s".formatted(role.name(), String.join(", ", role.privileges())),
+                        Pveum.LOCALE
+                                + "pveum role add %s --privs %s"
+                                        .formatted(name, Shell.quote(String.join(",", role.privileges()))),
+                        "delete role %s, unless another ACL entry now uses it".formatted(role.name()),
+                        """
                 ! %s ||
                     grep '^acl:' /etc/pve/user.cfg | cut -d: -f5 | tr , '\\n' | grep -qxF %s ||
-                    %spveum role delete %s""".formatted(exists(role.name()), name, Pveum.LOCALE, name));
+                    %spveum role delete %s""".formatted(exists(role.name()), name, Pveum.LOCALE, name))
+                .declaring(AccessEdits.role(role.name(), role.privileges()));
     }
 
     private static boolean isMissing(UserConfig config, RoleEntry role) throws TokenException {

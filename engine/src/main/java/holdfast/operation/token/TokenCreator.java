@@ -3,6 +3,7 @@ package holdfast.operation.token;
 import holdfast.base.problem.Problems;
 import holdfast.base.yaml.Json;
 import holdfast.base.yaml.Value;
+import holdfast.model.access.AccessEdits;
 import holdfast.model.access.AccessFiles;
 import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
@@ -112,13 +113,21 @@ public final class TokenCreator {
         List<Entry.CommandChange> commands = new ArrayList<>(account.steps());
         // The recorded command discards its output, so that running it again manually does not print a secret.
         commands.add(new Entry.CommandChange(
-                add + " >/dev/null",
-                "create token " + token.id(),
-                // The token may have been revoked since; the undo then has nothing to do.
-                "! %s || %s".formatted(Pveum.exists(own), Pveum.remove(own)),
-                List.of()));
-        grants.forEach(
-                grant -> commands.add(new Entry.CommandChange(grant, "add an ACL entry for the token", "", List.of())));
+                        add + " >/dev/null",
+                        "create token " + token.id(),
+                        // The token may have been revoked since; the undo then has nothing to do.
+                        "! %s || %s".formatted(Pveum.exists(own), Pveum.remove(own)),
+                        List.of())
+                .declaring(AccessEdits.addToken(
+                        token,
+                        request.separated(),
+                        request.expires(),
+                        request.note().comment())));
+        for (int i = 0; i < grants.size(); i++) {
+            UserConfig.Grant grant = request.grants().get(i);
+            commands.add(new Entry.CommandChange(grants.get(i), "add an ACL entry for the token", "", List.of())
+                    .declaring(AccessEdits.grant(grant.path(), token, grant.role(), grant.propagate())));
+        }
         operator.record("token.create", state.executor(), commands);
         Secret secret = null;
         List<String> withdrawals = new ArrayList<>();

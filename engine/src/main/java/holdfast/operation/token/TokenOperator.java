@@ -5,6 +5,7 @@ import holdfast.audit.scan.Progress;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
+import holdfast.model.access.AccessEdits;
 import holdfast.model.access.AccessFiles;
 import holdfast.model.access.Principal;
 import holdfast.model.access.Pveum;
@@ -324,7 +325,8 @@ public final class TokenOperator implements AutoCloseable {
         record(
                 "token.comment",
                 writer.executor(),
-                List.of(new Entry.CommandChange(command, "update the token's comment", "", List.of())));
+                List.of(new Entry.CommandChange(command, "update the token's comment", "", List.of())
+                        .declaring(AccessEdits.comment(token.id(), comment))));
         try {
             run(writer.executor(), command);
             finished(Entry.State.APPLIED, "updated the comment of " + token.id());

@@ -1,5 +1,6 @@
 package holdfast.operation.token;
 
+import holdfast.model.access.AccessEdits;
 import holdfast.model.access.AccessFiles;
 import holdfast.model.access.Principal;
 import holdfast.model.access.Pveum;
@@ -63,7 +64,8 @@ public final class TokenRevoker {
                 .orElseThrow(() -> TokenException.refused("no such token: " + token.id()));
         List<Entry.CommandChange> commands = new ArrayList<>();
         String remove = Pveum.remove(fresh.files().config().nativeForm(token));
-        commands.add(new Entry.CommandChange(remove, "revoke token " + token.id(), "", List.of()));
+        commands.add(new Entry.CommandChange(remove, "revoke token " + token.id(), "", List.of())
+                .declaring(AccessEdits.remove(token)));
         List<String> withdrawals = fresh.files().config().grants().stream()
                 .filter(grant -> grant.subject().equals(token))
                 .map(grant ->
@@ -71,7 +73,8 @@ public final class TokenRevoker {
                 .toList();
         if (!withdrawals.isEmpty()) {
             commands.add(new Entry.CommandChange(
-                    Pveum.REWRITE_CONFIG, "rewrite user.cfg without the token's ACL entries", "", List.of()));
+                            Pveum.REWRITE_CONFIG, "rewrite user.cfg without the token's ACL entries", "", List.of())
+                    .declaring(AccessEdits.REWRITE));
         }
         operator.record(purpose, fresh.executor(), commands);
         long start = System.nanoTime();

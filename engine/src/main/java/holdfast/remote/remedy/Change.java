@@ -244,7 +244,8 @@ public sealed interface Change {
             List<String> touches,
             Duration limit,
             String manual,
-            boolean keepsVote)
+            boolean keepsVote,
+            List<Effect> effects)
             implements Change {
         /**
          * Ends an undo that expects its command to have succeeded, as rmdir does after mkdir. If both fail, the rollback
@@ -257,20 +258,28 @@ public sealed interface Change {
         }
 
         public Run(String command, String purpose, String undo, List<String> touches, Duration limit) {
-            this(command, purpose, undo, touches, limit, command, false);
+            this(command, purpose, undo, touches, limit, command, false, List.of());
         }
 
         public Run(String command, String purpose, String undo, List<String> touches, Duration limit, String manual) {
-            this(command, purpose, undo, touches, limit, manual, false);
+            this(command, purpose, undo, touches, limit, manual, false, List.of());
+        }
+
+        public Run declaring(Effect... declared) {
+            return declaring(List.of(declared));
+        }
+
+        public Run declaring(List<Effect> declared) {
+            return new Run(command, purpose, undo, touches, limit, manual, keepsVote, declared);
         }
 
         public Run manual(String typed) {
-            return new Run(command, purpose, undo, touches, limit, typed, keepsVote);
+            return new Run(command, purpose, undo, touches, limit, typed, keepsVote, effects);
         }
 
         @Override
         public Run keepingVote() {
-            return new Run(command, purpose, undo, touches, limit, manual, true);
+            return new Run(command, purpose, undo, touches, limit, manual, true, effects);
         }
     }
 
@@ -280,7 +289,7 @@ public sealed interface Change {
      * @param purpose the effect, in the imperative
      * @param undo POSIX shell text that works on any member of the node's cluster; run after the files are restored
      */
-    record SideEffect(String purpose, String undo) implements Change {}
+    record SideEffect(String purpose, String undo, List<Effect> effects) implements Change {}
 
     /**
      * Restores access when the files cannot be restored immediately because {@code /etc/pve} is read-only without
@@ -300,22 +309,31 @@ public sealed interface Change {
      * @param manual the equivalent manual command
      * @param keepsVote see {@link #keepingVote}
      */
-    record Reload(String command, String purpose, String manual, boolean keepsVote) implements Change {
+    record Reload(String command, String purpose, String manual, boolean keepsVote, List<Effect> effects)
+            implements Change {
         public Reload(String command, String purpose) {
-            this(command, purpose, command, false);
+            this(command, purpose, command, false, List.of());
         }
 
         public Reload(String command, String purpose, String manual) {
-            this(command, purpose, manual, false);
+            this(command, purpose, manual, false, List.of());
+        }
+
+        public Reload declaring(Effect... declared) {
+            return declaring(List.of(declared));
+        }
+
+        public Reload declaring(List<Effect> declared) {
+            return new Reload(command, purpose, manual, keepsVote, declared);
         }
 
         public Reload manual(String typed) {
-            return new Reload(command, purpose, typed, keepsVote);
+            return new Reload(command, purpose, typed, keepsVote, effects);
         }
 
         @Override
         public Reload keepingVote() {
-            return new Reload(command, purpose, manual, true);
+            return new Reload(command, purpose, manual, true, effects);
         }
     }
 }

@@ -57,6 +57,7 @@ public record ServiceUnit(String id, String load, String active, String unitFile
         commands.add("systemctl start " + id);
         String purpose = words.isEmpty() ? "start " + id : String.join(", ", words) + " and start " + id;
         return new Change.Run(String.join(" && ", commands), purpose, restore(), List.of(), limit)
+                .declaring(Effect.unit(id))
                 .manual((isMasked() ? "systemctl unmask%s %s && ".formatted(runtime(), name()) : "")
                         + "systemctl enable --now " + name());
     }
@@ -65,17 +66,19 @@ public record ServiceUnit(String id, String load, String active, String unitFile
     public Change.Run restart(Duration limit) {
         Change.Run start = start(limit);
         return new Change.Run(
-                start.command().replace("systemctl start ", "systemctl restart "),
-                isActive() ? start.purpose().replace("start ", "restart ") : start.purpose(),
-                restore().replace("systemctl start ", "systemctl restart "),
-                List.of(),
-                limit,
-                start.manual().replace("enable --now ", "enable ") + " && systemctl restart " + name());
+                        start.command().replace("systemctl start ", "systemctl restart "),
+                        isActive() ? start.purpose().replace("start ", "restart ") : start.purpose(),
+                        restore().replace("systemctl start ", "systemctl restart "),
+                        List.of(),
+                        limit,
+                        start.manual().replace("enable --now ", "enable ") + " && systemctl restart " + name())
+                .declaring(start.effects());
     }
 
     /** Returns the command that stops and disables the unit. */
     public Change.Run stop(Duration limit) {
         return new Change.Run("systemctl disable -q --now " + id, "stop and disable " + id, restore(), List.of(), limit)
+                .declaring(Effect.unit(id))
                 .manual("systemctl disable --now " + name());
     }
 

@@ -41,7 +41,7 @@ final class TargetPlanTest {
     @ParameterizedTest
     @CsvSource({"true, SERVICE", "false, MEMBER"})
     void declarationOfAReloadDecidesAndIsRecorded(boolean keepsVote, QuorumGuard.QuorumImpact impact) {
-        TargetPlan plan = plan(List.of(), new Change.Reload("site-reload", "reload", "", keepsVote));
+        TargetPlan plan = plan(List.of(), new Change.Reload("site-reload", "reload", "", keepsVote, List.of()));
 
         assertThat(plan.quorumImpact()).isEqualTo(impact);
         assertThat(plan.entry(Instant.EPOCH).reloads().getFirst().keepsVote()).isEqualTo(keepsVote);

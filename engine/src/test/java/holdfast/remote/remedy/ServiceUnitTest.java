@@ -27,12 +27,13 @@ final class ServiceUnitTest {
     void timerIsStartedLikeService() {
         assertThat(new ServiceUnit("ntp.timer", "loaded", "inactive", "disabled", false).start(Duration.ofSeconds(9)))
                 .isEqualTo(new Change.Run(
-                        "systemctl enable -q ntp.timer && systemctl start ntp.timer",
-                        "enable and start ntp.timer",
-                        "systemctl disable -q ntp.timer && systemctl stop ntp.timer",
-                        List.of(),
-                        Duration.ofSeconds(9),
-                        "systemctl enable --now ntp.timer"));
+                                "systemctl enable -q ntp.timer && systemctl start ntp.timer",
+                                "enable and start ntp.timer",
+                                "systemctl disable -q ntp.timer && systemctl stop ntp.timer",
+                                List.of(),
+                                Duration.ofSeconds(9),
+                                "systemctl enable --now ntp.timer")
+                        .declaring(Effect.unit("ntp.timer")));
     }
 
     @Test
@@ -40,12 +41,13 @@ final class ServiceUnitTest {
         Duration limit = Duration.ofSeconds(9);
         assertThat(found("active", "enabled", true).stop(limit))
                 .isEqualTo(new Change.Run(
-                        "systemctl disable -q --now ntpsec.service",
-                        "stop and disable ntpsec.service",
-                        "systemctl enable -q ntpsec.service && systemctl start ntpsec.service",
-                        List.of(),
-                        limit,
-                        "systemctl disable --now ntpsec"));
+                                "systemctl disable -q --now ntpsec.service",
+                                "stop and disable ntpsec.service",
+                                "systemctl enable -q ntpsec.service && systemctl start ntpsec.service",
+                                List.of(),
+                                limit,
+                                "systemctl disable --now ntpsec")
+                        .declaring(Effect.unit("ntpsec.service")));
         assertThat(found("active", "disabled", false).stop(limit).undo())
                 .isEqualTo("systemctl disable -q ntpsec.service && systemctl start ntpsec.service");
         assertThat(found("active", "masked", true).stop(limit).undo())

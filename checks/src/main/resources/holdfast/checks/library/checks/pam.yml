@@ -295,6 +295,7 @@
     - name: record whether a password history exists, so that an undo can remove a new one
       run: "[ -s /etc/security/opasswd ] || touch /var/lib/holdfast/.no-password-history"
       keeps_vote: true
+      changes: {files: /etc/security/opasswd}
       undo: >-
         [ ! -e /var/lib/holdfast/.no-password-history ] ||
         { truncate -c -s 0 /etc/security/opasswd && rm -f /etc/security/opasswd.old /var/lib/holdfast/.no-password-history; }
@@ -375,6 +376,7 @@
     - name: remove nullok from pam_unix in /etc/pam.d/common-auth
       run: sed -i -E '/^\s*auth.*pam_unix\.so/s/\snullok\b//g' /etc/pam.d/common-auth
       keeps_vote: true
+      changes: {files: /etc/pam.d/common-auth}
       undo: sed -i -E '/^\s*auth.*pam_unix\.so/{/nullok/!s/pam_unix\.so/& nullok/}' /etc/pam.d/common-auth
 
 - id: cis.unix-history

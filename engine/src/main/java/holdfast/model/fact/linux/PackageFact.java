@@ -16,6 +16,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.UndoScript;
 import java.time.Duration;
@@ -180,7 +181,10 @@ public final class PackageFact implements Fact<Rows> {
                         FUNCTIONS + "removable " + arguments,
                         "the removal of %s would fail".formatted(shown),
                         "resolve the cause, or remove the package manually"),
-                run("remove", names, "remove_packages", "reinstall", "undo_remove"));
+                run("remove", names, "remove_packages", "reinstall", "undo_remove")
+                        .declaring(names.stream()
+                                .map(removed -> Effect.Kind.PACKAGE.of(removed).reversed())
+                                .toList()));
     }
 
     private static boolean needsRemoval(Deviation deviation) {
@@ -225,7 +229,10 @@ public final class PackageFact implements Fact<Rows> {
 
     /** Returns the changes that install a missing package. The undo removes it with the dependencies that it added. */
     public static List<Change> installation(String name) {
-        return List.of(installable(name), run("install", List.of(name), "install_package", "remove", "undo_install"));
+        return List.of(
+                installable(name),
+                run("install", List.of(name), "install_package", "remove", "undo_install")
+                        .declaring(Effect.Kind.PACKAGE.of(name)));
     }
 
     private static Change installable(String name) {
@@ -235,7 +242,7 @@ public final class PackageFact implements Fact<Rows> {
                 "check the node's package sources, then update its package lists: apt-get update");
     }
 
-    private static Change run(String verb, List<String> names, String function, String undoVerb, String undo) {
+    private static Change.Run run(String verb, List<String> names, String function, String undoVerb, String undo) {
         String arguments = names.stream().map(Shell::quote).collect(Collectors.joining(" "));
         String shown = String.join(" ", names);
         return new Change.Run(

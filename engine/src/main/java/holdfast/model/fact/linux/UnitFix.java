@@ -5,6 +5,7 @@ import holdfast.model.fact.Deviation;
 import holdfast.model.fact.Query;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.UndoScript;
 import java.time.Duration;
@@ -97,12 +98,13 @@ final class UnitFix {
                 .collect(Collectors.joining(" && "));
         String start = "change=%s\n%s".formatted(Shell.quote(id + "." + String.join("-", verbs)), FUNCTIONS);
         Remedy.Steps steps = Remedy.steps(new Change.Run(
-                start + "record" + recorded + "\n" + commands.replace("systemctl start ", "start "),
-                String.join(", ", verbs) + " " + id,
-                new UndoScript("restore the previous state of " + id, start + "restore").text(),
-                List.of(),
-                Duration.ofMinutes(2),
-                commands));
+                        start + "record" + recorded + "\n" + commands.replace("systemctl start ", "start "),
+                        String.join(", ", verbs) + " " + id,
+                        new UndoScript("restore the previous state of " + id, start + "restore").text(),
+                        List.of(),
+                        Duration.ofMinutes(2),
+                        commands)
+                .declaring(Effect.unit(id)));
         if (does("stop")) {
             steps = steps.given(Change.Precondition.unused(
                     "clients" + recorded,

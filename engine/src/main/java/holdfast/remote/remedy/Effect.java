@@ -1,0 +1,94 @@
+package holdfast.remote.remedy;
+
+import holdfast.base.text.Digests;
+import java.util.List;
+
+/**
+ * What a step declares that it changes. Drift, undo and the order of a rollout depend on this, never on its shell text.
+ *
+ * @param values as its kind describes them
+ * @param isReversed whether the step reverts this effect
+ */
+public record Effect(Kind kind, List<String> values, boolean isReversed) {
+
+    /** Journals store these names. */
+    public enum Kind {
+        /** Installs the named package with its dependencies. */
+        PACKAGE,
+        /** Writes a file: its path, and the SHA-256 of its text if that is known. */
+        FILE,
+        /** Enables, disables, masks or unmasks the named unit. */
+        UNIT,
+        /** Creates the named Linux account. */
+        ACCOUNT,
+        /** Sets the expiry date of the named Linux account. */
+        ACCOUNT_EXPIRY,
+        /** Authorizes SSH keys: the account, then their fingerprints. */
+        ACCOUNT_KEYS,
+        /** Logs in to the named cluster member. */
+        MEMBER,
+        /** Has no use unless the run's change to the cluster succeeds. */
+        PREPARATION,
+        /** A command of a check file that declares nothing. */
+        UNKNOWN,
+        // The remaining kinds edit user.cfg. AccessEdits defines their values.
+        REWRITE,
+        USER,
+        DISABLED_USER,
+        NO_GROUPS,
+        TOKEN,
+        TOKEN_EXPIRY,
+        TOKEN_SEPARATION,
+        TOKEN_COMMENT,
+        ROLE,
+        PERMISSION,
+        REMOVAL;
+
+        public Effect of(String... values) {
+            return new Effect(this, List.of(values), false);
+        }
+
+        public boolean editsUsers() {
+            return compareTo(REWRITE) >= 0;
+        }
+    }
+
+    public Effect {
+        values = List.copyOf(values);
+    }
+
+    public static Effect file(String path, String text) {
+        return Kind.FILE.of(path, Digests.sha256(text));
+    }
+
+    /** A name without a type is a service, as for systemctl. */
+    public static Effect unit(String name) {
+        return Kind.UNIT.of(name.contains(".") ? name : name + ".service");
+    }
+
+    public String name() {
+        return value(0);
+    }
+
+    /** Returns an empty text for a missing value, because the record on a node is untrusted. */
+    public String value(int index) {
+        return index < values.size() ? values.get(index) : "";
+    }
+
+    public boolean applies(Kind wanted) {
+        return kind == wanted && !isReversed;
+    }
+
+    public boolean reverts(Kind wanted) {
+        return kind == wanted && isReversed;
+    }
+
+    public Effect reversed() {
+        return new Effect(kind, values, !isReversed);
+    }
+
+    /** Returns the effects of the undo of a step. */
+    public static List<Effect> reversed(List<Effect> effects) {
+        return effects.reversed().stream().map(effect -> effect.reversed()).toList();
+    }
+}
