@@ -54,9 +54,9 @@ final class PerlScriptsTest {
             "model/proxmox/peer-states.pl",
             "remote/session/scripts.pl");
 
-    /** The first script tests Proxmox VE's own modules, and the second computes digests. */
-    private static final Pattern NEEDS_MODULES =
-            Pattern.compile("/(api-login|config-files|readers/interfaces)\\.pl:.*ProhibitEvilModules");
+    /** The first script tests Proxmox VE's own modules, and the others compute digests or decode JSON. */
+    private static final Pattern NEEDS_MODULES = Pattern.compile(
+            "/(api-login|config-(files|cluster|packages)|readers/interfaces)\\.pl:.*ProhibitEvilModules");
 
     @TempDir
     private Path directory;

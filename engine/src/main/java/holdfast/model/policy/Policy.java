@@ -37,6 +37,7 @@ public record Policy(
         Updates updates,
         Guests guests,
         Storage storage,
+        boolean acceptsRoutineChanges,
         String checksVersion) {
 
     public Policy {
@@ -108,6 +109,7 @@ public record Policy(
                 updates,
                 guests,
                 storage,
+                acceptsRoutineChanges,
                 checksVersion);
     }
 

@@ -770,6 +770,12 @@ public final class PolicyKeys {
                     p -> p.storage().cephEncryption(),
                     "Whether Ceph's daemons must use the secure mode of msgr2, which encrypts their connections."),
             new Key(
+                    "config.routine_changes",
+                    Scope.FLEET,
+                    new Type.Choice(List.of("report", "accept")),
+                    p -> p.acceptsRoutineChanges() ? "accept" : "report",
+                    "Whether routine changes, such as a new guest on an approved network, fail config.drift (report) or are only listed (accept)."),
+            new Key(
                     "access.administrators",
                     Scope.CLUSTER,
                     new Type.ListOf(Item.SUBJECT),

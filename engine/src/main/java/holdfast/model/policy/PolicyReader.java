@@ -468,6 +468,7 @@ final class PolicyReader {
                         texts(s, "guests.without_firewall"),
                         flag(s, "guests.require_tenants")),
                 new Policy.Storage(number(s, "storage.scrub_days"), flag(s, "storage.ceph_encryption")),
+                text(s, "config.routine_changes").equals("accept"),
                 text(s, "checks_version"));
     }
 

@@ -2,10 +2,12 @@ package holdfast.model.proxmox;
 
 import holdfast.base.text.Clean;
 import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -35,16 +37,25 @@ public record ConfigFiles(
         Set<String> ownGuests,
         Set<String> all) {
 
+    private static final String SCRIPT = ClusterFiles.COMMON
+            + SourceReader.code(SourceReader.ACCOUNT_FILES, SourceReader.APT, SourceReader.DATACENTER)
+            + Stream.of("files", "cluster", "logins", "packages", "system")
+                    .map(part -> ScriptFile.beside(ConfigFiles.class, "config-" + part + ".pl"))
+                    .collect(Collectors.joining());
+
+    /** The script receives apt's last result, and queries apt again only if the packages have changed. */
+    private static final Probe<Sections> FILES = Probe.recalling(
+            Probe.command(
+                    "config.files",
+                    Perl.command(SCRIPT),
+                    Duration.ofSeconds(15),
+                    output -> Sections.parse(output.stdout()).finished()),
+            new CacheMode.Continued(
+                    earlier -> Sections.parse(earlier).text("offered").orElse(""), (earlier, later) -> later));
+
     public static final Probe<ConfigFiles> PROBE = Probe.both(
             Probe.both(Membership.PROBE, ClusterFiles.PROBE, Map::entry),
-            Probe.both(
-                    Probe.command(
-                            "config.files",
-                            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(ConfigFiles.class, "config-files.pl")),
-                            Duration.ofSeconds(8),
-                            output -> Sections.parse(output.stdout()).finished()),
-                    GuestSettings.PROBE,
-                    Map::entry),
+            Probe.both(FILES, GuestSettings.PROBE, Map::entry),
             (cluster, read) ->
                     of(cluster.getKey(), cluster.getValue().guests().orThrow(), read.getKey(), read.getValue()));
 
@@ -54,6 +65,16 @@ public record ConfigFiles(
         Map<String, String> own = new HashMap<>(files(sections.text("guests").orThrow()));
         files(sections.text("own").orThrow()).forEach((path, text) -> own.put(node + ":" + path, text));
         own.put(node + ":/", "");
+        Map<String, String> shared = files(sections.text("shared").orThrow());
+        if (Stream.of("cluster", "accounts", "system").anyMatch(sections.all()::containsKey)) {
+            for (String section : List.of("accounts", "system")) {
+                files(sections.text(section).orThrow()).forEach((path, text) -> own.put(node + ":" + path, text));
+            }
+            shared.putAll(files(sections.text("cluster").orThrow()));
+            shared.put(
+                    ConfigSnapshot.GUESTS,
+                    guests.stream().map(guest -> guest.id() + "\n").sorted().collect(Collectors.joining()));
+        }
         settings.stream()
                 .filter(guest -> !guest.nics().isEmpty())
                 .forEach(guest -> own.put(
@@ -64,7 +85,7 @@ public record ConfigFiles(
         return new ConfigFiles(
                 node,
                 !membership.clustered() || membership.members().orThrow().quorate(),
-                files(sections.text("shared").orThrow()),
+                shared,
                 own,
                 settings.stream().map(GuestSettings::id).collect(Collectors.toSet()),
                 Stream.concat(

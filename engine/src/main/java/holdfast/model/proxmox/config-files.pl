@@ -40,12 +40,13 @@ sub sudoers {
     my @lines = lines($text =~ s/(?:^|[ \t])#(?!\d+\s+\S+\s*=|include).*//mgr =~ s/\\\n//gr);
     return ((map { /^Defaults\b.*env_/ ? "Defaults " . hidden($_) : s{(/[^\s,]*) ((?:[^,\\]|\\.)+)}{"$1 " . hidden($2)}ger } @lines), "entire file: " . hidden($text));
 }
+sub item { my ($path, @lines) = @_; return join "", ($path =~ tr/ -~/?/cr) . "\n", map { "\t$_\n" } @lines }
 sub files {
     my ($reduce, @paths) = @_;
     my $printed = "";
     for my $path (grep { -f } @paths) {
         my @lines = -s $path > 2**20 ? "(more than 1 MiB, " . join(" ", (stat _)[7, 9]) . ")" : $reduce->(needed($path));
-        $printed .= join "", ($path =~ tr/ -~/?/cr) . "\n", map { "\t$_\n" } @lines;
+        $printed .= item($path, @lines);
     }
     return $printed;
 }
@@ -64,4 +65,3 @@ section("own", join "", files(\&firewall, "/etc/pve/local/host.fw"),
     files(\&interfaces, "/etc/network/interfaces", inside("/etc/network/interfaces.d")),
     files(\&sudoers, "/etc/sudoers", inside("/etc/sudoers.d")),
     files(\&hidden, "/etc/crontab", map { inside($_) } "/var/spool/cron/crontabs", map { "/etc/cron.$_" } qw(d hourly daily weekly monthly yearly)));
-section("finished");

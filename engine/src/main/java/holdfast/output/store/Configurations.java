@@ -20,6 +20,9 @@ public final class Configurations {
     /** Precedes the cluster's key in the rows of changes. A new table would lock older versions out of a shared history. */
     private static final String CHANGES = "changes ";
 
+    /** Precedes it in the rows of extended items, which older versions would report as removed. */
+    private static final String EXTENDED = "extended ";
+
     private final Transactions transactions;
     private final Connection connection;
 
@@ -69,7 +72,7 @@ public final class Configurations {
                             connection,
                             "INSERT INTO configuration VALUES (?, ?, ?, ?, ?) ON CONFLICT (cluster, item, since) "
                                     + "DO UPDATE SET present = excluded.present, content = excluded.content",
-                            cluster.getKey(),
+                            (ConfigSnapshot.isExtended(item) ? EXTENDED : "") + cluster.getKey(),
                             item,
                             next,
                             content == null ? 0 : 1,
@@ -132,9 +135,9 @@ public final class Configurations {
         Map<String, String> items = new HashMap<>();
         Sql.query(
                 connection,
-                "SELECT item, content FROM configuration c WHERE cluster = ? AND present = 1 AND since = "
+                "SELECT item, content FROM configuration c WHERE cluster IN (?, ?) AND present = 1 AND since = "
                         + "(SELECT MAX(since) FROM configuration v WHERE v.cluster = c.cluster AND v.item = c.item AND v.since <= ?)",
-                List.of(cluster, seq),
+                List.of(cluster, EXTENDED + cluster, seq),
                 row -> items.put(row.getString(1), row.getString(2)));
         return items;
     }

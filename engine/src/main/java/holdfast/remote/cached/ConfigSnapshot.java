@@ -37,6 +37,24 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
         }
     }
 
+    public static final String USERS = "/etc/pve/user.cfg";
+
+    /** The item with the VMIDs of all guests. */
+    public static final String GUESTS = "/etc/pve/.vmlist";
+
+    /** The path of a node's item with its packages, and the origins of its files. */
+    public static final String PACKAGES = "/var/lib/dpkg/status";
+
+    /** Precedes a package's name in the path of the one item for its unmodified systemd files in {@code /usr}. */
+    public static final String UNITS_OF = "/var/lib/dpkg/info/";
+
+    /** Precedes the name of a Linux account in the path of its item. */
+    public static final String ACCOUNT = "/etc/passwd/";
+
+    private static final Pattern BASIC = Pattern.compile(
+            "(?:vm|ct):\\d+|/|/etc/pve/(?:user|storage)\\.cfg"
+                    + "|/etc/(?:pve/(?:firewall/|sdn/firewall/|local/host\\.fw)|network/interfaces|sudoers|cron).*|/var/spool/cron/.*");
+
     private static final Pattern GUEST = Pattern.compile("(?:vm:|ct:|/etc/pve/firewall/)(\\d+)(?:\\.fw)?");
 
     public ConfigSnapshot {
@@ -51,6 +69,21 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
         return guest.matches()
                 ? Optional.of(guest.group(1))
                 : colon < 0 || item.startsWith("/") ? Optional.empty() : Optional.of(item.substring(0, colon));
+    }
+
+    /** Returns an item's name without its node. */
+    public static String pathOf(String item) {
+        return item.startsWith("/") ? item : item.substring(item.indexOf(":/") + 1);
+    }
+
+    /** Whether an item is stored only to explain the changes of others. It is never drift. */
+    public static boolean isContext(String item) {
+        return item.equals(GUESTS) || pathOf(item).equals(PACKAGES);
+    }
+
+    /** Whether an item is one of those on logins and on what runs as root, which older snapshots lack. */
+    public static boolean isExtended(String item) {
+        return !BASIC.matcher(pathOf(item)).matches();
     }
 
     /** Returns the items that were added, changed or removed since an earlier state. Those that were not read are left out. */

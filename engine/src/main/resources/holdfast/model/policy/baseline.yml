@@ -61,6 +61,8 @@ cluster:
 storage:
   scrub_days: 45
   ceph_encryption: false
+config:
+  routine_changes: report
 access:
   administrators: []
   token_max_days: 365

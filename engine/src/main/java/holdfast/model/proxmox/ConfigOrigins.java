@@ -1,0 +1,81 @@
+package holdfast.model.proxmox;
+
+import holdfast.remote.cached.ConfigSnapshot;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A node's packages, and which of them its watched files come from.
+ *
+ * @param versions of the installed packages; empty for one without a watched file
+ * @param offered the packages with a watched file that a configured repository offers
+ * @param files by path
+ */
+public record ConfigOrigins(Map<String, String> versions, Set<String> offered, Map<String, Origin> files) {
+
+    /** Starts the last line of a file of pam-auth-update: a digest of how it differs from what the profiles generate. */
+    public static final String LOCAL_CHANGES = "local changes: ";
+
+    /** How a file relates to its package. */
+    public enum State {
+        /** An unmodified file, or a link with which the installation enabled an unmodified unit. */
+        SHIPPED,
+        /** Another link that enables an unmodified unit. */
+        ENABLED,
+        /** A link of the installation whose unit no longer exists. */
+        LEFTOVER,
+        MODIFIED,
+        MISSING
+    }
+
+    /** The state of a file, and the name of its package. */
+    public record Origin(State state, String owner) {
+        public boolean isUnmodified() {
+            return state == State.SHIPPED || state == State.ENABLED;
+        }
+    }
+
+    /** Reads them from the items of a {@link ConfigSnapshot}. */
+    public static ConfigOrigins of(Map<String, String> items, String node) {
+        ConfigOrigins all = new ConfigOrigins(new HashMap<>(), new HashSet<>(), new HashMap<>());
+        items.getOrDefault(node + ":" + ConfigSnapshot.PACKAGES, "").lines().forEach(all::add);
+        return all;
+    }
+
+    /** A line that is not recognized explains no change. */
+    private void add(String line) {
+        String[] words = line.split(" ", 3);
+        if (words[0].equals("installed")) {
+            List.of(line.split(" ")).stream().skip(1).forEach(name -> versions.put(name, ""));
+            return;
+        }
+        switch (words.length < 3 ? "" : words[0]) {
+            case "offered", "local" -> {
+                if (!words[2].equals("removed")) {
+                    versions.put(words[1], words[2]);
+                }
+                if (words[0].equals("offered")) {
+                    offered.add(words[1]);
+                }
+            }
+            case "shipped", "enabled", "leftover", "modified", "missing" ->
+                files.put(words[2], new Origin(State.valueOf(words[0].toUpperCase(Locale.ROOT)), words[1]));
+            default -> {}
+        }
+    }
+
+    public boolean is(String path, State state) {
+        Origin origin = files.get(path);
+        return origin != null && origin.state() == state;
+    }
+
+    /** Returns the package of an unmodified file, or of the unmodified unit that a link enables. */
+    public Optional<String> packageOf(String path) {
+        return Optional.ofNullable(files.get(path)).filter(Origin::isUnmodified).map(Origin::owner);
+    }
+}

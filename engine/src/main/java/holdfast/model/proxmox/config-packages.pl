@@ -1,0 +1,57 @@
+# Reads which package ships a file, and which packages a repository offers. Given: config-files.pl, apt-query.pl.
+require Digest::MD5;
+
+sub in_usr { my ($path) = @_; return $path =~ s{^/lib/}{/usr/lib/}r }
+
+# Returns the versions of the installed packages, and for each matching path its package and MD5 sum. Links have no sum.
+sub shipped_files {
+    my ($watched) = @_;
+    my (%version, %shipped, %diverted);
+    my @diversions = split /\n/, needed("/var/lib/dpkg/diversions");
+    while (my ($from, @to) = splice @diversions, 0, 3) { $diverted{$from} = \@to }
+    for my $entry (split /\n\n/, needed("/var/lib/dpkg/status")) {
+        my ($name) = $entry =~ /^Package: (\S+)/m or next;
+        next if $entry =~ /\nStatus: \S+ \S+ not-installed/;
+        $version{$name} = $entry =~ /\nStatus: \S+ \S+ config-files/ ? "removed" : $entry =~ /\nVersion: (\S+)/ ? $1 : "0";
+        my $info = "/var/lib/dpkg/info/$name" . ($entry =~ /\nArchitecture: (\S+)\nMulti-Arch: same/ ? ":$1" : "");
+        my @paths = (slurp("$info.list") // "") =~ /\n($watched.*)/g or next;
+        my %sum = $entry =~ m{^ (/\S+) ([0-9a-f]{32})}mg;
+        my $sums = needed("$info.md5sums");
+        for my $path (@paths) {
+            my $at = $sum{$path} ? -1 : index $sums, "  " . substr($path, 1) . "\n";
+            my $place = $diverted{$path} && $diverted{$path}[1] ne $name ? $diverted{$path}[0] : $path;
+            $shipped{ in_usr($place) } = [$name, $at < 32 ? $sum{$path} : substr $sums, $at - 32, 32];
+        }
+    }
+    return (\%version, { ucf_files($watched), %shipped });
+}
+
+sub ucf_files {
+    my ($watched) = @_;
+    my ($owner, $sum) = map { +{ reverse needed("/var/lib/ucf/$_") =~ /^(\S+)[ \t]+($watched\S*)/mg } } qw(registry hashfile);
+    return map { $_ => [$owner->{$_}, $sum->{$_}] } grep { $sum->{$_} } keys %$owner;
+}
+
+sub is_unmodified {
+    my ($path, $sum) = @_;
+    return -l $path ? !$sum : $sum && -f _ && -s _ < 2**25 && Digest::MD5::md5_hex(needed($path)) eq $sum;
+}
+
+# Returns those of the packages that a repository offers in the installed version or, as Debian drops old ones, a later one.
+# The section is the next scan's "before": a digest of the question, and one bit for each package.
+sub offered {
+    my ($version, @names) = @_;
+    my $question = Digest::MD5::md5_hex(join " ", @names, @$version{@names}, inside("/var/lib/apt/lists"));
+    my ($bits) = ($ENV{before} // "") =~ /^$question ([0-9a-f]+)\z/;
+    if (!defined $bits && @names) {
+        local $time_limit = 8;
+        local $ENV{HOLDFAST_EXPECTS_TIMEOUT} = 1;
+        my ($text, $failed) = apt_query("apt-cache", "policy", "--", @names);
+        return if $failed;
+        my %table = $text =~ /^([^\s:]+)\S*:\n((?: .*\n)*)/mg;
+        $bits = unpack "H*", pack "B*", join "", map { ($table{$_} // "") =~ s/(\n \*{3} .*?\n) {5}\S.*/$1/sr =~ / Packages$/m ? 1 : 0 } @names;
+    }
+    section("offered", "$question " . ($bits //= ""));
+    my @flags = split //, unpack "B*", pack "H*", $bits;
+    return @names[grep { $flags[$_] } 0 .. $#names];
+}

@@ -1,0 +1,126 @@
+# Prints the configuration of PAM, systemd and apt, and the origin of each file as ConfigOrigins reads it.
+# Given: config-files.pl, config-logins.pl, config-packages.pl.
+my @systemd = qw(system user system.conf system.conf.d user.conf.d logind.conf.d journald.conf.d system.control system.attached
+    system-preset system-generators system-environment-generators user-generators system-shutdown system-sleep);
+my @roots = (
+    qw(/etc/pam.conf /etc/pam.d /usr/lib/pam.d /usr/share/pam /usr/share/pam-configs /etc/security /etc/environment /etc/nsswitch.conf),
+    qw(/etc/apt /usr/share/keyrings /etc/default/pveproxy /etc/default/pvedaemon /etc/default/spiceproxy /etc/vzdump.conf),
+    qw(/etc/systemd /root/.config/systemd /root/.local/share/systemd/user /etc/init.d /etc/rc.local /etc/ld.so.preload),
+    (map { ("/run/systemd/$_", "/usr/local/lib/systemd/$_", "/usr/lib/systemd/$_") } @systemd),
+    map { ("/etc/$_", "/usr/local/lib/$_", "/usr/lib/$_") } qw(tmpfiles.d sysusers.d userdb));
+my $roots = join "|", map { quotemeta } map { m{^/usr(/lib/.*)} ? ($_, $1) : $_ } @roots;
+my $in_roots = qr{^(?:$roots)(?:/|\z)};
+my $copy = qr/(?:~|\.(?:bak|save|orig|pam-old|md5sums|(?:dpkg|ucf)-[a-z]+))\z/;
+my ($version, $shipped) = shipped_files(qr{(?:$roots|/etc/cron[.\w]+|/etc/sudoers(?:\.d)?|/etc/network/interfaces\.d)(?=[/\n])});
+my (%text, %origin, %units, %referenced);
+
+sub link_target {
+    my ($path) = @_;
+    my $target = readlink($path) // return;
+    $target = ($path =~ s{[^/]*\z}{}r) . $target if $target !~ m{^/};
+    1 while $target =~ s{/[^/]+/\.\.(?=/)}{};
+    return in_usr($target);
+}
+
+# Only a source's server is shown, because the rest of a URL can contain a password.
+sub source_lines {
+    my ($text) = @_;
+    $text =~ s/^#.*\n?//mg;
+    $referenced{$_} = 1 for map { m{(?<![^\s,])(/[^\s,]+)}g } $text =~ /signed-by(?:=|:\s*)(\/[^\]\n]*)/gi;
+    my @servers = map { s{//.*@}{//}r =~ m{^([\w+]+:(?://[\w.-]*)?)} } $text =~ s/#.*//gr =~ m{(?<!\S)([a-z+]+:/\S*)}g;
+    return (map { "source $_" } @servers), ($text =~ /\btrusted(?:=|:\s*)yes/i ? "trusted yes" : ()), "entire file: " . hidden($text);
+}
+
+sub pam_lines {
+    my ($path, $text) = @_;
+    $referenced{$_} = 1 for $text =~ s/#.*//gr =~ m{(?:include\s+|substack\s+|\b(?:conf|accessfile|conffile)=)(/\S+)}g;
+    my ($name) = $path =~ m{^/etc/pam\.d/common-([a-z-]+)\z};
+    return stack_lines($text), $name ? local_pam_changes($name, $text) : ();
+}
+
+sub content_lines {
+    my ($path) = @_;
+    return "(more than 32 MiB, " . join(" ", (stat _)[7, 9]) . ")" if -s $path > 2**25;
+    my $text = needed($path);
+    return pam_lines($path, $text) if $path =~ m{/pam\.d/};
+    return source_lines($text) if $path =~ m{^/etc/apt/sources\.list};
+    # Proxmox VE's daily update writes a file that only says that there is no proxy.
+    return if $path =~ m{^/etc/apt/apt\.conf\.d/} && $text !~ m{^(?!//).*\S}m;
+    return options(qr/prune-backups|storage|dumpdir/, $text =~ s/^([a-z-]+):[ \t]*/$1 /mgr), "" if $path eq "/etc/vzdump.conf";
+    my @shown = $path =~ m{^/etc/default/} ? $text =~ m{^((?:ALLOW_FROM|DENY_FROM|POLICY|LISTEN_IP)=[\w"'.,:/-]*)}mg : ();
+    return @shown, "entire file: " . hidden($text) . (-x $path ? ", executable" : "");
+}
+
+sub watch {
+    my ($path, $depth) = @_;
+    my $target = link_target($path);
+    # What a link points to is read here unless it is an item itself.
+    my $follow = !defined $target || $target !~ $in_roots || $target =~ $copy || $target =~ m{/\.};
+    my @lines = defined $target ? "link to " . $target =~ tr/ -~/?/cr : ();
+    if ($follow && -d $path) {
+        give_up("$path: too many nested directories") if $depth > 8;
+        watch($_, $depth + 1) for grep { (!/$copy/ || -x) && !m{^/etc/security/n?opasswd} && !$units{$_} } inside($path);
+    }
+    elsif ($follow && -f _) { push @lines, content_lines($path) }
+    $text{$path} = [grep { length } @lines] if @lines || ($path =~ m{/pam\.d/} && -f $path);
+    return;
+}
+
+# Packages ship hundreds of systemd files, so the unmodified ones are one item for each package.
+sub compare_with_packages {
+    my %listing;
+    for my $path (sort keys %$shipped) {
+        my ($package, $sum) = @{ $shipped->{$path} };
+        my $exists = lstat $path;
+        next if $exists && -d _;
+        my $state = !$exists ? "missing" : is_unmodified($path, $sum) ? "shipped" : "modified";
+        if ($path =~ m{^/usr/lib/(?!pam)}) {
+            $listing{$package} .= "$path " . ($sum // readlink($path) // "") . "\n";
+            if ($state eq "shipped") { $units{$path} = $package; next }
+            $text{$path} = ["missing"] if !$exists;
+        }
+        $origin{$path} = [$state, $package];
+    }
+    for my $package (keys %listing) {
+        $text{"/var/lib/dpkg/info/$package"} = [hidden($listing{$package})];
+        $origin{"/var/lib/dpkg/info/$package"} = ["shipped", $package];
+    }
+    return;
+}
+
+# deb-systemd-helper records the links that a package's installation has created.
+sub attribute_links {
+    my %recorded;
+    for my $kind (["system", "systemd"], ["user", "systemd-user"]) {
+        my $records = "/var/lib/systemd/deb-$kind->[1]-helper-enabled";
+        $recorded{ "/etc/systemd/$kind->[0]" . substr $_, length $records } = 1 for map { -d $_ ? inside($_) : $_ } grep { !/\.dsh-also\z/ } inside($records);
+    }
+    $origin{$_} //= ["missing", "-"] for grep { !$text{$_} } keys %recorded;
+    for my $path (grep { m{^/(?:etc|run)/systemd/} && !$origin{$_} } keys %text) {
+        my $target = link_target($path) // next;
+        my $is_enabling = ($path =~ s{.*\.(?:wants|requires)/}{}r =~ s/@.*\./@./r) eq $target =~ s{.*/}{}r;
+        my $alias = $path =~ s{.*/}{}r;
+        if (!$units{$target}) { $origin{$path} = ["leftover", "-"] if $recorded{$path} && !-e $path; next }
+        next if !$is_enabling && !(-f $target && needed($target) =~ /^Alias=(?:.* )?\Q$alias\E\s/m);
+        $origin{$path} = [$recorded{$path} ? "shipped" : "enabled", $units{$target}];
+    }
+    return;
+}
+
+sub origin_lines {
+    my %owns = map { $_->[1] => 1 } values %origin;
+    my @owners = grep { $owns{$_} } sort keys %$version;
+    my %offered = map { $_ => 1 } offered($version, @owners);
+    return join(" ", "installed", grep { !$owns{$_} && $version->{$_} ne "removed" } sort keys %$version),
+        (map { ($offered{$_} ? "offered" : "local") . " $_ $version->{$_}" } @owners),
+        map { "@{ $origin{$_} } " . tr/ -~/?/cr } sort keys %origin;
+}
+
+compare_with_packages();
+watch($_, 0) for grep { !$units{$_} } @roots;
+watch($_, 0) for grep { !$text{$_} && -f } sort keys %referenced;
+attribute_links();
+$text{"/var/lib/dpkg/status"} = [origin_lines()];
+# A name that cannot be printed gets a digest, so that two such files stay two items.
+section("system", join "", map { item(/[^ -~]/ ? "$_ " . hidden($_) : $_, @{ $text{$_} }) } sort keys %text);
+section("finished");
