@@ -29,7 +29,7 @@ record ExpectedConfig(Map<String, String> items, List<String> runs) {
             String after = ConfigChange.digest(change.after().orElse(null));
             // A fix of an already modified file keeps that modification. An undo may only restore an expected text.
             if (change.before().equals(ConfigChange.digest(items.get(item)))
-                    && (!change.isUndo() || earlier.contains(List.of(item, after)))) {
+                    && (change.kind() == ConfigChange.Kind.FIX || earlier.contains(List.of(item, after)))) {
                 earlier.add(List.of(item, change.before()));
                 change.after().ifPresentOrElse(text -> items.put(item, text), () -> items.remove(item));
                 applied.addFirst(change);

@@ -102,7 +102,12 @@ final class DriftTest {
 
     private static ConfigChange change(String run, String before, String after) {
         return new ConfigChange(
-                "one", run, run.equals("undo"), "pve2:/etc/sudoers", ConfigChange.digest(before), Optional.of(after));
+                "one",
+                run,
+                run.equals("undo") ? ConfigChange.Kind.UNDO : ConfigChange.Kind.FIX,
+                "pve2:/etc/sudoers",
+                ConfigChange.digest(before),
+                Optional.of(after));
     }
 
     private Verdict withSudoers(String text) {

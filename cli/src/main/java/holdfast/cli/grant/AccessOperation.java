@@ -78,6 +78,7 @@ record AccessOperation(
         int forks = options.access.forks.reads();
         try (Archive archive = fleet.openArchive()) {
             ChangeOperation.Result done = execute(run, options, plan);
+            archive.saveConfigChanges(done.configChanges());
             view.outcomes(run.id(), done);
             int verified = options.confirmation().isDryRun() || done.declined()
                     ? ExitCode.OK

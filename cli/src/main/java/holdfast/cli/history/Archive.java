@@ -175,7 +175,7 @@ public final class Archive implements AutoCloseable {
         return new StoredScanCache(store, notices, deep);
     }
 
-    /** Stores what a fix or an undo changed, so that later scans do not report it as drift. */
+    /** Stores what a run changed, so that later scans do not report it as drift. */
     public void saveConfigChanges(List<ConfigChange> changes) {
         try {
             if (store.isPresent() && !changes.isEmpty()) {

@@ -20,8 +20,10 @@ import holdfast.model.record.NodeRecord;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.token.TokenException;
 import holdfast.operation.token.TokenOperator;
+import holdfast.remote.cached.ConfigChange;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -90,6 +92,7 @@ final class TokenOperation {
                     "stopped waiting for the rollback; check the result with 'holdfast token list'");
             run.begin(JournaledRun.Scope.of(cluster.members()), /* isDryRun= */ false);
             int code;
+            List<ConfigChange> changes = new ArrayList<>();
             try (TokenOperator operator = TokenOperator.open(
                     fleet.sessions(),
                     cluster.standalone() ? cluster.members().get(0) : "cluster " + Clean.line(cluster.name(), 100),
@@ -97,7 +100,11 @@ final class TokenOperation {
                     context.progress(),
                     run::add,
                     NodeRecord.note(run.id(), command, Operator.name(), Operator.machine()))) {
-                code = change.run(operator.recordingAccess(run.id()), cluster, access);
+                try {
+                    code = change.run(operator.recordingAccess(run.id()), cluster, access);
+                } finally {
+                    changes.addAll(operator.configChanges());
+                }
             } catch (TokenException e) {
                 code = context.failed(e);
             }
@@ -106,6 +113,7 @@ final class TokenOperation {
             });
             run.release();
             try (Archive archive = fleet.openArchive()) {
+                archive.saveConfigChanges(changes);
                 run.store(
                         archive,
                         new Run.Context(

@@ -128,7 +128,9 @@ public final class ConfigEdit {
     public ConfigEdit role(String name, Collection<String> privileges) {
         SortedSet<String> known = new TreeSet<>(privileges);
         known.retainAll(before.release().all());
-        roles.put(name, new Role(name, known, new TreeSet<>(), before.release().isBuiltIn(name), 0));
+        SortedSet<String> unknown = new TreeSet<>(privileges);
+        unknown.removeAll(known);
+        roles.put(name, new Role(name, known, unknown, before.release().isBuiltIn(name), 0));
         return this;
     }
 

@@ -1,5 +1,6 @@
 package holdfast.model.access;
 
+import holdfast.remote.remedy.Effect;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,8 +42,16 @@ public record UserEntry(Kind kind, String subject, String part, String path) {
 
     /** Splits the text of a configuration snapshot into entries and their values. Empty attributes have no entry. */
     public static Map<UserEntry, String> all(String text) {
-        UserConfig config = UserConfig.parse(
-                new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1), Privileges.PVE_9);
+        return all(text, List.of());
+    }
+
+    /** Returns the entries as they are after the steps with these effects. */
+    public static Map<UserEntry, String> all(String text, List<Effect> effects) {
+        UserConfig config = AccessEdits.apply(
+                effects,
+                UserConfig.parse(
+                        new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1),
+                        Privileges.PVE_9));
         List<String> lines = List.of(("\n" + text).split("\n", -1));
         Map<UserEntry, String> all = new LinkedHashMap<>();
         config.users().forEach((id, user) -> {
@@ -102,6 +111,11 @@ public record UserEntry(Kind kind, String subject, String part, String path) {
                         lines.stream().filter(line -> !line.startsWith("user:") && line.contains("(hidden, ")))
                 .forEach(line -> all.put(new UserEntry(Kind.UNRECOGNIZED, line, ""), ""));
         return all;
+    }
+
+    /** Identifies the entry in the history. */
+    public String key() {
+        return String.join("\t", kind.name(), subject, part, path);
     }
 
     private static void object(Map<UserEntry, String> all, Kind kind, String id, Map<String, String> attributes) {

@@ -69,6 +69,23 @@ public record ConfigOrigins(Map<String, String> versions, Set<String> offered, M
         }
     }
 
+    /** Returns the lines that add the origins of some files to an earlier state, with their packages if those are new. */
+    public String linesFor(List<String> paths, ConfigOrigins earlier) {
+        StringBuilder lines = new StringBuilder();
+        for (String path : paths) {
+            Origin origin = files.get(path);
+            if (origin != null) {
+                String owner = origin.owner();
+                lines.append("%s %s %s\n".formatted(origin.state().name().toLowerCase(Locale.ROOT), owner, path));
+                if (versions.containsKey(owner) && !earlier.versions.containsKey(owner)) {
+                    lines.append("%s %s %s\n"
+                            .formatted(offered.contains(owner) ? "offered" : "local", owner, versions.get(owner)));
+                }
+            }
+        }
+        return lines.toString();
+    }
+
     public boolean is(String path, State state) {
         Origin origin = files.get(path);
         return origin != null && origin.state() == state;

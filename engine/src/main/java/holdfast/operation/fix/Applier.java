@@ -98,6 +98,13 @@ final class Applier {
         return List.copyOf(configChanges);
     }
 
+    private ConfigChange.Kind kindOf(TargetPlan plan) {
+        if (plan.isUndo()) {
+            return ConfigChange.Kind.UNDO;
+        }
+        return "fix".equals(settings.holder().get("command")) ? ConfigChange.Kind.FIX : ConfigChange.Kind.ACCESS;
+    }
+
     static Outcome notTouched(TargetPlan plan) {
         return new Outcome(plan, State.NOT_TOUCHED, "skipped because the run was stopped");
     }
@@ -164,12 +171,10 @@ final class Applier {
                     : List.of();
             Optional<AccessRecord.Start> access = readAccess(attempt, session);
             Optional<ConfigWatch> config =
-                    plan.isUndo() || "fix".equals(settings.holder().get("command"))
-                            ? ConfigWatch.start(plan, session)
-                            : Optional.empty();
+                    ConfigWatch.start(settings.run(), kindOf(plan), plan.effects(), plan.files(), session);
             prepare(attempt, session);
             validate(attempt, session);
-            activate(attempt, session);
+            activate(attempt, session, config);
             verifier.verify(attempt, healthy);
             return confirm(attempt, access, config);
         } catch (StepFailedException e) {
@@ -423,10 +428,10 @@ final class Applier {
 
     // ------------------------------------------------------------------ activation
 
-    private void activate(Attempt attempt, RootSession session)
+    private void activate(Attempt attempt, RootSession session, Optional<ConfigWatch> config)
             throws NodeException, StepFailedException, InterruptedException {
         TargetPlan plan = attempt.plan;
-        perform(attempt, session, false);
+        perform(attempt, session, config, false);
         Duration window = settings.confirm().plus(plan.timerExtension());
         if (!plan.guarded()) {
             window = window.plus(ChangeVerifier.longest(plan.checks()));
@@ -444,15 +449,21 @@ final class Applier {
             }
             attempt.call(session, writes, STEP_LIMIT);
         }
-        perform(attempt, session, true);
+        perform(attempt, session, config, true);
         if (!plan.reloads().isEmpty()) {
             attempt.step("reload");
+            config.ifPresent(watch -> watch.beforeStep(
+                    plan.reloads().stream()
+                            .flatMap(reload -> reload.effects().stream())
+                            .toList(),
+                    session));
             attempt.call(session, attempt.script().call("activate", "90"), Duration.ofSeconds(100));
+            config.ifPresent(watch -> watch.afterStep(session));
         }
         Attempt.checkInterrupted();
     }
 
-    private void perform(Attempt attempt, RootSession session, boolean guarded)
+    private void perform(Attempt attempt, RootSession session, Optional<ConfigWatch> config, boolean guarded)
             throws NodeException, StepFailedException, InterruptedException {
         TargetPlan plan = attempt.plan;
         for (int i = 0; i < plan.commands().size(); i++) {
@@ -463,6 +474,7 @@ final class Applier {
             attempt.step(command.purpose());
             attempt.concerns(
                     change -> change instanceof Change.Run run && run.command().equals(command.command()));
+            config.ifPresent(watch -> watch.beforeStep(command.effects(), session));
             StringBuilder touched = new StringBuilder();
             for (int file = 0; file < plan.files().size(); file++) {
                 if (plan.files().get(file).keptOnNode()
@@ -481,6 +493,7 @@ final class Applier {
                                     command.purpose(),
                                     touched.toString().strip()),
                     command.limit().plusSeconds(20));
+            config.ifPresent(watch -> watch.afterStep(session));
             Attempt.checkInterrupted();
         }
     }
@@ -495,7 +508,7 @@ final class Applier {
             attempt.call(session, attempt.script().call("confirm"), STEP_LIMIT);
             // After the confirmation, so that a slow home directory cannot cause a rollback.
             access.ifPresent(start -> start.finish(session, NodeScript.BASE + "/" + attempt.state()));
-            config.ifPresent(watch -> configChanges.addAll(watch.finish(settings.run(), session)));
+            config.ifPresent(watch -> configChanges.addAll(watch.finish(session)));
         }
         return new Outcome(attempt.plan, State.APPLIED, "changed, verified and confirmed");
     }

@@ -2,144 +2,259 @@ package holdfast.operation.fix;
 
 import holdfast.base.text.Digests;
 import holdfast.base.text.Shell;
-import holdfast.model.accounts.AdminSudoRule;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.ConfigFiles;
+import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.cached.ConfigChange;
+import holdfast.remote.cached.ConfigChange.Kind;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.session.RootSession;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the files of {@code config.drift} before and after a plan, and keeps the changes that the plan accounts for. The
- * time of a change proves nothing, because other administrators can work during a fix. What cannot be read stays drift.
- *
- * @param cluster the cluster's key in the history
+ * Reads the items of {@code config.drift} before and after a change, and keeps the differences that its steps declare. The
+ * time of a change proves nothing, because other administrators can work meanwhile. What cannot be read stays drift.
  */
-record ConfigWatch(TargetPlan plan, String cluster, Map<String, String> before) {
-
-    /** Other plans are spared the queries. */
-    private static final Pattern RELEVANT = Pattern.compile(
-            "pveum |apt-get|dpkg|/etc/(sudoers|cron|network/|pve/(user|storage)\\.cfg)|/var/spool/cron/|\\.fw$");
+public final class ConfigWatch {
 
     private static final Pattern HOST_FIREWALL = Pattern.compile("/etc/pve/nodes/([^/]+)/host\\.fw");
-    private static final Pattern INSTALLATION =
-            Pattern.compile("(?:\\binstall_package '| -y (?:--\\S+ )*install )([a-z0-9][a-z0-9.+-]+)");
 
-    /** Tests whether a file is an unmodified configuration file of these packages or their dependencies. */
-    private static final String PACKAGED = """
-            needed=$(apt-cache depends --recurse --important --installed $packages | grep '^[a-z0-9]')
-            dpkg-query -W -f '${Conffiles}\\n' $packages $needed | grep -qxF " $file $(md5sum <"$file" | cut -c 1-32)"
-            """;
+    /** A plan with nothing but these files is spared the queries. */
+    private static final Pattern UNWATCHED = Pattern.compile("/etc/(ssh|sysctl\\.d|modprobe\\.d)/.*");
 
-    static Optional<ConfigWatch> start(TargetPlan plan, RootSession session) {
-        if (!RELEVANT.matcher(commands(plan)).find()
-                && plan.files().stream().map(PlannedFile::named).noneMatch(RELEVANT.asPredicate())) {
+    /** The commands that list what changes together with some packages or units. */
+    private static final Map<Effect.Kind, String> RELATED = Map.of(
+            Effect.Kind.PACKAGE,
+                    "apt-cache depends --recurse --important --installed -- %s | sed -n 's/^\\([a-z0-9][^:]*\\).*/\\1/p'",
+            Effect.Kind.UNIT, "systemctl cat -- %s | sed -n 's/^Also=//p' | tr ' ' '\\n'");
+
+    private static final Probe<String> CLUSTER_KEY = Probe.both(
+            ClusterFiles.PROBE,
+            Membership.PROBE,
+            (files, node) -> files.authority().orThrow() + " "
+                    + (node.clustered() ? node.clusterName().orElse("") : node.nodeName()));
+
+    private final String run;
+    private final Kind kind;
+    private final List<Effect> effects;
+    private final List<PlannedFile> files;
+    private final String cluster;
+    private final String node;
+    private final Map<String, String> before;
+
+    /** The items as the steps left them that declare a file without its text. */
+    private final Map<String, String> written;
+
+    /** Those that the running step declares, and that nothing else had changed before it. */
+    private List<String> writing = List.of();
+
+    private ConfigWatch(
+            String run, Kind kind, List<Effect> effects, List<PlannedFile> files, String cluster, ConfigFiles read) {
+        this.run = run;
+        this.kind = kind;
+        this.effects = effects;
+        this.files = files;
+        this.cluster = cluster;
+        this.node = read.node();
+        this.before = ConfigFiles.snapshot(List.of(read)).items();
+        this.written = new HashMap<>(before);
+    }
+
+    /** Returns empty if nothing that is watched can change, or if the node cannot be read. */
+    public static Optional<ConfigWatch> start(
+            String run, Kind kind, List<Effect> effects, List<PlannedFile> files, RootSession session) {
+        if (effects.isEmpty() && files.stream().map(PlannedFile::named).allMatch(UNWATCHED.asMatchPredicate())) {
             return Optional.empty();
         }
-        Probe<String> key = Probe.both(
-                ClusterFiles.PROBE,
-                Membership.PROBE,
-                (files, node) -> files.authority().orThrow() + " "
-                        + (node.clustered() ? node.clusterName().orElse("") : node.nodeName()));
+        List<Effect> all = withRelated(effects, session);
         return read(
                 session,
                 Probe.both(
-                        key,
+                        CLUSTER_KEY,
                         ConfigFiles.PROBE,
-                        (cluster, files) -> new ConfigWatch(
-                                plan,
-                                cluster,
-                                ConfigFiles.snapshot(List.of(files)).items())));
+                        (cluster, read) -> new ConfigWatch(run, kind, all, files, cluster, read)));
     }
 
-    /** Returns the changes of the confirmed plan. The check itself limits those of an undo to earlier texts. */
-    List<ConfigChange> finish(String run, RootSession session) {
+    /** A file without a declared text may change only while its own step runs. */
+    void beforeStep(List<Effect> declared, RootSession session) {
+        List<String> items = declared.stream()
+                .filter(effect ->
+                        effect.kind() == Effect.Kind.FILE && effect.value(1).isEmpty())
+                .map(effect -> node + ":" + effect.name())
+                .toList();
+        writing = items.isEmpty()
+                ? items
+                : snapshot(session).stream()
+                        .flatMap(now -> items.stream().filter(item -> isAsWritten(item, now)))
+                        .toList();
+    }
+
+    void afterStep(RootSession session) {
+        if (!writing.isEmpty()) {
+            snapshot(session)
+                    .ifPresent(now -> writing.forEach(item ->
+                            written.compute(item, (key, old) -> now.items().get(item))));
+        }
+    }
+
+    /** A profile of pam-auth-update is an item itself, so accepting what it generates hides nothing. */
+    private boolean isAsWritten(String item, ConfigSnapshot now) {
+        return DeclaredItems.isRegenerated(written.get(item), now.items().get(item));
+    }
+
+    /** Returns the changes of the confirmed steps. */
+    public List<ConfigChange> finish(RootSession session) {
         List<ConfigChange> changes = new ArrayList<>();
         // One member writes these for the entire cluster, but its probe reads only its own.
-        for (PlannedFile file : plan.files()) {
+        for (PlannedFile file : files) {
             Matcher host = HOST_FIREWALL.matcher(file.path());
             if (host.matches() && file.changes()) {
-                changes.add(new ConfigChange(
-                        cluster,
-                        run,
-                        plan.isUndo(),
+                changes.add(change(
+                        kind,
                         host.group(1) + ":/etc/pve/local/host.fw",
-                        ConfigChange.digest(
-                                file.before().map(ConfigFiles::firewall).orElse(null)),
-                        file.after().map(ConfigFiles::firewall)));
+                        file.before().map(ConfigFiles::firewall).orElse(null),
+                        file.after().map(ConfigFiles::firewall).orElse(null)));
             }
         }
-        read(session, ConfigFiles.PROBE).ifPresent(files -> {
-            ConfigSnapshot now = ConfigFiles.snapshot(List.of(files));
-            for (String item : now.changedSince(before)) {
-                Optional<String> after = Optional.ofNullable(now.items().get(item));
-                if (!item.endsWith("/local/host.fw") && (plan.isUndo() || isPlanned(item, after, session))) {
-                    changes.add(new ConfigChange(
-                            cluster, run, plan.isUndo(), item, ConfigChange.digest(before.get(item)), after));
-                }
-            }
+        snapshot(session).ifPresent(now -> {
+            changes.addAll(ofUsers(before.get(ConfigSnapshot.USERS), now.items().get(ConfigSnapshot.USERS)));
+            changes.addAll(ofItems(now, session));
         });
         return changes;
     }
 
-    private boolean isPlanned(String item, Optional<String> after, RootSession session) {
-        String path = item.replaceFirst("^[^/]*:/", "/");
-        for (PlannedFile file : plan.files()) {
-            if (file.changes() && (file.named().equals(path) || file.path().equals(path))) {
-                return file.after().isEmpty()
-                        ? after.isEmpty()
-                        : hasText(session, path, file.after().get());
+    private List<ConfigChange> ofUsers(@Nullable String old, @Nullable String now) {
+        if (Objects.equals(old, now)) {
+            return List.of();
+        }
+        boolean isUndo = kind == Kind.UNDO;
+        PlannedUsers users =
+                PlannedUsers.of(isUndo ? List.of() : effects, old == null ? "" : old, now == null ? "" : now);
+        return Stream.concat(
+                        users.changed().stream()
+                                .filter(entry -> isUndo || users.isPlanned(entry))
+                                .map(entry -> change(
+                                        kind,
+                                        ConfigChange.ENTRY + entry.key(),
+                                        users.before().get(entry),
+                                        users.after().get(entry))),
+                        // Older versions compare only the entire file.
+                        Stream.of(change(kind, ConfigSnapshot.USERS, old, now))
+                                .filter(file -> isUndo || (kind == Kind.FIX && users.explainsAll())))
+                .toList();
+    }
+
+    private List<ConfigChange> ofItems(ConfigSnapshot now, RootSession session) {
+        DeclaredItems declared = new DeclaredItems(withRelated(effects, session), node, before, now.items());
+        List<ConfigChange> changes = new ArrayList<>();
+        for (String item : now.changedSince(before)) {
+            if (ConfigSnapshot.isContext(item)
+                    || item.equals(ConfigSnapshot.USERS)
+                    || item.endsWith("/local/host.fw")) {
+                continue;
+            }
+            boolean isDeclared = isAsWritten(item, now) || declared.explains(item) || hasPlannedText(item, session);
+            if (isDeclared || kind == Kind.UNDO) {
+                changes.add(change(Kind.FOUND, item, null, before.get(item)));
+                changes.add(change(
+                        isDeclared ? kindOfDeclared(item) : kind,
+                        item,
+                        before.get(item),
+                        now.items().get(item)));
             }
         }
-        if (path.equals("/etc/pve/user.cfg")) {
-            return PlannedUsers.explains(commands(plan), before.getOrDefault(item, ""), after.orElse(""));
+        // A later upgrade is recognized by the origins of these files.
+        List<String> paths = changes.stream()
+                .map(change -> ConfigSnapshot.pathOf(change.item()))
+                .distinct()
+                .toList();
+        if (!paths.isEmpty()) {
+            String packages = node + ":" + ConfigSnapshot.PACKAGES;
+            changes.addFirst(change(Kind.FOUND, packages, null, before.get(packages)));
+            changes.add(change(
+                    Kind.FIX,
+                    packages,
+                    null,
+                    ConfigOrigins.of(now.items(), node).linesFor(paths, ConfigOrigins.of(before, node))));
         }
-        if (before.containsKey(item)) {
-            return false;
-        }
-        if (path.startsWith(AdminSudoRule.FILE)) {
-            String user = path.substring(AdminSudoRule.FILE.length());
-            return plan.commands().stream()
-                            .map(PlannedCommand::command)
-                            .anyMatch(command -> command.startsWith("user=" + Shell.quote(user))
-                                    && command.contains(AdminSudoRule.FILE))
-                    && hasText(session, path, AdminSudoRule.text(user));
-        }
-        String packages = INSTALLATION
-                .matcher(commands(plan))
-                .results()
-                .map(name -> name.group(1))
-                .collect(Collectors.joining(" "));
-        return !packages.isEmpty()
-                && succeeds(
-                        session,
-                        "file=%s packages=%s\n%s".formatted(Shell.quote(path), Shell.quote(packages), PACKAGED));
+        return changes;
     }
 
-    private static String commands(TargetPlan plan) {
-        return plan.commands().stream().map(PlannedCommand::command).collect(Collectors.joining("\n"));
+    /** The timer of a grant is never drift, nor is an undo in the extended items. */
+    private Kind kindOfDeclared(String item) {
+        return (kind == Kind.ACCESS ? item.contains(":/etc/systemd/") : ConfigSnapshot.isExtended(item))
+                ? Kind.FIX
+                : kind;
     }
 
-    private static boolean hasText(RootSession session, String path, String text) {
-        return succeeds(session, "sha256sum <%s | grep -q ^%s".formatted(Shell.quote(path), Digests.sha256(text)));
+    private boolean hasPlannedText(String item, RootSession session) {
+        String path = ConfigSnapshot.pathOf(item);
+        return Stream.concat(
+                        files.stream()
+                                .filter(file -> file.changes()
+                                        && (file.named().equals(path)
+                                                || file.path().equals(path)))
+                                .map(file -> file.after().map(Digests::sha256)),
+                        effects.stream()
+                                .filter(effect -> effect.kind() == Effect.Kind.FILE
+                                        && effect.name().equals(path)
+                                        && !effect.value(1).isEmpty())
+                                .map(effect ->
+                                        effect.isReversed() ? Optional.<String>empty() : Optional.of(effect.value(1))))
+                .anyMatch(digest -> query(
+                                session,
+                                "if [ -e %1$s ]; then sha256sum <%1$s; else echo absent; fi"
+                                        .formatted(Shell.quote(path)))
+                        .startsWith(digest.orElse("absent")));
     }
 
-    private static boolean succeeds(RootSession session, String test) {
+    private ConfigChange change(Kind as, String item, @Nullable String old, @Nullable String now) {
+        return new ConfigChange(cluster, run, as, item, ConfigChange.digest(old), Optional.ofNullable(now));
+    }
+
+    private static List<Effect> withRelated(List<Effect> effects, RootSession session) {
+        List<Effect> all = new ArrayList<>(effects);
+        RELATED.forEach((kind, command) -> {
+            String names = effects.stream()
+                    .filter(effect -> effect.kind() == kind)
+                    .map(effect -> Shell.quote(effect.name()))
+                    .distinct()
+                    .collect(Collectors.joining(" "));
+            if (!names.isEmpty()) {
+                query(session, "exec 2>/dev/null; " + command.formatted(names))
+                        .lines()
+                        .map(kind::of)
+                        .forEach(all::add);
+            }
+        });
+        return all;
+    }
+
+    private static String query(RootSession session, String command) {
         try {
-            return session.query(test, Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT).ok();
+            return session.query(command, Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT)
+                    .output();
         } catch (NodeException e) {
-            return false;
+            return "";
         }
+    }
+
+    private static Optional<ConfigSnapshot> snapshot(RootSession session) {
+        return read(session, ConfigFiles.PROBE).map(read -> ConfigFiles.snapshot(List.of(read)));
     }
 
     private static <T> Optional<T> read(RootSession session, Probe<T> probe) {

@@ -13,13 +13,16 @@ import holdfast.model.access.UserConfig;
 import holdfast.model.proxmox.PmxcfsMount;
 import holdfast.model.record.NodeRecord;
 import holdfast.operation.access.AccessRecord;
+import holdfast.operation.fix.ConfigWatch;
 import holdfast.operation.fix.Recorder;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
+import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Secret;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
@@ -72,6 +75,8 @@ public final class TokenOperator implements AutoCloseable {
     private final Recorder journal;
     private Optional<String> run = Optional.empty();
     private Optional<Runnable> storeAccess = Optional.empty();
+    private Optional<Runnable> keepChanges = Optional.empty();
+    private final List<ConfigChange> configChanges = new ArrayList<>();
 
     private TokenOperator(
             String cluster, List<Member> members, Map<String, String> unreachable, Clock time, Recorder journal) {
@@ -187,7 +192,17 @@ public final class TokenOperator implements AutoCloseable {
         return this;
     }
 
+    /** Returns what the confirmed commands have changed, for {@code config.drift}. */
+    public List<ConfigChange> configChanges() {
+        return List.copyOf(configChanges);
+    }
+
     void record(String purpose, Member member, List<Entry.CommandChange> commands) throws TokenException {
+        List<Effect> effects =
+                commands.stream().flatMap(step -> step.effects().stream()).toList();
+        keepChanges = run.flatMap(
+                        id -> ConfigWatch.start(id, ConfigChange.Kind.ACCESS, effects, List.of(), member.session()))
+                .map(watch -> () -> configChanges.addAll(watch.finish(member.session())));
         if (storeAccess.isEmpty()) {
             AccessRecord.Start start =
                     AccessRecord.Start.of(member.session(), member.assignment().policy(), /* withUsers= */ true);
@@ -213,6 +228,7 @@ public final class TokenOperator implements AutoCloseable {
     void finished(Entry.State state, String message) {
         if (state == Entry.State.APPLIED) {
             storeAccess.ifPresent(Runnable::run);
+            keepChanges.ifPresent(Runnable::run);
         }
         try {
             journal.add(new Entry.Finished(time.instant(), cluster, state, Clean.line(message, 500)));

@@ -10,9 +10,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Stores the versions of each cluster's configuration, so that a scan can compare it with that of any approved run. */
 public final class Configurations {
@@ -96,12 +98,12 @@ public final class Configurations {
                 Sql.update(
                         connection,
                         "INSERT INTO configuration VALUES (?, ?, ?, ?, ?)",
-                        CHANGES + change.cluster(),
+                        CHANGES + (isExtended(change) ? EXTENDED : "") + change.cluster(),
                         "%s %09d %s %s %s"
                                 .formatted(
                                         change.run(),
                                         i,
-                                        change.isUndo() ? "undo" : "fix",
+                                        change.kind().name().toLowerCase(Locale.ROOT),
                                         change.before(),
                                         change.item()),
                         next,
@@ -112,18 +114,25 @@ public final class Configurations {
         });
     }
 
+    private static boolean isExtended(ConfigChange change) {
+        return ConfigSnapshot.isExtended(change.item()) || change.kind().compareTo(ConfigChange.Kind.UNDO) > 0;
+    }
+
     private List<ConfigChange> changes(String cluster, long after) throws SQLException, StoreException {
         List<ConfigChange> changes = new ArrayList<>();
         Sql.query(
                 connection,
-                "SELECT item, present, content FROM configuration WHERE cluster = ? AND since > ? ORDER BY since, item",
-                List.of(CHANGES + cluster, after),
+                "SELECT item, present, content FROM configuration WHERE cluster IN (?, ?) AND since > ? ORDER BY since, item",
+                List.of(CHANGES + cluster, CHANGES + EXTENDED + cluster, after),
                 row -> {
                     String[] key = row.getString(1).split(" ", 5);
                     changes.add(new ConfigChange(
                             cluster,
                             key[0],
-                            key[2].equals("undo"),
+                            Stream.of(ConfigChange.Kind.values())
+                                    .filter(kind -> kind.name().equalsIgnoreCase(key[2]))
+                                    .findFirst()
+                                    .orElse(ConfigChange.Kind.FOUND),
                             key[4],
                             key[3],
                             row.getInt(2) == 1 ? Optional.of(row.getString(3)) : Optional.empty()));

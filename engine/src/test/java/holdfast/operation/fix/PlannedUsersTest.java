@@ -2,20 +2,19 @@ package holdfast.operation.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.model.access.AccessEdits;
 import holdfast.model.access.Principal;
-import holdfast.model.access.Pveum;
+import holdfast.remote.remedy.Effect;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class PlannedUsersTest {
 
-    private static final String COMMANDS = String.join(
-            " &&\n",
-            Pveum.modifyToken("ci@pve", "build", "--expire 99") + " >/dev/null",
-            Pveum.modifyAcl("/vms", Principal.token("ci@pve!build"), "Ops", true),
-            Pveum.deleteAcl("/", Principal.token("ci@pve!old"), "Ops"),
-            Pveum.removeToken("ci@pve", "old"),
-            "pveum role modify Ops --privs 'VM.Console,VM.Audit'");
+    private static final List<Effect> EFFECTS = List.of(
+            AccessEdits.expire("ci@pve!build", 99),
+            AccessEdits.grant("/vms", Principal.token("ci@pve!build"), "Ops", true),
+            AccessEdits.remove(Principal.token("ci@pve!old")),
+            AccessEdits.role("Ops", List.of("VM.Console", "VM.Audit")));
 
     private static final String BEFORE = """
             user:ci@pve:1:0::::::
@@ -35,20 +34,21 @@ final class PlannedUsersTest {
 
     @Test
     void plannedCommandsExplainTheirResult() {
-        assertThat(PlannedUsers.explains(COMMANDS, BEFORE, AFTER)).isTrue();
+        assertThat(PlannedUsers.of(EFFECTS, BEFORE, AFTER).explainsAll()).isTrue();
     }
 
     @Test
     void anyFurtherChangeIsUnexplained() {
         assertThat(List.of(
                         AFTER + "user:eve@pve:1:0::::::\n",
-                        AFTER + "token:ci@pve!build:0:1::\n",
+                        AFTER + "token:ci@pve!build:0:0::\n",
+                        AFTER + "unknown\n",
                         AFTER.replace(":99:1:", ":100:1:"),
                         AFTER.replace(":99:1:", ":99:0:"),
                         AFTER.replace(":99:1:", ":99:1:note"),
                         AFTER.replace("build:Ops", "build:Ops,Administrator"),
                         AFTER.replace("ci@pve,", ""),
                         AFTER.replace("VM.Console", "Sys.Console")))
-                .noneMatch(after -> PlannedUsers.explains(COMMANDS, BEFORE, after));
+                .noneMatch(after -> PlannedUsers.of(EFFECTS, BEFORE, after).explainsAll());
     }
 }

@@ -305,8 +305,8 @@ abstract class StoreContract {
         List<Map<String, String>> days =
                 List.of(Map.of("/a", "1", "/b", "1"), Map.of("/a", "2"), Map.of("/a", "3", "/c", "1"));
         List<ConfigChange> fixed = List.of(
-                new ConfigChange("one", "run", false, "/b c", "absent", Optional.of("2")),
-                new ConfigChange("one", "run", true, "/a", "digest", Optional.empty()));
+                new ConfigChange("one", "run", ConfigChange.Kind.FIX, "/b c", "absent", Optional.of("2")),
+                new ConfigChange("one", "run", ConfigChange.Kind.UNDO, "/a", "digest", Optional.empty()));
         try (Store store = open()) {
             for (int day = 1; day <= days.size(); day++) {
                 store.configurations().addChanges(day == 2 ? fixed : List.of());

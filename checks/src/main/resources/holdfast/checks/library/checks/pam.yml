@@ -295,7 +295,7 @@
     - name: record whether a password history exists, so that an undo can remove a new one
       run: "[ -s /etc/security/opasswd ] || touch /var/lib/holdfast/.no-password-history"
       keeps_vote: true
-      changes: {files: /etc/security/opasswd}
+      changes: {}
       undo: >-
         [ ! -e /var/lib/holdfast/.no-password-history ] ||
         { truncate -c -s 0 /etc/security/opasswd && rm -f /etc/security/opasswd.old /var/lib/holdfast/.no-password-history; }
