@@ -77,7 +77,12 @@ record ApiChange(Instant at, String user, String address, String method, String 
         String owner = Pattern.quote(ConfigSnapshot.ownerOf(item).orElse(""));
         String guest = "/nodes/[^/]+/(?:qemu|lxc)/" + owner;
         String paths = switch (item.replaceFirst("^[^/]*:(?=/)", "").replaceFirst("\\d+", "N")) {
-            case "/etc/pve/user.cfg" -> "/(?:access|pools).*";
+            case "/etc/pve/user.cfg" -> "/(?:access/(?:users|groups|roles|acl|domains/[^/]+/sync)|pools).*";
+            case "/etc/pve/domains.cfg" -> "/access/domains(?:/[^/]*)?";
+            case "/etc/pve/priv/tfa.cfg" -> "/access/tfa/.*";
+            case "/etc/pve/jobs.cfg" -> "/cluster/(?:backup|jobs).*";
+            case "/etc/pve/datacenter.cfg" -> "/cluster/options";
+            case "/etc/pve/notifications.cfg", "/etc/pve/priv/notifications.cfg" -> "/cluster/notifications/(?:endpoints|matchers).*";
             case "/etc/pve/storage.cfg" -> "/storage.*";
             case "/etc/pve/firewall/cluster.fw" -> "/cluster/firewall.*";
             case "/etc/pve/local/host.fw" -> "/nodes/" + owner + "/firewall.*";

@@ -1,5 +1,6 @@
 package holdfast.checks.config;
 
+import holdfast.audit.result.ConfigNotes;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 @CheckInfo(
         id = "config.drift",
         since = 2,
-        title = "Firewall, user, storage, network, sudo and cron files equal the approved ones",
+        title = "The access, network, storage and system configuration equals the approved one",
         problem = "The configuration has changed since the approved run",
         severity = Severity.MEDIUM,
         tags = {"audit"},
@@ -47,14 +48,10 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
             List<NodeRecord> runs,
             Optional<ConfigSnapshot.Approved> approved) {}
 
-    private static final int SHOWN_FILES = 4;
-    private static final int SHOWN_CALLS = 3;
+    private static final int SHOWN = 4;
 
     /** A finding keeps 40 lines of evidence. */
-    private static final int SHOWN_LINES = 39;
-
-    /** The time that a diff takes grows with the square of the lines. */
-    private static final int MAX_DIFF_LINES = 20_000;
+    private static final int LISTED = 38;
 
     private static final Probe<Facts> PROBE = Probe.both(
             Probe.both(ConfigFiles.PROBE, ApiChange.PROBE, Map::entry),
@@ -98,126 +95,51 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
         List<ConfigFiles> unapproved = wasRead.getOrDefault(false, List.of());
         unapproved.forEach(files -> changed.removeIf(
                 item -> files.own().containsKey(item) && !approved.items().containsKey(item)));
-        if (!changed.isEmpty()) {
-            return failure(
-                    changed,
-                    approved,
-                    expected,
-                    now,
-                    new OwnRuns(read.stream()
-                            .collect(Collectors.toMap(
-                                    facts -> facts.files().node(), Facts::runs, (first, other) -> first))),
-                    read.stream()
-                            .flatMap(facts -> facts.calls().stream())
-                            .filter(call -> !call.at().isBefore(approved.at().truncatedTo(ChronoUnit.SECONDS)))
-                            .sorted(Comparator.comparing(ApiChange::at).reversed())
-                            .toList());
+        Comparison comparison = new Comparison(approved, expected, now.items(), policy.acceptsRoutineChanges());
+        Set<String> present = read.stream().flatMap(facts -> facts.files().all().stream()).collect(Collectors.toSet());
+        comparison.add(changed, new Routine(approved.items(), now.items(), present, policy));
+        ConfigNotes notes = new ConfigNotes(comparison.accepted(), comparison.isPartial());
+        if (!comparison.open().isEmpty()) {
+            return failure(comparison, notes, read);
         }
         if (!unapproved.isEmpty()) {
             return Verdict.unknown(
                     "the approved run did not read %s; approve a run that includes every member",
-                    Plural.list(unapproved.stream().map(ConfigFiles::node).toList(), SHOWN_FILES));
+                    Plural.list(unapproved.stream().map(ConfigFiles::node).toList(), SHOWN));
         }
-        return Member.unread(members)
-                .orElseGet(() -> Verdict.pass("unchanged since run %s%s", approved.run(), expected.exception())
-                        .evidence(
-                                "the digests of the configuration files equal those of the approved run"
-                                        + expected.exception(),
-                                "holdfast history " + approved.run()));
+        return Member.unread(members).orElseGet(() -> pass(approved.run(), expected.exception(), notes));
     }
 
-    private static Verdict failure(
-            Set<String> changed,
-            ConfigSnapshot.Approved approved,
-            ExpectedConfig expected,
-            ConfigSnapshot now,
-            OwnRuns own,
-            List<ApiChange> calls) {
-        Map<String, List<String>> byAuthor = new LinkedHashMap<>();
-        List<String> evidence = new ArrayList<>();
-        List<FaultId> ids = new ArrayList<>();
-        for (String item : changed) {
-            String before = expected.items().get(item);
-            String after = now.items().get(item);
-            ids.add(FaultId.of("changed", item, after == null ? "removed" : Digests.sha256(after)));
-            if (ids.size() > SHOWN_FILES && evidence.size() > SHOWN_LINES) {
-                continue;
-            }
-            List<ApiChange> possible = ApiChange.pathsOf(item)
-                    .map(paths -> calls.stream()
-                            .filter(call -> paths.matcher(call.path()).matches())
-                            .toList())
-                    .orElse(List.of());
-            List<String> authors = new ArrayList<>(
-                    own.authorsOf(item, approved.at(), after != null).stream().toList());
-            if (!possible.isEmpty()) {
-                authors.add("API calls by "
-                        + Plural.list(
-                                possible.stream()
-                                        .map(ApiChange::user)
-                                        .distinct()
-                                        .toList(),
-                                SHOWN_CALLS));
-            }
-            String message =
-                    "%s %s".formatted(name(item), before == null ? "added" : after == null ? "removed" : "changed");
-            String author = " (%s)".formatted(authors.isEmpty() ? "author unknown" : String.join("; ", authors));
-            if (ids.size() <= SHOWN_FILES) {
-                byAuthor.computeIfAbsent(author, first -> new ArrayList<>()).add(message);
-            }
-            evidence.add(message + author);
-            possible.stream().limit(SHOWN_CALLS).map(ApiChange::describe).forEach(evidence::add);
-            evidence.addAll(diff(lines(before), lines(after)));
+    private static Verdict failure(Comparison comparison, ConfigNotes notes, List<Facts> read) {
+        Verdict.Fail fail = new DriftFailure(comparison,
+                    new OwnRuns(read.stream().collect(Collectors.toMap(facts -> facts.files().node(), Facts::runs, (first, other) -> first))),
+                    read.stream()
+                            .flatMap(facts -> facts.calls().stream())
+                            .filter(call -> !call.at().isBefore(comparison.approved.at().truncatedTo(ChronoUnit.SECONDS)))
+                            .sorted(Comparator.comparing(ApiChange::at).reversed())
+                            .toList()).verdict();
+        for (FaultId detail : notes.details()) {
+            fail = detail.recordIn(fail);
         }
-        if (evidence.size() > SHOWN_LINES) {
-            evidence.subList(SHOWN_LINES, evidence.size()).clear();
-            evidence.add("the rest of the diff is not shown");
-        }
-        return FaultId.addTo(
-                        Verdict.fail(
-                                "%s%s",
-                                byAuthor.entrySet().stream()
-                                        .map(group -> String.join(", ", group.getValue()) + group.getKey())
-                                        .collect(Collectors.joining("; ")),
-                                Plural.moreClauses(changed.size(), SHOWN_FILES)),
-                        ids.stream())
-                .expected("the configuration of run " + approved.run() + expected.exception())
-                .actual(Plural.count(changed.size(), "difference"))
-                .evidence(evidence)
-                .advice(
-                        "show the diff: holdfast scan --checks config.drift -v",
-                        "revert the changes; or, to accept them, first repeat your usual scan: holdfast scan",
-                        "then approve that scan: holdfast approve last --why 'changes reviewed'");
+        return fail;
     }
 
-    private static String name(String item) {
-        return item.endsWith(":/")
-                ? "member " + item.replace(":/", "")
-                : item.contains("/") ? item : "network devices of " + item;
-    }
-
-    private static List<String> lines(@Nullable String text) {
-        return text == null ? List.of() : text.lines().toList();
-    }
-
-    private static List<String> diff(List<String> before, List<String> after) {
-        if (before.size() + after.size() > MAX_DIFF_LINES) {
-            return List.of("too long for a diff: %d lines before, %d now".formatted(before.size(), after.size()));
+    private static Verdict pass(String run, String ownRuns, ConfigNotes notes) {
+        List<String> accepted = notes.accepted();
+        String exception = ownRuns + (accepted.isEmpty() ? "" : (ownRuns.isEmpty() ? ", except for " : ", and ") + Plural.count(accepted.size(), "routine change"));
+        Verdict.Pass pass = Verdict.pass("unchanged since run %s%s", run, exception)
+                .and(accepted.isEmpty() ? "" : ": " + Plural.list(accepted, SHOWN))
+                .and(notes.isPartial() ? "; " + ConfigNotes.PARTIAL_TEXT : "")
+                .evidence("the digests of the configuration files equal those of the approved run" + exception, "holdfast history " + run);
+        for (String change : accepted.stream().limit(LISTED).toList()) {
+            pass = pass.evidence(change, "routine change");
         }
-        Patch<String> patch = DiffUtils.diff(before, after, new MyersDiffWithLinearSpace<String>());
-        List<String> lines = new ArrayList<>();
-        // This algorithm can list added lines before removed ones. Line numbers would not be those of the file.
-        List<String> added = new ArrayList<>();
-        for (String line : UnifiedDiffUtils.generateUnifiedDiff("", "", before, patch, 1).stream()
-                .skip(3)
-                .toList()) {
-            if (!line.startsWith("+") && !line.startsWith("-")) {
-                lines.addAll(added);
-                added.clear();
-            }
-            (line.startsWith("+") ? added : lines).add(line.startsWith("@@") ? "..." : line);
+        if (accepted.size() > LISTED) {
+            pass = pass.evidence("and %d more".formatted(accepted.size() - LISTED), "holdfast status --format json");
         }
-        lines.addAll(added);
-        return lines;
+        for (FaultId detail : notes.details()) {
+            pass = pass.withDetail(detail);
+        }
+        return pass;
     }
 }

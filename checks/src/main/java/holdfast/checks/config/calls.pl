@@ -2,7 +2,8 @@
 # stay on the node. Given: sections.pl.
 my ($inode, $offset) = ($ENV{before} // "") =~ /^(\d+) (\d+)$/;
 my $most = 16 * 2**20;
-my $watched = join "|", "access/(?:users|groups|roles|acl)", "pools", "storage", "cluster/firewall", "nodes/[\\w.-]+/(?:firewall|network|qemu|lxc)";
+my $watched = join "|", "access/(?:users|groups|roles|acl|domains|tfa/)", "pools", "storage", "cluster/(?:firewall|backup|jobs|options|notifications)",
+    "nodes/[\\w.-]+/(?:firewall|network|qemu|lxc)";
 my $of_guest = qr{config|firewall|clone|snapshot/[^/]+/rollback};
 my (@calls, $position);
 my @logs = grep { -f } "/var/log/pveproxy/access.log.1", "/var/log/pveproxy/access.log";

@@ -1,0 +1,104 @@
+package holdfast.checks.config;
+
+import holdfast.model.proxmox.ConfigOrigins;
+import holdfast.remote.cached.ConfigSnapshot;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Sorts the changes of a cluster into those that fail the check and those that are only listed. */
+final class Comparison {
+
+    final ConfigSnapshot.Approved approved;
+    final ExpectedConfig expected;
+    final Map<String, String> now;
+    final boolean acceptsRoutine;
+
+    private final List<Difference> unexplained = new ArrayList<>();
+    private final List<Difference> routine = new ArrayList<>();
+    private final Set<String> routineWork = new LinkedHashSet<>();
+    private final Set<String> upgrades = new LinkedHashSet<>();
+
+    Comparison(ConfigSnapshot.Approved approved, ExpectedConfig expected, Map<String, String> now, boolean acceptsRoutine) {
+        this.approved = approved;
+        this.expected = expected;
+        this.now = now;
+        this.acceptsRoutine = acceptsRoutine;
+    }
+
+    void add(Collection<String> changedItems, Routine rules) {
+        changedItems.stream()
+                .filter(item -> !ConfigSnapshot.isContext(item) && isCompared(item))
+                .map(this::change)
+                // A reboot empties /run.
+                .filter(change -> change.after() != null || !change.path().startsWith("/run/"))
+                .collect(Collectors.groupingBy(ItemChange::node, TreeMap::new, Collectors.toList()))
+                .forEach((node, changes) -> {
+                    PackageChanges packages = new PackageChanges(node, ConfigOrigins.of(expected.items(), node), ConfigOrigins.of(now, node));
+                    changes.stream().filter(change -> !packages.isRegenerated(change, changes)).forEach(change -> add(change, packages, rules));
+                });
+    }
+
+    private void add(ItemChange change, PackageChanges packages, Routine rules) {
+        String original = approved.items().get(change.item());
+        boolean wasFixed = original != null && !Objects.equals(original, change.before());
+        Optional<String> upgrade = wasFixed ? Optional.empty() : packages.upgrade(change);
+        if (upgrade.isPresent() && ConfigSnapshot.isExtended(change.item())) {
+            upgrades.add(upgrade.get());
+            return;
+        }
+        Optional<String> ofPackage = upgrade.or(() -> packages.installation(change));
+        List<Difference> differences = packages.deviation(change).map(List::of).orElseGet(change::differences);
+        Set<String> reported = differences.stream()
+                .filter(difference -> ofPackage.isEmpty() && !rules.isRoutine(difference))
+                .map(Difference::text)
+                .collect(Collectors.toSet());
+        for (Difference difference : differences) {
+            // The name of a new user is a part of its creation.
+            if (reported.contains(difference.text())) {
+                unexplained.add(difference);
+            } else {
+                routine.add(difference);
+                routineWork.add(ofPackage.orElseGet(() -> rules.describe(difference)));
+            }
+        }
+    }
+
+    ItemChange change(String item) {
+        return new ItemChange(item, expected.items().get(item), now.get(item));
+    }
+
+    private boolean isCompared(String item) {
+        return !ConfigSnapshot.isExtended(item)
+                || approved.items().containsKey(ConfigSnapshot.ownerOf(item).map(node -> node + ":" + ConfigSnapshot.PACKAGES).orElse(ConfigSnapshot.GUESTS));
+    }
+
+    /** Whether the approved run is older than the extended items. */
+    boolean isPartial() {
+        return now.keySet().stream().anyMatch(item -> ConfigSnapshot.isContext(item) && !isCompared(item));
+    }
+
+    /** The differences that fail the check, the worst first. */
+    List<Difference> open() {
+        return Stream.concat(unexplained.stream().sorted(Comparator.comparing(Difference::rank)), reportedRoutine().stream()).toList();
+    }
+
+    /** Those of them that the policy could accept. */
+    List<Difference> reportedRoutine() {
+        return acceptsRoutine ? List.of() : routine;
+    }
+
+    /** The changes that do not fail it. */
+    List<String> accepted() {
+        return Stream.concat(acceptsRoutine ? routineWork.stream() : Stream.empty(), upgrades.stream()).distinct().toList();
+    }
+}
