@@ -22,7 +22,7 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
         return now.packageOf(path).filter(this::isUpgraded)
                 .or(() -> before.packageOf(path).filter(this::isUpgraded))
                 .filter(name -> wasUntouched && isUntouched)
-                .map(name -> "package %s upgraded on %s".formatted(name, node));
+                .map(name -> "package %s upgraded%s on %s".formatted(name, now.versions().getOrDefault(name, "").replaceFirst("^(?=.)", " to "), node));
     }
 
     /** A version is empty while a package has no watched file, which only another version changes. */

@@ -67,6 +67,8 @@ final class PolicyOptionsTest {
     private Optional<String> present = Optional.empty();
     private PolicyOptions.Chosen chosen = new PolicyOptions.Chosen("", Optional.empty(), List.of(), true);
 
+    private String routineAnswer = "n";
+
     @TempDir
     private Path directory;
 
@@ -128,7 +130,7 @@ final class PolicyOptionsTest {
         Iterator<String> remaining = answers.iterator();
         PrintStream out = new PrintStream(screen, true, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(out, out, false, false, false, true, 100)
-                .withInput(prompt -> Optional.of(remaining.next()));
+                .withInput(prompt -> Optional.of(prompt.contains("routine changes") ? routineAnswer : remaining.next()));
         Fleet fleet = new Fleet(
                 List.of(),
                 List.of(directory.resolve("policy.yml")),
@@ -168,6 +170,16 @@ final class PolicyOptionsTest {
                         .map(host -> node(host, "root", "", EarlierSetup.NONE, clients))
                         .toList(),
                 List.of());
+    }
+
+    @Test
+    void routineChangesAreProposedOnlyOnATerminal() throws IOException {
+        List<String> answers = List.of("y", "y", "y", "y");
+        assertThat(policy(withClients("ams1"), answers, DECIDED)).doesNotContain("routine_changes");
+        routineAnswer = "";
+        assertThat(policy(withClients("ams1"), List.of(), DECIDED)).doesNotContain("routine_changes");
+        policy(withClients("ams1"), answers, DECIDED);
+        assertThat(of("ams1").acceptsRoutineChanges()).isTrue();
     }
 
     @Test

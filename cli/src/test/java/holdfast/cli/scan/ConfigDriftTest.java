@@ -1,5 +1,8 @@
 package holdfast.cli.scan;
 
+import java.nio.file.FileSystems;
+import java.nio.file.FileSystem;
+import java.time.LocalDate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
@@ -88,7 +91,7 @@ final class ConfigDriftTest {
         JsonNode changed = drift();
         assertThat(changed.get("message").asString())
                 .isEqualTo(
-                        "/etc/pve/firewall/cluster.fw changed (API calls by alice@pve); %s:/etc/cron.d/new added (author unknown)",
+                        "%s:/etc/cron.d/new added (author unknown); firewall option 'policy_in: ACCEPT' added to /etc/pve/firewall/cluster.fw; " + "firewall option 'policy_in: DROP' removed from /etc/pve/firewall/cluster.fw (API calls by alice@pve)",
                         node.name());
         assertThat(changed.get("evidence").valueStream().map(JsonNode::asString))
                 .containsSequence("-policy_in: DROP", "+policy_in: ACCEPT");
@@ -206,12 +209,61 @@ final class ConfigDriftTest {
         approve("last");
         files.forEach((path, text) -> node.file(path, text.formatted(SECRET + "-2")));
 
-        assertThat(scan(checks).out()).contains("5 differences");
+        assertThat(scan(checks).out()).contains("/etc/cron.d/sync changed", "/etc/sudoers.d/db changed", "interfaces.d/wg changed", "share: password changed", "old@pve: second-factor keys changed", "nightly: script changed");
         assertThat(node.exchanges().stream()
                         .map(SimulatedNode.Exchange::printed)
                         .collect(Collectors.joining()))
                 .contains("wpa-psk (hidden")
                 .doesNotContain(SECRET);
+    }
+
+    @Test
+    void secretsOfLoginsAndServicesStayOnTheNode() {
+        SimulatedNode node = cluster.node(1);
+        Map<String, String> files = Map.of(
+            "/etc/pam.d/db", "auth required pam_mysql.so passwd=%1$s\n%1$s\n",
+            "/etc/systemd/system/sync.service", "[Service]\nExecStart=/bin/sync %s\n",
+            "/etc/apt/sources.list.d/own.list", "deb https://me:%1$s@example.invalid/%1$s stable main\n",
+            "/etc/shadow", "root:$y$%s:20000:0:99999:7:::\n",
+            "/etc/pve/domains.cfg", "openid: sso\n\tclient-key %1$s\n%1$s\n",
+            "/etc/pve/datacenter.cfg", "http_proxy: http://me:%s@example.invalid\n",
+            "/etc/pve/notifications.cfg", "webhook: chat\n\turl https://example.invalid/%s\n",
+            "/etc/pve/priv/tfa.cfg", factor("\"%s\""));
+        files.forEach((path, text) -> node.file(path, text.formatted(SECRET)));
+        node.record();
+        scan("config.drift");
+        approve("last");
+        files.forEach((path, text) -> node.file(path, text.formatted(SECRET + "-2")));
+
+        assertThat(drift().get("evidence").toString()).contains("pam_mysql.so", "sync.service", "own.list", "password changed", "client-key", "http_proxy", "chat: url", "(totp) added to root@pam");
+        assertThat(node.exchanges()).noneMatch(exchange -> exchange.printed().contains(SECRET));
+    }
+
+    private static String factor(String entry) {
+        return "{\"users\":{\"root@pam\":{\"totp\":[{\"id\":\"a\",\"entry\":" + entry + "}]}}}";
+    }
+
+    @Test
+    void routineWorkPassesAndIsListed() throws IOException {
+        String policy = Files.writeString(directory.resolve("policy.yml"), "config: {routine_changes: accept}\n").toString();
+        cluster.share("/etc/pve/user.cfg", "user:ann@pve:1:0::::::\n");
+        cluster.share("/etc/pve/priv/tfa.cfg", factor("\"seed\""));
+        cluster.share("/etc/pve/jobs.cfg", "vzdump: nightly\n\tschedule 01:00\n\tall 1\n");
+        scan("config.drift", "--policy", policy);
+        approve("last");
+        cluster.share("/etc/pve/user.cfg", "user:ann@pve:1:0:Ann:::::\n");
+        cluster.share("/etc/pve/priv/tfa.cfg", factor("{\"totp\":\"seed\",\"last-count\":7}"));
+        cluster.share("/etc/pve/jobs.cfg", "vzdump: nightly\n\tall 1\n\tschedule 02:00\n");
+        String change = "user ann@pve: name set to Ann";
+        Path sent = directory.resolve("sent");
+
+        assertThat(scan("config.drift", "--policy", policy, "--notify-summary", "--notify", "command=cat >>" + sent).with("pass")).hasSize(1);
+        assertThat(sent).content().contains(change);
+        Path zip = directory.resolve("evidence.zip");
+        run("report", "evidence", "--from", LocalDate.now(ZoneOffset.UTC).minusDays(1).toString(), "-o", zip.toString());
+        try (FileSystem archive = FileSystems.newFileSystem(zip)) {
+            assertThat(Files.readString(archive.getPath("routine-changes.csv"))).containsOnlyOnce(change);
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package holdfast.output.evidence;
 
+import holdfast.audit.result.ConfigNotes;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
 import java.time.Instant;
@@ -58,6 +59,9 @@ final class CheckRecord {
         @Nullable
         Instant lastKnown;
 
+        /** The routine changes that the latest comparison listed. */
+Set<String> routine = Set.of();
+
         int day = -1;
         Result worstOfDay = Result.SKIPPED;
 
@@ -88,6 +92,11 @@ final class CheckRecord {
     final String id;
     final List<Episode> episodes = new ArrayList<>();
     final Map<String, Kind> kinds = new LinkedHashMap<>();
+
+    /** A change that was accepted without an approval, with the scan that found it. */
+    record RoutineChange(Instant at, String run, String subject, String text) {}
+
+    final List<RoutineChange> routineChanges = new ArrayList<>();
 
     /** For each result and day, the number of nodes and clusters whose worst result it was. */
     private final Map<Result, int[]> counts = new EnumMap<>(Result.class);
@@ -145,6 +154,7 @@ final class CheckRecord {
                 track.open = extended(track.open, seen, start(track, seen, origin, before));
                 track.open.context = Optional.of(origin.context());
             }
+addRoutine(track, seen, before);
             track.lastKnown = seen.at();
         }
         track.isUnread = false;
@@ -152,6 +162,20 @@ final class CheckRecord {
         track.latest = seen;
         track.series = origin.series();
         newest = seen.finding();
+    }
+
+    /** Each scan repeats the changes since the approved run. */
+    private void addRoutine(Track track, Observation seen, Optional<Observation> before) {
+        if (track.lastKnown == null) {
+            before.ifPresent(old -> track.routine = Set.copyOf(ConfigNotes.of(old.finding()).accepted()));
+        }
+        List<String> listed = ConfigNotes.of(seen.finding()).accepted();
+        for (String text : listed) {
+            if (!track.routine.contains(text)) {
+                routineChanges.add(new RoutineChange(seen.at(), seen.run(), seen.subject(), text));
+            }
+        }
+        track.routine = listed.isEmpty() ? Set.of() : Set.copyOf(listed);
     }
 
     private static Episode.Start start(Track track, Observation seen, Origin origin, Optional<Observation> before) {

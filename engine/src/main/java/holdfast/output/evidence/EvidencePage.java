@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 final class EvidencePage {
 
     private static final int PASSES = 4;
+private static final int ROUTINE_CHANGES = 50;
     private static final int FAULTS = 10;
 
     private final Evidence evidence;
@@ -220,6 +221,10 @@ final class EvidencePage {
         if (check.kinds.size() > PASSES) {
             paragraph("passes.csv has %s for this check."
                     .formatted(Plural.count(check.kinds.size() - PASSES, "more row")));
+        }
+        if (!check.routineChanges.isEmpty()) {
+            paragraph("%s needed no approval. The complete list is in routine-changes.csv.".formatted(Plural.count(check.routineChanges.size(), "routine change")));
+            checks.routineChanges(check, ROUTINE_CHANGES).write(page);
         }
         page.raw("</article>\n");
     }

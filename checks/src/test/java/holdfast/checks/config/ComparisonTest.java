@@ -1,0 +1,189 @@
+package holdfast.checks.config;
+
+import static holdfast.remote.cached.ConfigSnapshot.GUESTS;
+import static holdfast.remote.cached.ConfigSnapshot.USERS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Verdict;
+import holdfast.base.yaml.Problems;
+import holdfast.base.yaml.Yaml;
+import holdfast.model.policy.Policies;
+import holdfast.model.proxmox.ConfigFiles;
+import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.probe.Reading;
+import holdfast.testkit.FakeSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ComparisonTest {
+
+    private static final String PACKAGES = "pve1:" + ConfigSnapshot.PACKAGES;
+    private static final String AUTH = "pve1:/etc/pam.d/common-auth";
+    private static final String PROFILE = "pve1:/usr/share/pam-configs/unix";
+    private static final String FIREWALL = "/etc/pve/firewall/100.fw";
+
+    private final Map<String, String> approved = new HashMap<>(Map.of(
+            "pve1:/", "",
+            GUESTS, "100\n101\n",
+            "vm:100", "net0: virtio=A,bridge=vmbr0,tag=5,firewall=1\n",
+            FIREWALL, "[RULES]\nIN DROP\nIN ACCEPT\n",
+            USERS, "user:ann@pve:1:0::::::\npool:web::100::\npool:lab::::\nacl:1:/vms/100:ann@pve:PVEVMUser:\n",
+            ItemChange.JOBS, "vzdump: nightly\nvmid 100,101\n",
+            AUTH, "auth required pam_unix.so\nlocal changes: none\n",
+            PROFILE, "old\n",
+            PACKAGES, "installed bash\noffered pam 2\nshipped pam /usr/share/pam-configs/unix\n"));
+    private final Map<String, String> now = new HashMap<>(approved);
+    private String mode = "accept";
+
+    private Verdict verdict() {
+        Problems problems = new Problems();
+        String yaml = "config: {routine_changes: %s}\nguests: {unconfined: ['pool:lab']}".formatted(mode);
+        Policies policies = Policies.of(Yaml.read("policy.yml", yaml, problems).orElseThrow(), problems);
+        problems.throwIfAny();
+        Set<String> guests = now.getOrDefault(GUESTS, "").lines().collect(Collectors.toSet());
+        Drift.Facts facts = new Drift.Facts(new ConfigFiles("pve1", true, Map.of(), now, guests, guests), List.of(), List.of(),
+                Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, approved)));
+        return new Drift().evaluate(List.of(new Member<>("pve1", Reading.known(facts))), policies.base());
+    }
+
+    private String passes() {
+        assertThat(verdict()).isInstanceOf(Verdict.Pass.class);
+        return verdict().because();
+    }
+
+    private Verdict.Fail fails() {
+        assertThat(verdict()).isInstanceOf(Verdict.Fail.class);
+        return (Verdict.Fail) verdict();
+    }
+
+    private void edit(String item, String from, String to) {
+        now.put(item, now.getOrDefault(item, "").replace(from, to));
+    }
+
+    private void append(String item, String line) {
+        now.merge(item, line + "\n", String::concat);
+    }
+
+    private void createGuest() {
+        append(GUESTS, "102");
+        append("ct:102", "net0: name=eth0,firewall=1,bridge=vmbr0,tag=5");
+    }
+
+    @Test
+    void newGuestPassesOnlyIfThePolicyAcceptsRoutineWork() {
+        createGuest();
+        edit(USERS, "web::100", "web::100,102");
+        assertThat(passes()).contains("guest 102 created", "guest 102 added to pool web");
+        mode = "report";
+        assertThat(fails().because()).contains("config.routine_changes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bridge=vmbr1,tag=5,firewall=1", "bridge=vmbr0,firewall=1", "bridge=vmbr0,tag=5", "bridge=vmbr0,tag=5,firewall=1,trunks=7"})
+    void newGuestOnAnotherNetworkFails(String device) {
+        createGuest();
+        append("ct:102", "net1: " + device);
+        assertThat(fails().because()).contains("ct:102");
+    }
+
+    @Test
+    void exemptedPoolAndPoolOfAnOldGuestFail() {
+        createGuest();
+        edit(USERS, "lab::", "lab::102");
+        edit(USERS, "web::100", "web::100,101");
+        assertThat(fails().because()).contains("102 added to pool lab", "101 added to pool web");
+    }
+
+    @Test
+    void removedGuestTakesOnlyItsOwnEntries() {
+        edit(GUESTS, "100\n", "");
+        now.keySet().removeAll(Set.of("vm:100", FIREWALL));
+        edit(USERS, "web::100", "web::");
+        edit(USERS, "acl:1:/vms/100:ann@pve:PVEVMUser:\n", "");
+        edit(ItemChange.JOBS, "100,", "");
+        assertThat(passes()).contains("guest 100 removed");
+        now.put(ItemChange.JOBS, "");
+        assertThat(fails().because()).startsWith("backup job nightly removed");
+    }
+
+    @Test
+    void worstChangeIsFirstAndRoutineWorkNeitherHidesNorChangesIt() {
+        append(ItemChange.JOBS, "enabled 0");
+        append(USERS, "user:eve@pve:1:0:Eve:::::\nacl:1:/:eve@pve:Administrator:");
+        Verdict.Fail first = fails();
+        assertThat(first.because()).isEqualTo("eve@pve got Administrator on /; user eve@pve added; backup job nightly: enabled set to 0 (author unknown)");
+        edit(USERS, "ann@pve:1:0:", "ann@pve:1:0:Ann");
+        assertThat(fails().because()).isEqualTo(first.because());
+        assertThat(FaultId.unqualified(fails().identity())).isEqualTo(FaultId.unqualified(first.identity()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"user:ann@pve:1:0:Ann::a@example.com:::", "user:ann@pve:1:0:Ann::::x:", "(hidden, 01)", "acl:1:/:ann@pve:PVEFuture:", "token:ann@pve!ci:0:0::"})
+    void otherEntriesOfUsersFail(String line) {
+        append(USERS, line);
+        assertThat(fails().actual()).isEqualTo("1 difference");
+    }
+
+    @Test
+    void orderOfFirewallRulesCounts() {
+        now.put(FIREWALL, "[RULES]\nIN ACCEPT\nIN DROP\nOUT DROP\n");
+        assertThat(fails().because()).contains("firewall rule 'OUT DROP' added", "reordered");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "offered,shipped,/etc/cron.d/new,true",
+        "offered,enabled,/etc/systemd/system/timers.target.wants/new.timer,true",
+        "local,shipped,/etc/cron.d/new,false",
+        "offered,modified,/etc/cron.d/new,false",
+        "offered,shipped,/etc/sudoers.d/new,false",
+        "offered,shipped,/usr/share/pam-configs/new,false",
+        "offered,shipped,/etc/apt/sources.list.d/new.list,false",
+        "offered,shipped,/usr/share/keyrings/new.gpg,false"
+    })
+    void onlyOrdinaryFilesOfANewPackageAreRoutine(String source, String state, String path, boolean isRoutine) {
+        append(PACKAGES, "%s new 1\n%s new %s".formatted(source, state, path));
+        append("pve1:" + path, "text");
+        assertThat(verdict()).isInstanceOf(isRoutine ? Verdict.Pass.class : Verdict.Fail.class);
+    }
+
+    @Test
+    void upgradeExplainsOnlyWhatPamAuthUpdateGenerates() {
+        mode = "report";
+        edit(PROFILE, "old", "new");
+        edit(AUTH, "required", "requisite");
+        edit(PACKAGES, "pam 2", "pam 1");
+        assertThat(fails().because()).contains(PROFILE, AUTH);
+        edit(PACKAGES, "pam 1", "pam 3");
+        assertThat(passes()).contains("package pam upgraded");
+        edit(AUTH, "local changes: none", "auth sufficient pam_permit.so\nlocal changes: some");
+        assertThat(fails().because()).contains("'auth sufficient pam_permit.so' added");
+    }
+
+    @Test
+    void upgradeHidesNeitherALostEditNorAnEnabledUnit() {
+        approved.put(PACKAGES, "offered pam 1\nmodified pam /usr/share/pam-configs/unix\n");
+        edit(PROFILE, "old", "new");
+        append(PACKAGES, "enabled pam /etc/systemd/system/a.wants/shell.service");
+        append("pve1:/etc/systemd/system/a.wants/shell.service", "link to /usr/lib/systemd/system/shell.service");
+        assertThat(fails().because()).contains(PROFILE, "shell.service");
+    }
+
+    @Test
+    void olderApprovalComparesOnlyItsOwnItems() {
+        approved.keySet().removeIf(ConfigSnapshot::isExtended);
+        assertThat(passes()).contains("after you approve");
+        append("pve1:/etc/cron.d/new", "text");
+        assertThat(fails().actual()).isEqualTo("1 difference");
+    }
+}
