@@ -82,7 +82,8 @@ record ApiChange(Instant at, String user, String address, String method, String 
             case "/etc/pve/priv/tfa.cfg" -> "/access/tfa/.*";
             case "/etc/pve/jobs.cfg" -> "/cluster/(?:backup|jobs).*";
             case "/etc/pve/datacenter.cfg" -> "/cluster/options";
-            case "/etc/pve/notifications.cfg", "/etc/pve/priv/notifications.cfg" -> "/cluster/notifications/(?:endpoints|matchers).*";
+            case "/etc/pve/notifications.cfg", "/etc/pve/priv/notifications.cfg" ->
+                "/cluster/notifications/(?:endpoints|matchers).*";
             case "/etc/pve/storage.cfg" -> "/storage.*";
             case "/etc/pve/firewall/cluster.fw" -> "/cluster/firewall.*";
             case "/etc/pve/local/host.fw" -> "/nodes/" + owner + "/firewall.*";

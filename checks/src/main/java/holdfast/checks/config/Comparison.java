@@ -28,7 +28,11 @@ final class Comparison {
     private final Set<String> routineWork = new LinkedHashSet<>();
     private final Set<String> upgrades = new LinkedHashSet<>();
 
-    Comparison(ConfigSnapshot.Approved approved, ExpectedConfig expected, Map<String, String> now, boolean acceptsRoutine) {
+    Comparison(
+            ConfigSnapshot.Approved approved,
+            ExpectedConfig expected,
+            Map<String, String> now,
+            boolean acceptsRoutine) {
         this.approved = approved;
         this.expected = expected;
         this.now = now;
@@ -43,8 +47,11 @@ final class Comparison {
                 .filter(change -> change.after() != null || !change.path().startsWith("/run/"))
                 .collect(Collectors.groupingBy(ItemChange::node, TreeMap::new, Collectors.toList()))
                 .forEach((node, changes) -> {
-                    PackageChanges packages = new PackageChanges(node, ConfigOrigins.of(expected.items(), node), ConfigOrigins.of(now, node));
-                    changes.stream().filter(change -> !packages.isRegenerated(change, changes)).forEach(change -> add(change, packages, rules));
+                    PackageChanges packages = new PackageChanges(
+                            node, ConfigOrigins.of(expected.items(), node), ConfigOrigins.of(now, node));
+                    changes.stream()
+                            .filter(change -> !packages.isRegenerated(change, changes))
+                            .forEach(change -> add(change, packages, rules));
                 });
     }
 
@@ -79,7 +86,10 @@ final class Comparison {
 
     private boolean isCompared(String item) {
         return !ConfigSnapshot.isExtended(item)
-                || approved.items().containsKey(ConfigSnapshot.ownerOf(item).map(node -> node + ":" + ConfigSnapshot.PACKAGES).orElse(ConfigSnapshot.GUESTS));
+                || approved.items()
+                        .containsKey(ConfigSnapshot.ownerOf(item)
+                                .map(node -> node + ":" + ConfigSnapshot.PACKAGES)
+                                .orElse(ConfigSnapshot.GUESTS));
     }
 
     /** Whether the approved run is older than the extended items. */
@@ -89,7 +99,9 @@ final class Comparison {
 
     /** The differences that fail the check, the worst first. */
     List<Difference> open() {
-        return Stream.concat(unexplained.stream().sorted(Comparator.comparing(Difference::rank)), reportedRoutine().stream()).toList();
+        return Stream.concat(
+                        unexplained.stream().sorted(Comparator.comparing(Difference::rank)), reportedRoutine().stream())
+                .toList();
     }
 
     /** Those of them that the policy could accept. */
@@ -99,6 +111,8 @@ final class Comparison {
 
     /** The changes that do not fail it. */
     List<String> accepted() {
-        return Stream.concat(acceptsRoutine ? routineWork.stream() : Stream.empty(), upgrades.stream()).distinct().toList();
+        return Stream.concat(acceptsRoutine ? routineWork.stream() : Stream.empty(), upgrades.stream())
+                .distinct()
+                .toList();
     }
 }

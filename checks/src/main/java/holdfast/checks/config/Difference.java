@@ -15,7 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param before the earlier value; null if it was added
  * @param after the present value; null if it was removed
  */
-record Difference(String item, String part, Optional<UserEntry> entry, @Nullable String before, @Nullable String after, Rank rank, String text) {
+record Difference(
+        String item,
+        String part,
+        Optional<UserEntry> entry,
+        @Nullable String before,
+        @Nullable String after,
+        Rank rank,
+        String text) {
 
     /** The order of a finding, the worst first. */
     enum Rank {
@@ -48,6 +55,8 @@ record Difference(String item, String part, Optional<UserEntry> entry, @Nullable
         }
         return before == null
                 ? "%s set to %s".formatted(name, after)
-                : after == null ? "%s %s removed".formatted(name, before) : "%s changed from %s to %s".formatted(name, before, after);
+                : after == null
+                        ? "%s %s removed".formatted(name, before)
+                        : "%s changed from %s to %s".formatted(name, before, after);
     }
 }

@@ -1,10 +1,5 @@
 package holdfast.checks.config;
 
-import holdfast.audit.result.ConfigNotes;
-import com.github.difflib.DiffUtils;
-import com.github.difflib.UnifiedDiffUtils;
-import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
-import com.github.difflib.patch.Patch;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
@@ -12,7 +7,7 @@ import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
-import holdfast.base.text.Digests;
+import holdfast.audit.result.ConfigNotes;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ConfigFiles;
@@ -21,15 +16,12 @@ import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Source;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Compares the configuration with the one that was stored by the approved run, and changed by fixes since. */
 @CheckInfo(
@@ -96,7 +88,8 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
         unapproved.forEach(files -> changed.removeIf(
                 item -> files.own().containsKey(item) && !approved.items().containsKey(item)));
         Comparison comparison = new Comparison(approved, expected, now.items(), policy.acceptsRoutineChanges());
-        Set<String> present = read.stream().flatMap(facts -> facts.files().all().stream()).collect(Collectors.toSet());
+        Set<String> present =
+                read.stream().flatMap(facts -> facts.files().all().stream()).collect(Collectors.toSet());
         comparison.add(changed, new Routine(approved.items(), now.items(), present, policy));
         ConfigNotes notes = new ConfigNotes(comparison.accepted(), comparison.isPartial());
         if (!comparison.open().isEmpty()) {
@@ -111,13 +104,18 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
     }
 
     private static Verdict failure(Comparison comparison, ConfigNotes notes, List<Facts> read) {
-        Verdict.Fail fail = new DriftFailure(comparison,
-                    new OwnRuns(read.stream().collect(Collectors.toMap(facts -> facts.files().node(), Facts::runs, (first, other) -> first))),
-                    read.stream()
-                            .flatMap(facts -> facts.calls().stream())
-                            .filter(call -> !call.at().isBefore(comparison.approved.at().truncatedTo(ChronoUnit.SECONDS)))
-                            .sorted(Comparator.comparing(ApiChange::at).reversed())
-                            .toList()).verdict();
+        Verdict.Fail fail = new DriftFailure(
+                        comparison,
+                        new OwnRuns(read.stream()
+                                .collect(Collectors.toMap(
+                                        facts -> facts.files().node(), Facts::runs, (first, other) -> first))),
+                        read.stream()
+                                .flatMap(facts -> facts.calls().stream())
+                                .filter(call -> !call.at()
+                                        .isBefore(comparison.approved.at().truncatedTo(ChronoUnit.SECONDS)))
+                                .sorted(Comparator.comparing(ApiChange::at).reversed())
+                                .toList())
+                .verdict();
         for (FaultId detail : notes.details()) {
             fail = detail.recordIn(fail);
         }
@@ -126,11 +124,17 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
 
     private static Verdict pass(String run, String ownRuns, ConfigNotes notes) {
         List<String> accepted = notes.accepted();
-        String exception = ownRuns + (accepted.isEmpty() ? "" : (ownRuns.isEmpty() ? ", except for " : ", and ") + Plural.count(accepted.size(), "routine change"));
+        String exception = ownRuns
+                + (accepted.isEmpty()
+                        ? ""
+                        : (ownRuns.isEmpty() ? ", except for " : ", and ")
+                                + Plural.count(accepted.size(), "routine change"));
         Verdict.Pass pass = Verdict.pass("unchanged since run %s%s", run, exception)
                 .and(accepted.isEmpty() ? "" : ": " + Plural.list(accepted, SHOWN))
                 .and(notes.isPartial() ? "; " + ConfigNotes.PARTIAL_TEXT : "")
-                .evidence("the digests of the configuration files equal those of the approved run" + exception, "holdfast history " + run);
+                .evidence(
+                        "the digests of the configuration files equal those of the approved run" + exception,
+                        "holdfast history " + run);
         for (String change : accepted.stream().limit(LISTED).toList()) {
             pass = pass.evidence(change, "routine change");
         }

@@ -1,39 +1,24 @@
 package holdfast.checks.config;
 
-import holdfast.model.proxmox.ConfigOrigins;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
 import com.github.difflib.patch.Patch;
-import holdfast.audit.check.Check;
-import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
-import holdfast.audit.check.Member;
-import holdfast.audit.check.Severity;
-import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
+import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
-import holdfast.model.policy.Policy;
-import holdfast.model.proxmox.ConfigFiles;
-import holdfast.model.record.NodeRecord;
+import holdfast.model.proxmox.ConfigOrigins;
+import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigSnapshot;
-import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.Source;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-
-import holdfast.base.text.Clean;
-import holdfast.remote.cached.ConfigChange;
-import java.util.HashSet;
 
 /**
  * Words the open differences, with their possible authors.
@@ -43,7 +28,7 @@ import java.util.HashSet;
 record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
 
     private static final int SHOWN_CHANGES = 4;
-private static final int SENTENCE = 160;
+    private static final int SENTENCE = 160;
     private static final int SHOWN_CALLS = 3;
 
     /** A finding keeps 40 lines of evidence. */
@@ -52,36 +37,51 @@ private static final int SENTENCE = 160;
     /** The time that a diff takes grows with the square of the lines. */
     private static final int MAX_DIFF_LINES = 20_000;
 
-
     Verdict.Fail verdict() {
         List<Difference> open = comparison.open();
-        Map<String, List<Difference>> byItem = open.stream().collect(Collectors.groupingBy(Difference::item, LinkedHashMap::new, Collectors.toList()));
+        Map<String, List<Difference>> byItem =
+                open.stream().collect(Collectors.groupingBy(Difference::item, LinkedHashMap::new, Collectors.toList()));
         List<Difference> distinct = List.copyOf(open.stream()
-                .collect(Collectors.toMap(Difference::text, one -> one, (first, other) -> first, LinkedHashMap::new)).values());
-        long routine = comparison.reportedRoutine().stream().map(Difference::text).distinct().count();
-        String hint = routine == 0 ? "" : "; %s routine work, which passes with config.routine_changes: accept"
-                .formatted(routine == distinct.size() ? "this is" : routine + " of these " + Plural.of(routine, "is", "are"));
+                .collect(Collectors.toMap(Difference::text, one -> one, (first, other) -> first, LinkedHashMap::new))
+                .values());
+        long routine = comparison.reportedRoutine().stream()
+                .map(Difference::text)
+                .distinct()
+                .count();
+        String hint = routine == 0
+                ? ""
+                : "; %s routine work, which passes with config.routine_changes: accept"
+                        .formatted(
+                                routine == distinct.size()
+                                        ? "this is"
+                                        : routine + " of these " + Plural.of(routine, "is", "are"));
         return FaultId.addTo(
                         Verdict.fail("%s%s", message(distinct), hint),
                         byItem.entrySet().stream().map(item -> id(item.getKey(), item.getValue())))
                 .expected("the configuration of run " + comparison.approved.run() + comparison.expected.exception())
                 .actual(Plural.count(distinct.size(), "difference"))
                 .evidence(evidence(distinct, byItem))
-                .advice("show the diff: holdfast scan --checks config.drift -v",
-                "revert the changes; or, to accept them, first repeat your usual scan: holdfast scan",
-                "then approve that scan: holdfast approve last --why 'changes reviewed'");
+                .advice(
+                        "show the diff: holdfast scan --checks config.drift -v",
+                        "revert the changes; or, to accept them, first repeat your usual scan: holdfast scan",
+                        "then approve that scan: holdfast approve last --why 'changes reviewed'");
     }
 
     /** Accepted work in the same file leaves the fault as it is, so that it is not notified again. */
     private FaultId id(String item, List<Difference> open) {
-        String state = comparison.acceptsRoutine && List.of(ConfigSnapshot.USERS, ItemChange.JOBS).contains(item)
-                ? open.stream().map(one -> one.part() + " " + ConfigChange.digest(one.after())).sorted().collect(Collectors.joining("\n"))
+        String state = comparison.acceptsRoutine
+                        && List.of(ConfigSnapshot.USERS, ItemChange.JOBS).contains(item)
+                ? open.stream()
+                        .map(one -> one.part() + " " + ConfigChange.digest(one.after()))
+                        .sorted()
+                        .collect(Collectors.joining("\n"))
                 : comparison.now.get(item);
         return FaultId.of("changed", item, state == null ? "removed" : Digests.sha256(state));
     }
 
     private String message(List<Difference> all) {
-        List<String> authors = all.stream().limit(SHOWN_CHANGES).map(one -> author(one.item())).toList();
+        List<String> authors =
+                all.stream().limit(SHOWN_CHANGES).map(one -> author(one.item())).toList();
         StringBuilder message = new StringBuilder();
         for (int i = 0; i < authors.size(); i++) {
             boolean isLast = i == authors.size() - 1;
@@ -94,15 +94,22 @@ private static final int SENTENCE = 160;
 
     /** Every change comes before the first diff. */
     private List<String> evidence(List<Difference> all, Map<String, List<Difference>> byItem) {
-        List<String> evidence = new ArrayList<>(all.stream().limit(SHOWN_LINES).map(one -> one.text() + author(one.item())).toList());
+        List<String> evidence = new ArrayList<>(all.stream()
+                .limit(SHOWN_LINES)
+                .map(one -> one.text() + author(one.item()))
+                .toList());
         if (all.size() > SHOWN_LINES) {
             evidence.add("and " + Plural.count(all.size() - SHOWN_LINES, "more change"));
             return evidence;
         }
         byItem.forEach((item, open) -> {
-            List<String> details = new ArrayList<>(callsFor(item).stream().limit(SHOWN_CALLS).map(ApiChange::describe).toList());
+            List<String> details = new ArrayList<>(callsFor(item).stream()
+                    .limit(SHOWN_CALLS)
+                    .map(ApiChange::describe)
+                    .toList());
             ItemChange change = comparison.change(item);
-            if (!ConfigSnapshot.isExtended(item) || change.isPam()
+            if (!ConfigSnapshot.isExtended(item)
+                    || change.isPam()
                     || (open.getFirst().part().isEmpty() && !change.path().startsWith(ConfigSnapshot.ACCOUNT))) {
                 details.addAll(diff(readable(change.before()), readable(change.after())));
             }
@@ -122,13 +129,17 @@ private static final int SENTENCE = 160;
     private static List<String> readable(@Nullable String text) {
         List<String> lines = ItemChange.lines(text);
         return lines.stream()
-                .filter(line -> !line.startsWith("entire file: ") && !line.startsWith(ConfigOrigins.LOCAL_CHANGES) && !(lines.size() == 1 && line.startsWith("(hidden, ")))
+                .filter(line -> !line.startsWith("entire file: ")
+                        && !line.startsWith(ConfigOrigins.LOCAL_CHANGES)
+                        && !(lines.size() == 1 && line.startsWith("(hidden, ")))
                 .toList();
     }
 
     private List<ApiChange> callsFor(String item) {
         return ApiChange.pathsOf(item)
-                .map(paths -> calls.stream().filter(call -> paths.matcher(call.path()).matches()).toList())
+                .map(paths -> calls.stream()
+                        .filter(call -> paths.matcher(call.path()).matches())
+                        .toList())
                 .orElse(List.of());
     }
 
@@ -136,8 +147,10 @@ private static final int SENTENCE = 160;
         List<String> authors = new ArrayList<>(runAfterForeignChange(item)
                 .map("the file had changed before holdfast run %s wrote it"::formatted)
                 .or(() -> own.authorsOf(item, comparison.approved.at(), comparison.now.containsKey(item)))
-                .stream().toList());
-        List<String> users = callsFor(item).stream().map(ApiChange::user).distinct().toList();
+                .stream()
+                .toList());
+        List<String> users =
+                callsFor(item).stream().map(ApiChange::user).distinct().toList();
         if (!users.isEmpty()) {
             authors.add("API calls by " + Plural.list(users, SHOWN_CALLS));
         }

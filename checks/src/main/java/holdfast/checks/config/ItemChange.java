@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Splits the change of one item into its differences. A text is null if the item does not exist. */
-record ItemChange(String item, @Nullable String before, @Nullable String after) {
+record ItemChange(
+        String item, @Nullable String before, @Nullable String after) {
 
     static final String JOBS = "/etc/pve/jobs.cfg";
 
@@ -27,12 +28,14 @@ record ItemChange(String item, @Nullable String before, @Nullable String after) 
     /** A change that cannot be split is one difference, so that none is lost. */
     List<Difference> differences() {
         List<Difference> parts = switch (item) {
-            case ConfigSnapshot.USERS -> new UserDifferences(UserEntry.all(text(before)), UserEntry.all(text(after))).all();
+            case ConfigSnapshot.USERS ->
+                new UserDifferences(UserEntry.all(text(before)), UserEntry.all(text(after))).all();
             case "/etc/pve/storage.cfg" -> sections("%s storage %s"::formatted);
             case "/etc/pve/domains.cfg" -> sections("%s realm %s"::formatted);
             case JOBS -> sections((type, name) -> (type.equals("vzdump") ? "backup" : type) + " job " + name);
-            case "/etc/pve/notifications.cfg" -> sections((type, name) ->
-                    (type.equals("matcher") ? "notification matcher " : type + " notification target ") + name);
+            case "/etc/pve/notifications.cfg" ->
+                sections((type, name) ->
+                        (type.equals("matcher") ? "notification matcher " : type + " notification target ") + name);
             case "/etc/pve/priv/notifications.cfg" -> sections("secrets of the %s notification target %s"::formatted);
             case "/etc/pve/datacenter.cfg" -> options("", "datacenter options", text(before), text(after));
             case "/etc/pve/priv/tfa.cfg" -> changedLines(lines(before), lines(after), ItemChange::factor);
@@ -82,7 +85,9 @@ record ItemChange(String item, @Nullable String before, @Nullable String after) 
     }
 
     private Rank rank(String part) {
-        if (isPam() || path().matches("/etc/(?:passwd/|sudoers|nsswitch|pve/(?:domains|priv/(?:tfa|realm))).*|.*/\\.ssh/.*")) {
+        if (isPam()
+                || path().matches(
+                                "/etc/(?:passwd/|sudoers|nsswitch|pve/(?:domains|priv/(?:tfa|realm))).*|.*/\\.ssh/.*")) {
             return Rank.AUTHENTICATION;
         }
         if (path().matches("[^/]*|/|/etc/pve/.*\\.fw|/etc/(?:network|default)/.*")) {
@@ -111,7 +116,12 @@ record ItemChange(String item, @Nullable String before, @Nullable String after) 
         return Difference.changedKeys(old, now)
                 .flatMap(header -> {
                     String[] words = header.split(": ", 2);
-                    return options(header, words.length < 2 ? item : name.apply(words[0], words[1]), old.get(header), now.get(header)).stream();
+                    return options(
+                            header,
+                            words.length < 2 ? item : name.apply(words[0], words[1]),
+                            old.get(header),
+                            now.get(header))
+                            .stream();
                 })
                 .toList();
     }
@@ -130,23 +140,41 @@ record ItemChange(String item, @Nullable String before, @Nullable String after) 
         Map<String, String> now = values(newText);
         if (oldText == null || newText == null) {
             List<String> set = now.entrySet().stream()
-                    .map(option -> (option.getKey() + (Difference.isHidden(option.getValue()) ? "" : " " + option.getValue())).strip())
+                    .map(option -> (option.getKey()
+                                    + (Difference.isHidden(option.getValue()) ? "" : " " + option.getValue()))
+                            .strip())
                     .toList();
-            return List.of(difference(part, oldText, newText,
-                    name + " " + Difference.verb(oldText, newText) + (set.isEmpty() ? "" : " with " + Plural.list(set, SHOWN_OPTIONS))));
+            return List.of(difference(
+                    part,
+                    oldText,
+                    newText,
+                    name + " " + Difference.verb(oldText, newText)
+                            + (set.isEmpty() ? "" : " with " + Plural.list(set, SHOWN_OPTIONS))));
         }
         return Difference.changedKeys(old, now)
-                .map(key -> difference(part + " " + key, old.get(key), now.get(key), name + ": " + Difference.ofOption(key, old.get(key), now.get(key))))
+                .map(key -> difference(
+                        part + " " + key,
+                        old.get(key),
+                        now.get(key),
+                        name + ": " + Difference.ofOption(key, old.get(key), now.get(key))))
                 .toList();
     }
 
-    private List<Difference> changedLines(List<String> old, List<String> now, BiFunction<String, String, String> sentence) {
+    private List<Difference> changedLines(
+            List<String> old, List<String> now, BiFunction<String, String, String> sentence) {
         Set<String> inOld = Set.copyOf(old);
         Set<String> inNew = Set.copyOf(now);
         List<Difference> all = new ArrayList<>();
-        now.stream().filter(line -> !inOld.contains(line)).forEach(line -> all.add(difference(line, null, line, sentence.apply(line, "added to"))));
-        old.stream().filter(line -> !inNew.contains(line)).forEach(line -> all.add(difference(line, line, null, sentence.apply(line, "removed from"))));
-        if (!old.stream().filter(inNew::contains).toList().equals(now.stream().filter(inOld::contains).toList())) {
+        now.stream()
+                .filter(line -> !inOld.contains(line))
+                .forEach(line -> all.add(difference(line, null, line, sentence.apply(line, "added to"))));
+        old.stream()
+                .filter(line -> !inNew.contains(line))
+                .forEach(line -> all.add(difference(line, line, null, sentence.apply(line, "removed from"))));
+        if (!old.stream()
+                .filter(inNew::contains)
+                .toList()
+                .equals(now.stream().filter(inOld::contains).toList())) {
             all.add(entire("has reordered or repeated lines"));
         }
         return all;
@@ -164,7 +192,10 @@ record ItemChange(String item, @Nullable String before, @Nullable String after) 
     }
 
     static List<String> pamRules(@Nullable String text) {
-        return lines(text).stream().filter(line -> !line.startsWith(ConfigOrigins.LOCAL_CHANGES)).map("PAM rule '%s'"::formatted).toList();
+        return lines(text).stream()
+                .filter(line -> !line.startsWith(ConfigOrigins.LOCAL_CHANGES))
+                .map("PAM rule '%s'"::formatted)
+                .toList();
     }
 
     /** Names each line with its section. Only the order of rules matters. */
@@ -180,9 +211,16 @@ record ItemChange(String item, @Nullable String before, @Nullable String after) 
                     others.add("firewall section " + line);
                 }
             } else if (kind.equals("[rules]") || kind.startsWith("[group ")) {
-                rules.add("%sfirewall rule '%s'%s".formatted(line.startsWith("|") ? "disabled " : "", line.replaceFirst("^\\|", ""), kind.equals("[rules]") ? "" : " of " + section));
+                rules.add("%sfirewall rule '%s'%s"
+                        .formatted(
+                                line.startsWith("|") ? "disabled " : "",
+                                line.replaceFirst("^\\|", ""),
+                                kind.equals("[rules]") ? "" : " of " + section));
             } else {
-                others.add(kind.equals("[options]") ? "firewall option '%s'".formatted(line) : "firewall entry '%s' of %s".formatted(line, section));
+                others.add(
+                        kind.equals("[options]")
+                                ? "firewall option '%s'".formatted(line)
+                                : "firewall entry '%s' of %s".formatted(line, section));
             }
         }
         return Stream.concat(others.stream().sorted(), rules.stream()).toList();

@@ -16,20 +16,25 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
     /** An upgrade does not explain the loss of a local change, or the return of a file that was deleted. */
     Optional<String> upgrade(ItemChange change) {
         String path = change.path();
-        boolean wasUntouched = change.before() == null ? !before.files().containsKey(path) : before.is(path, State.SHIPPED);
+        boolean wasUntouched =
+                change.before() == null ? !before.files().containsKey(path) : before.is(path, State.SHIPPED);
         boolean isUntouched = change.after() == null ? !now.files().containsKey(path) : now.is(path, State.SHIPPED);
         // A file can move to a package that is split from the upgraded one.
-        return now.packageOf(path).filter(this::isUpgraded)
+        return now.packageOf(path)
+                .filter(this::isUpgraded)
                 .or(() -> before.packageOf(path).filter(this::isUpgraded))
                 .filter(name -> wasUntouched && isUntouched)
-                .map(name -> "package %s upgraded%s on %s".formatted(name, now.versions().getOrDefault(name, "").replaceFirst("^(?=.)", " to "), node));
+                .map(name -> "package %s upgraded%s on %s"
+                        .formatted(name, now.versions().getOrDefault(name, "").replaceFirst("^(?=.)", " to "), node));
     }
 
     /** A version is empty while a package has no watched file, which only another version changes. */
     private boolean isUpgraded(String name) {
         String old = before.versions().get(name);
         String present = now.versions().get(name);
-        return old != null && present != null && !old.equals(present)
+        return old != null
+                && present != null
+                && !old.equals(present)
                 && (old.isEmpty() || present.isEmpty() || PackageVersion.ORDER.compare(old, present) < 0);
     }
 
@@ -44,27 +49,36 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
         if (old.isEmpty() || present.isEmpty() || !old.getLast().startsWith(ConfigOrigins.LOCAL_CHANGES)) {
             return false;
         }
-        List<ItemChange> profiles = all.stream().filter(other -> other.path().startsWith("/usr/share/pam")).toList();
+        List<ItemChange> profiles = all.stream()
+                .filter(other -> other.path().startsWith("/usr/share/pam"))
+                .toList();
         return ItemChange.pamRules(change.before()).equals(ItemChange.pamRules(change.after()))
                 || (old.getLast().equals(present.getLast())
                         && !profiles.isEmpty()
-                        && profiles.stream().allMatch(profile -> upgrade(profile).isPresent()));
+                        && profiles.stream()
+                                .allMatch(profile -> upgrade(profile).isPresent()));
     }
 
     /** Explains the files of a package that was installed from a repository, or was removed. */
     Optional<String> installation(ItemChange change) {
         String path = change.path();
-        if (before.versions().isEmpty() || change.isPam() || TRUSTED.matcher(path).matches()
+        if (before.versions().isEmpty()
+                || change.isPam()
+                || TRUSTED.matcher(path).matches()
                 || (change.before() != null && before.packageOf(path).isEmpty() && !before.is(path, State.LEFTOVER))) {
             return Optional.empty();
         }
-        if ((change.after() == null ? before : now).is(path, State.LEFTOVER) && (change.before() == null || change.after() == null)) {
+        if ((change.after() == null ? before : now).is(path, State.LEFTOVER)
+                && (change.before() == null || change.after() == null)) {
             return Optional.of("links of a removed package changed on " + node);
         }
         return (change.after() == null
                         ? before.packageOf(path).filter(name -> !now.versions().containsKey(name))
-                        : now.packageOf(path).filter(name -> now.offered().contains(name) && !before.versions().containsKey(name)))
-                .map(name -> "package %s %s on %s".formatted(name, now.versions().containsKey(name) ? "installed" : "removed", node));
+                        : now.packageOf(path)
+                                .filter(name -> now.offered().contains(name)
+                                        && !before.versions().containsKey(name)))
+                .map(name -> "package %s %s on %s"
+                        .formatted(name, now.versions().containsKey(name) ? "installed" : "removed", node));
     }
 
     /** A systemd file in {@code /usr} is an item only while it differs from its package, so "added" would mislead. */
@@ -73,9 +87,13 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
         if (!path.startsWith("/usr/lib/") || change.isPam()) {
             return Optional.empty();
         }
-        return Optional.ofNullable((change.after() == null ? before : now).files().get(path))
-                .map(origin -> change.entire(change.after() == null
-                        ? "no longer differs from package " + origin.owner()
-                        : origin.state() == State.MISSING ? "removed" : "differs from package " + origin.owner()));
+        return Optional.ofNullable(
+                        (change.after() == null ? before : now).files().get(path))
+                .map(origin -> change.entire(
+                        change.after() == null
+                                ? "no longer differs from package " + origin.owner()
+                                : origin.state() == State.MISSING
+                                        ? "removed"
+                                        : "differs from package " + origin.owner()));
     }
 }

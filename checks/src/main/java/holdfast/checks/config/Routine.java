@@ -25,17 +25,22 @@ final class Routine {
     /** Takes the approved and the present items, and the VMIDs of all present guests. */
     Routine(Map<String, String> approved, Map<String, String> now, Set<String> presentGuests, Policy policy) {
         this.now = now;
-this.knowsAllGuests = approved.containsKey(ConfigSnapshot.GUESTS);
+        this.knowsAllGuests = approved.containsKey(ConfigSnapshot.GUESTS);
         this.presentGuests = presentGuests;
         this.approvedGuests = Stream.concat(
                         ItemChange.lines(approved.get(ConfigSnapshot.GUESTS)).stream(),
-                        approved.keySet().stream().filter(item -> !item.contains(":/")).flatMap(item -> ConfigSnapshot.ownerOf(item).stream()))
+                        approved.keySet().stream()
+                                .filter(item -> !item.contains(":/"))
+                                .flatMap(item -> ConfigSnapshot.ownerOf(item).stream()))
                 .collect(Collectors.toSet());
         this.networks = approved.entrySet().stream()
                 .filter(item -> isGuest(item.getKey()))
                 .flatMap(item -> networks(item.getValue()))
                 .collect(Collectors.toSet());
-        this.exemptions = Stream.of(policy.guests().unconfined(), policy.guests().withoutFirewall(), policy.backup().guestsWithout())
+        this.exemptions = Stream.of(
+                        policy.guests().unconfined(),
+                        policy.guests().withoutFirewall(),
+                        policy.backup().guestsWithout())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -44,7 +49,10 @@ this.knowsAllGuests = approved.containsKey(ConfigSnapshot.GUESTS);
         String item = difference.item();
         if (item.equals(ConfigSnapshot.USERS)) {
             // Without an entry, the file was only written in another order.
-            return difference.entry().map(entry -> isRoutine(entry, difference.after() == null)).orElse(true);
+            return difference
+                    .entry()
+                    .map(entry -> isRoutine(entry, difference.after() == null))
+                    .orElse(true);
         }
         if (item.equals(ItemChange.JOBS)) {
             return onlyLostRemovedGuests(difference);
@@ -57,7 +65,8 @@ this.knowsAllGuests = approved.containsKey(ConfigSnapshot.GUESTS);
     private boolean isRoutine(UserEntry entry, boolean isGone) {
         return switch (entry.kind()) {
             case USER -> entry.part().equals(UserEntry.NAME) || entry.part().equals(UserEntry.COMMENT);
-            case POOL_GUEST -> isGone ? isRemoved(entry.part()) : isOrdinaryNew(entry.part()) && !isExempt(entry.subject());
+            case POOL_GUEST ->
+                isGone ? isRemoved(entry.part()) : isOrdinaryNew(entry.part()) && !isExempt(entry.subject());
             case ACL -> isGone && isRemoved(entry.path().replaceFirst("^/vms/", ""));
             default -> false;
         };
@@ -78,9 +87,14 @@ this.knowsAllGuests = approved.containsKey(ConfigSnapshot.GUESTS);
         if (!isList && (part.size() != 2 || difference.after() != null)) {
             return false;
         }
-        List<String> old = ids(isList ? difference.before() : ItemChange.values(difference.before()).get("vmid"));
+        List<String> old = ids(
+                isList
+                        ? difference.before()
+                        : ItemChange.values(difference.before()).get("vmid"));
         List<String> left = ids(difference.after());
-        return !old.isEmpty() && old.containsAll(left) && old.stream().allMatch(id -> left.contains(id) || isRemoved(id));
+        return !old.isEmpty()
+                && old.containsAll(left)
+                && old.stream().allMatch(id -> left.contains(id) || isRemoved(id));
     }
 
     private static List<String> ids(@Nullable String list) {
@@ -98,8 +112,10 @@ this.knowsAllGuests = approved.containsKey(ConfigSnapshot.GUESTS);
     /** An older approval lacks the guests without a network device, so it cannot show that one of those is new. */
     private boolean isOrdinaryNew(String id) {
         Optional<String> devices = Optional.ofNullable(now.getOrDefault("vm:" + id, now.get("ct:" + id)));
-        return !approvedGuests.contains(id) && presentGuests.contains(id)
-                && devices.map(text -> networks(text).allMatch(networks::contains)).orElse(knowsAllGuests);
+        return !approvedGuests.contains(id)
+                && presentGuests.contains(id)
+                && devices.map(text -> networks(text).allMatch(networks::contains))
+                        .orElse(knowsAllGuests);
     }
 
     private static boolean isGuest(String item) {
@@ -112,7 +128,9 @@ this.knowsAllGuests = approved.containsKey(ConfigSnapshot.GUESTS);
                 .map(nic -> List.of(
                         nic.option("bridge").orElse(""),
                         nic.option("tag").orElse(""),
-                        Stream.of(nic.option("trunks").orElse("").split(";", -1)).sorted().collect(Collectors.joining(";")),
+                        Stream.of(nic.option("trunks").orElse("").split(";", -1))
+                                .sorted()
+                                .collect(Collectors.joining(";")),
                         nic.option("firewall").orElse("0")));
     }
 }

@@ -26,17 +26,23 @@ record UserDifferences(Map<UserEntry, String> before, Map<UserEntry, String> aft
                 .map(entry -> new Difference(
                         ConfigSnapshot.USERS,
                         String.join(" ", entry.kind().name(), entry.subject(), entry.part(), entry.path()),
-                        Optional.of(entry), before.get(entry), after.get(entry), rank(entry, administrators), text(entry)))
+                        Optional.of(entry),
+                        before.get(entry),
+                        after.get(entry),
+                        rank(entry, administrators),
+                        text(entry)))
                 .toList();
     }
 
     private boolean isAdministrative(String role) {
-        return Privileges.ADMINISTRATIVE.stream().anyMatch(privilege -> after.containsKey(new UserEntry(Kind.PRIVILEGE, role, privilege)));
+        return Privileges.ADMINISTRATIVE.stream()
+                .anyMatch(privilege -> after.containsKey(new UserEntry(Kind.PRIVILEGE, role, privilege)));
     }
 
     private Rank rank(UserEntry entry, Set<String> administrators) {
         boolean isDenial = entry.kind() == Kind.ACL && entry.part().equals(Privileges.NO_ACCESS);
-        if (after.containsKey(entry) == isDenial || List.of(UserEntry.NAME, UserEntry.COMMENT).contains(entry.part())) {
+        if (after.containsKey(entry) == isDenial
+                || List.of(UserEntry.NAME, UserEntry.COMMENT).contains(entry.part())) {
             return Rank.OTHER;
         }
         String owner = entry.subject().replaceFirst("![^!]*$", "");
@@ -60,20 +66,32 @@ record UserDifferences(Map<UserEntry, String> before, Map<UserEntry, String> aft
         String got = now == null ? "lost" : "got";
         String moved = now == null ? "removed from" : "added to";
         return switch (entry.kind()) {
-            case ACL -> "%s %s %s on %s%s".formatted(
-                    entry.subject().replaceFirst("^@", "group "), got, entry.part(), entry.path(),
-                    "0".equals(now) ? " without propagation" : old != null && now != null ? " with propagation" : "");
+            case ACL ->
+                "%s %s %s on %s%s"
+                        .formatted(
+                                entry.subject().replaceFirst("^@", "group "),
+                                got,
+                                entry.part(),
+                                entry.path(),
+                                "0".equals(now)
+                                        ? " without propagation"
+                                        : old != null && now != null ? " with propagation" : "");
             case MEMBER -> "%s %s group %s".formatted(entry.part(), moved, entry.subject());
             case POOL_GUEST -> "guest %s %s pool %s".formatted(entry.part(), moved, entry.subject());
             case POOL_STORAGE -> "storage %s %s pool %s".formatted(entry.part(), moved, entry.subject());
             case PRIVILEGE -> ofObject(Kind.ROLE, entry, " %s %s".formatted(got, entry.part()));
             case UNRECOGNIZED -> "invalid line %s %s".formatted(moved, ConfigSnapshot.USERS);
-            case USER, TOKEN, GROUP, POOL, ROLE -> ofObject(entry.kind(), entry, switch (entry.part()) {
-                case "enable" -> "1".equals(now) ? " enabled" : " disabled";
-                case UserEntry.EXPIRY -> ": " + Difference.ofOption(entry.part(), date(old), date(now));
-                case "email", "privsep", UserEntry.NAME -> ": " + Difference.ofOption(entry.part(), old, now);
-                default -> ": %s %s".formatted(entry.part(), Difference.verb(old, now));
-            });
+            case USER, TOKEN, GROUP, POOL, ROLE ->
+                ofObject(
+                        entry.kind(),
+                        entry,
+                        switch (entry.part()) {
+                            case "enable" -> "1".equals(now) ? " enabled" : " disabled";
+                            case UserEntry.EXPIRY -> ": " + Difference.ofOption(entry.part(), date(old), date(now));
+                            case "email", "privsep", UserEntry.NAME ->
+                                ": " + Difference.ofOption(entry.part(), old, now);
+                            default -> ": %s %s".formatted(entry.part(), Difference.verb(old, now));
+                        });
         };
     }
 
@@ -90,6 +108,8 @@ record UserDifferences(Map<UserEntry, String> before, Map<UserEntry, String> aft
         if (seconds == null || !seconds.matches("\\d{1,12}")) {
             return seconds;
         }
-        return seconds.equals("0") ? "never" : Instant.ofEpochSecond(Long.parseLong(seconds)).toString();
+        return seconds.equals("0")
+                ? "never"
+                : Instant.ofEpochSecond(Long.parseLong(seconds)).toString();
     }
 }

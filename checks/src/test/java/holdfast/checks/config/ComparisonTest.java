@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Verdict;
-import holdfast.base.yaml.Problems;
+import holdfast.base.problem.Problems;
 import holdfast.base.yaml.Yaml;
 import holdfast.model.policy.Policies;
 import holdfast.model.proxmox.ConfigFiles;
@@ -33,15 +33,24 @@ final class ComparisonTest {
     private static final String FIREWALL = "/etc/pve/firewall/100.fw";
 
     private final Map<String, String> approved = new HashMap<>(Map.of(
-            "pve1:/", "",
-            GUESTS, "100\n101\n",
-            "vm:100", "net0: virtio=A,bridge=vmbr0,tag=5,firewall=1\n",
-            FIREWALL, "[RULES]\nIN DROP\nIN ACCEPT\n",
-            USERS, "user:ann@pve:1:0::::::\npool:web::100::\npool:lab::::\nacl:1:/vms/100:ann@pve:PVEVMUser:\n",
-            ItemChange.JOBS, "vzdump: nightly\nvmid 100,101\n",
-            AUTH, "auth required pam_unix.so\nlocal changes: none\n",
-            PROFILE, "old\n",
-            PACKAGES, "installed bash\noffered pam 2\nshipped pam /usr/share/pam-configs/unix\n"));
+            "pve1:/",
+            "",
+            GUESTS,
+            "100\n101\n",
+            "vm:100",
+            "net0: virtio=A,bridge=vmbr0,tag=5,firewall=1\n",
+            FIREWALL,
+            "[RULES]\nIN DROP\nIN ACCEPT\n",
+            USERS,
+            "user:ann@pve:1:0::::::\npool:web::100::\npool:lab::::\nacl:1:/vms/100:ann@pve:PVEVMUser:\n",
+            ItemChange.JOBS,
+            "vzdump: nightly\nvmid 100,101\n",
+            AUTH,
+            "auth required pam_unix.so\nlocal changes: none\n",
+            PROFILE,
+            "old\n",
+            PACKAGES,
+            "installed bash\noffered pam 2\nshipped pam /usr/share/pam-configs/unix\n"));
     private final Map<String, String> now = new HashMap<>(approved);
     private String mode = "accept";
 
@@ -51,7 +60,10 @@ final class ComparisonTest {
         Policies policies = Policies.of(Yaml.read("policy.yml", yaml, problems).orElseThrow(), problems);
         problems.throwIfAny();
         Set<String> guests = now.getOrDefault(GUESTS, "").lines().collect(Collectors.toSet());
-        Drift.Facts facts = new Drift.Facts(new ConfigFiles("pve1", true, Map.of(), now, guests, guests), List.of(), List.of(),
+        Drift.Facts facts = new Drift.Facts(
+                new ConfigFiles("pve1", true, Map.of(), now, guests, guests),
+                List.of(),
+                List.of(),
                 Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, approved)));
         return new Drift().evaluate(List.of(new Member<>("pve1", Reading.known(facts))), policies.base());
     }
@@ -89,7 +101,13 @@ final class ComparisonTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bridge=vmbr1,tag=5,firewall=1", "bridge=vmbr0,firewall=1", "bridge=vmbr0,tag=5", "bridge=vmbr0,tag=5,firewall=1,trunks=7"})
+    @ValueSource(
+            strings = {
+                "bridge=vmbr1,tag=5,firewall=1",
+                "bridge=vmbr0,firewall=1",
+                "bridge=vmbr0,tag=5",
+                "bridge=vmbr0,tag=5,firewall=1,trunks=7"
+            })
     void newGuestOnAnotherNetworkFails(String device) {
         createGuest();
         append("ct:102", "net1: " + device);
@@ -121,14 +139,23 @@ final class ComparisonTest {
         append(ItemChange.JOBS, "enabled 0");
         append(USERS, "user:eve@pve:1:0:Eve:::::\nacl:1:/:eve@pve:Administrator:");
         Verdict.Fail first = fails();
-        assertThat(first.because()).isEqualTo("eve@pve got Administrator on /; user eve@pve added; backup job nightly: enabled set to 0 (author unknown)");
+        assertThat(first.because())
+                .isEqualTo(
+                        "eve@pve got Administrator on /; user eve@pve added; backup job nightly: enabled set to 0 (author unknown)");
         edit(USERS, "ann@pve:1:0:", "ann@pve:1:0:Ann");
         assertThat(fails().because()).isEqualTo(first.because());
         assertThat(FaultId.unqualified(fails().identity())).isEqualTo(FaultId.unqualified(first.identity()));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"user:ann@pve:1:0:Ann::a@example.com:::", "user:ann@pve:1:0:Ann::::x:", "(hidden, 01)", "acl:1:/:ann@pve:PVEFuture:", "token:ann@pve!ci:0:0::"})
+    @ValueSource(
+            strings = {
+                "user:ann@pve:1:0:Ann::a@example.com:::",
+                "user:ann@pve:1:0:Ann::::x:",
+                "(hidden, 01)",
+                "acl:1:/:ann@pve:PVEFuture:",
+                "token:ann@pve!ci:0:0::"
+            })
     void otherEntriesOfUsersFail(String line) {
         append(USERS, line);
         assertThat(fails().actual()).isEqualTo("1 difference");

@@ -57,7 +57,8 @@ final class DriftTest {
                 .isInstanceOf(Verdict.Pass.class);
         assertThat(evaluate(List.of(), member("pve1", Map.of(), "pve1")).because())
                 .isEqualTo(
-                        "pve2:/etc/sudoers removed; member pve2 removed; network devices of vm:100 removed (author unknown)" + "; 1 of these is routine work, which passes with config.routine_changes: accept");
+                        "pve2:/etc/sudoers removed; member pve2 removed; network devices of vm:100 removed (author unknown)"
+                                + "; 1 of these is routine work, which passes with config.routine_changes: accept");
     }
 
     @Test
@@ -126,7 +127,10 @@ final class DriftTest {
     @Test
     void aFixDoesNotAcceptAnEarlierEditOfTheSameFile() {
         changes = List.of(change("A", "eve\n", "eve\na\n"));
-        assertThat(withSudoers("eve\na\n")).isInstanceOfSatisfying(Verdict.Fail.class, fail -> assertThat(fail.because()).contains("had changed before holdfast run A wrote it"));
+        assertThat(withSudoers("eve\na\n"))
+                .isInstanceOfSatisfying(
+                        Verdict.Fail.class,
+                        fail -> assertThat(fail.because()).contains("had changed before holdfast run A wrote it"));
     }
 
     @Test

@@ -214,7 +214,9 @@ public final class PolicyOptions {
                 }
             }
         }
-        if (present.isEmpty() && prompts.confirm("Let routine changes, such as a new guest or package, pass without an approval?", true)) {
+        if (present.isEmpty()
+                && prompts.confirm(
+                        "Let routine changes, such as a new guest or package, pass without an approval?", true)) {
             draft.add(found, "config.routine_changes", "accept", /* isCommon= */ true);
         }
         draft.manual().forEach(text -> out.println("warning: " + text));

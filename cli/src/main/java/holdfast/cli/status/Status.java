@@ -1,6 +1,7 @@
 package holdfast.cli.status;
 
 import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.ConfigNotes;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
@@ -127,6 +128,10 @@ record Status(
                         .filter(change -> !change.id().equals(last.id())
                                 && change.lastAt().isAfter(last.startedAt())))
                 .toList();
+    }
+
+    Map<String, ConfigNotes> configNotes() {
+        return run.map(ConfigNotes::in).orElse(Map.of());
     }
 
     boolean isStale() {

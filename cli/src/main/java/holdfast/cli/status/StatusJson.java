@@ -68,6 +68,15 @@ final class StatusJson {
                                 .putArray("nodes")::add));
         list(
                 root,
+                "configuration",
+                List.copyOf(status.configNotes().entrySet()),
+                (json, notes) -> notes.getValue()
+                        .accepted()
+                        .forEach(json.put("name", notes.getKey())
+                                .put("partialBaseline", notes.getValue().isPartial())
+                                .putArray("routineChanges")::add));
+        list(
+                root,
                 "grants",
                 status.work().grants(),
                 (json, grant) -> json.put("id", grant.role().id())

@@ -1,5 +1,6 @@
 package holdfast.cli.status;
 
+import holdfast.audit.result.ConfigNotes;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.TrendPoint;
 import holdfast.base.text.Clean;
@@ -83,6 +84,7 @@ record StatusView(Terminal terminal, Status status) {
                                         grant.description(),
                                         grant.reason().isEmpty() ? "" : " (" + grant.reason() + ")"))
                         .toList());
+        config();
         work();
         rows(
                 "timer",
@@ -94,6 +96,26 @@ record StatusView(Terminal terminal, Status status) {
                 .println(Text.pad("next", 12)
                         + (status.policyErrors().isEmpty() ? "" : "correct the policy, then: ")
                         + next.orElse("nothing to do"));
+    }
+
+    private void config() {
+        List<String> partial = new ArrayList<>();
+        List<String> routine = new ArrayList<>();
+        status.configNotes().forEach((name, notes) -> {
+            if (notes.isPartial()) {
+                partial.add(name);
+            }
+            if (!notes.accepted().isEmpty()) {
+                routine.add(name + ": " + Plural.list(notes.accepted(), NAMES));
+            }
+        });
+        rows(
+                "baseline",
+                partial.isEmpty()
+                        ? List.of()
+                        : List.of("%s: %s; review the last scan, then use 'approve last --why REASON'"
+                                .formatted(Plural.list(partial, NAMES), ConfigNotes.PARTIAL_TEXT)));
+        rows("routine", routine);
     }
 
     private void work() {

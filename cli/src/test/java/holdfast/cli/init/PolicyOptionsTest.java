@@ -130,7 +130,8 @@ final class PolicyOptionsTest {
         Iterator<String> remaining = answers.iterator();
         PrintStream out = new PrintStream(screen, true, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(out, out, false, false, false, true, 100)
-                .withInput(prompt -> Optional.of(prompt.contains("routine changes") ? routineAnswer : remaining.next()));
+                .withInput(
+                        prompt -> Optional.of(prompt.contains("routine changes") ? routineAnswer : remaining.next()));
         Fleet fleet = new Fleet(
                 List.of(),
                 List.of(directory.resolve("policy.yml")),

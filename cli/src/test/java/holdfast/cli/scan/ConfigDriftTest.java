@@ -1,8 +1,5 @@
 package holdfast.cli.scan;
 
-import java.nio.file.FileSystems;
-import java.nio.file.FileSystem;
-import java.time.LocalDate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
@@ -11,8 +8,11 @@ import holdfast.cli.token.TokenNodes;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -91,7 +91,8 @@ final class ConfigDriftTest {
         JsonNode changed = drift();
         assertThat(changed.get("message").asString())
                 .isEqualTo(
-                        "%s:/etc/cron.d/new added (author unknown); firewall option 'policy_in: ACCEPT' added to /etc/pve/firewall/cluster.fw; " + "firewall option 'policy_in: DROP' removed from /etc/pve/firewall/cluster.fw (API calls by alice@pve)",
+                        "%s:/etc/cron.d/new added (author unknown); firewall option 'policy_in: ACCEPT' added to /etc/pve/firewall/cluster.fw; "
+                                + "firewall option 'policy_in: DROP' removed from /etc/pve/firewall/cluster.fw (API calls by alice@pve)",
                         node.name());
         assertThat(changed.get("evidence").valueStream().map(JsonNode::asString))
                 .containsSequence("-policy_in: DROP", "+policy_in: ACCEPT");
@@ -209,7 +210,14 @@ final class ConfigDriftTest {
         approve("last");
         files.forEach((path, text) -> node.file(path, text.formatted(SECRET + "-2")));
 
-        assertThat(scan(checks).out()).contains("/etc/cron.d/sync changed", "/etc/sudoers.d/db changed", "interfaces.d/wg changed", "share: password changed", "old@pve: second-factor keys changed", "nightly: script changed");
+        assertThat(scan(checks).out())
+                .contains(
+                        "/etc/cron.d/sync changed",
+                        "/etc/sudoers.d/db changed",
+                        "interfaces.d/wg changed",
+                        "share: password changed",
+                        "old@pve: second-factor keys changed",
+                        "nightly: script changed");
         assertThat(node.exchanges().stream()
                         .map(SimulatedNode.Exchange::printed)
                         .collect(Collectors.joining()))
@@ -221,21 +229,30 @@ final class ConfigDriftTest {
     void secretsOfLoginsAndServicesStayOnTheNode() {
         SimulatedNode node = cluster.node(1);
         Map<String, String> files = Map.of(
-            "/etc/pam.d/db", "auth required pam_mysql.so passwd=%1$s\n%1$s\n",
-            "/etc/systemd/system/sync.service", "[Service]\nExecStart=/bin/sync %s\n",
-            "/etc/apt/sources.list.d/own.list", "deb https://me:%1$s@example.invalid/%1$s stable main\n",
-            "/etc/shadow", "root:$y$%s:20000:0:99999:7:::\n",
-            "/etc/pve/domains.cfg", "openid: sso\n\tclient-key %1$s\n%1$s\n",
-            "/etc/pve/datacenter.cfg", "http_proxy: http://me:%s@example.invalid\n",
-            "/etc/pve/notifications.cfg", "webhook: chat\n\turl https://example.invalid/%s\n",
-            "/etc/pve/priv/tfa.cfg", factor("\"%s\""));
+                "/etc/pam.d/db", "auth required pam_mysql.so passwd=%1$s\n%1$s\n",
+                "/etc/systemd/system/sync.service", "[Service]\nExecStart=/bin/sync %s\n",
+                "/etc/apt/sources.list.d/own.list", "deb https://me:%1$s@example.invalid/%1$s stable main\n",
+                "/etc/shadow", "root:$y$%s:20000:0:99999:7:::\n",
+                "/etc/pve/domains.cfg", "openid: sso\n\tclient-key %1$s\n%1$s\n",
+                "/etc/pve/datacenter.cfg", "http_proxy: http://me:%s@example.invalid\n",
+                "/etc/pve/notifications.cfg", "webhook: chat\n\turl https://example.invalid/%s\n",
+                "/etc/pve/priv/tfa.cfg", factor("\"%s\""));
         files.forEach((path, text) -> node.file(path, text.formatted(SECRET)));
         node.record();
         scan("config.drift");
         approve("last");
         files.forEach((path, text) -> node.file(path, text.formatted(SECRET + "-2")));
 
-        assertThat(drift().get("evidence").toString()).contains("pam_mysql.so", "sync.service", "own.list", "password changed", "client-key", "http_proxy", "chat: url", "(totp) added to root@pam");
+        assertThat(drift().get("evidence").toString())
+                .contains(
+                        "pam_mysql.so",
+                        "sync.service",
+                        "own.list",
+                        "password changed",
+                        "client-key",
+                        "http_proxy",
+                        "chat: url",
+                        "(totp) added to root@pam");
         assertThat(node.exchanges()).noneMatch(exchange -> exchange.printed().contains(SECRET));
     }
 
@@ -245,7 +262,8 @@ final class ConfigDriftTest {
 
     @Test
     void routineWorkPassesAndIsListed() throws IOException {
-        String policy = Files.writeString(directory.resolve("policy.yml"), "config: {routine_changes: accept}\n").toString();
+        String policy = Files.writeString(directory.resolve("policy.yml"), "config: {routine_changes: accept}\n")
+                .toString();
         cluster.share("/etc/pve/user.cfg", "user:ann@pve:1:0::::::\n");
         cluster.share("/etc/pve/priv/tfa.cfg", factor("\"seed\""));
         cluster.share("/etc/pve/jobs.cfg", "vzdump: nightly\n\tschedule 01:00\n\tall 1\n");
@@ -257,10 +275,18 @@ final class ConfigDriftTest {
         String change = "user ann@pve: name set to Ann";
         Path sent = directory.resolve("sent");
 
-        assertThat(scan("config.drift", "--policy", policy, "--notify-summary", "--notify", "command=cat >>" + sent).with("pass")).hasSize(1);
+        assertThat(scan("config.drift", "--policy", policy, "--notify-summary", "--notify", "command=cat >>" + sent)
+                        .with("pass"))
+                .hasSize(1);
         assertThat(sent).content().contains(change);
         Path zip = directory.resolve("evidence.zip");
-        run("report", "evidence", "--from", LocalDate.now(ZoneOffset.UTC).minusDays(1).toString(), "-o", zip.toString());
+        run(
+                "report",
+                "evidence",
+                "--from",
+                LocalDate.now(ZoneOffset.UTC).minusDays(1).toString(),
+                "-o",
+                zip.toString());
         try (FileSystem archive = FileSystems.newFileSystem(zip)) {
             assertThat(Files.readString(archive.getPath("routine-changes.csv"))).containsOnlyOnce(change);
         }

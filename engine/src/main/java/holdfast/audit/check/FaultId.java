@@ -43,6 +43,11 @@ public record FaultId(String key, String value) {
         return all;
     }
 
+    /** Adds this entry to a failure, and leaves the fingerprint as it is. */
+    public Verdict.Fail recordIn(Verdict.Fail fail) {
+        return fail.comparedOn(QUALIFIER + key, value);
+    }
+
     /** Joins the parts into one value. The order within a collection does not matter. */
     public static FaultId of(String key, Object... parts) {
         return new FaultId(key, Stream.of(parts).map(FaultId::text).collect(Collectors.joining(" ")));

@@ -32,7 +32,7 @@ public sealed interface Verdict {
                 key + ": " + Plural.list(values.stream().map(Object::toString).toList(), 10);
         String message = "%s; %s (%s)".formatted(because(), EXEMPTED, exemption);
         return switch (this) {
-            case Pass pass -> new Pass(message, pass.evidence(), pass.reason(), Optional.of(exemption));
+            case Pass pass -> new Pass(message, pass.evidence(), pass.reason(), Optional.of(exemption), pass.details());
             case NotApplicable skip -> new NotApplicable(skip.reason(), message, Optional.of(exemption));
             default -> this;
         };
@@ -44,8 +44,14 @@ public sealed interface Verdict {
      * @param evidence what was observed, each with its source
      * @param reason why the pass is no evidence for a control
      * @param exemption see {@link #exempting}
+     * @param details values that other commands read, each after its key
      */
-    record Pass(String because, List<String> evidence, Optional<SkipReason> reason, Optional<String> exemption)
+    record Pass(
+            String because,
+            List<String> evidence,
+            Optional<SkipReason> reason,
+            Optional<String> exemption,
+            List<String> details)
             implements Verdict {
 
         /** The longest observed value that is shown. */
@@ -56,7 +62,7 @@ public sealed interface Verdict {
         }
 
         public Pass(String because, List<String> evidence) {
-            this(because, evidence, Optional.empty(), Optional.empty());
+            this(because, evidence, Optional.empty(), Optional.empty(), List.of());
         }
 
         public Pass(String because) {
@@ -65,7 +71,7 @@ public sealed interface Verdict {
 
         /** Returns a copy with text appended to the message. */
         public Pass and(String more) {
-            return new Pass(because + more, evidence, reason, exemption);
+            return new Pass(because + more, evidence, reason, exemption, details);
         }
 
         /** Returns a pass that has nothing to examine if there are no such objects. */
@@ -73,8 +79,18 @@ public sealed interface Verdict {
             return objects.isEmpty() ? withReason(SkipReason.NOTHING_TO_EXAMINE) : this;
         }
 
+        public Pass withDetail(FaultId detail) {
+            return new Pass(
+                    because,
+                    evidence,
+                    reason,
+                    exemption,
+                    Stream.concat(details.stream(), Stream.of(Clean.line(detail.key() + " " + detail.value(), VALUE)))
+                            .toList());
+        }
+
         public Pass withReason(SkipReason why) {
-            return new Pass(because, evidence, Optional.of(why), exemption);
+            return new Pass(because, evidence, Optional.of(why), exemption, details);
         }
 
         /**
@@ -89,7 +105,8 @@ public sealed interface Verdict {
                     because,
                     Stream.concat(evidence.stream(), Stream.of(line)).distinct().toList(),
                     reason,
-                    exemption);
+                    exemption,
+                    details);
         }
 
         /** Like {@link #evidence(String, String)}, for a list such as {@code tokens: a, b and 3 more}. */

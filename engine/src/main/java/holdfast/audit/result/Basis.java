@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param reason why the check was skipped, or why its pass is no evidence
  * @param exemption the policy key and values that a pass or skip depends on
  * @param subjects the faults of a failure, or {@link Waiver#UNKNOWN} for a waived unknown result
- * @param details the other values that identify a failure, such as a limit or an expiry date
+ * @param details the other values that identify a failure, such as a limit or an expiry date, or that qualify a pass
  * @param waivers the valid waivers that cover at least one of the subjects
  * @param recordedGap read it with {@link Finding#gap}, which also decodes older runs
  */
@@ -34,6 +34,10 @@ public record Basis(
 
     public Basis with(DataGap gap) {
         return gap.equals(recordedGap) ? this : new Basis(reason, exemption, subjects, details, waivers, gap);
+    }
+
+    public Basis withDetails(List<String> values) {
+        return values.equals(details) ? this : new Basis(reason, exemption, subjects, values, waivers, recordedGap);
     }
 
     /** The basis of a pass or a skip. */

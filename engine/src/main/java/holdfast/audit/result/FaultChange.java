@@ -57,6 +57,7 @@ public record FaultChange(Basis before, Basis after) {
         return Stream.concat(
                         without(one.subjects(), other.subjects()).stream(),
                         without(one.details(), other.details()).stream().filter(detail -> hasOtherValues))
+                .filter(value -> !ConfigNotes.isNote(value))
                 .toList();
     }
 

@@ -97,6 +97,7 @@ public record Subjects(List<String> faults, List<String> details) {
                 faults.add("failed-logins");
                 details.add(text);
             } else if (circumstances.contains(parts[0])
+                    || ConfigNotes.isNote(text)
                     || HARMLESS.matcher(entry).matches()) {
                 details.add(text);
             } else if (!(check.startsWith("sshd.") && isImplied(entry, entries))) {

@@ -202,7 +202,8 @@ final class Findings {
                 Optional.of(
                                 switch (key.verdict()) {
                                     case Verdict.Pass pass ->
-                                        Basis.of(pass.reason(), pass.exemption().map(Clean::line));
+                                        Basis.of(pass.reason(), pass.exemption().map(Clean::line))
+                                                .withDetails(pass.details());
                                     case Verdict.NotApplicable skip ->
                                         Basis.of(
                                                 Optional.of(skip.reason()),

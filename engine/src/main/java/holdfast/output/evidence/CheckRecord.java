@@ -60,7 +60,7 @@ final class CheckRecord {
         Instant lastKnown;
 
         /** The routine changes that the latest comparison listed. */
-Set<String> routine = Set.of();
+        Set<String> routine = Set.of();
 
         int day = -1;
         Result worstOfDay = Result.SKIPPED;
@@ -154,7 +154,7 @@ Set<String> routine = Set.of();
                 track.open = extended(track.open, seen, start(track, seen, origin, before));
                 track.open.context = Optional.of(origin.context());
             }
-addRoutine(track, seen, before);
+            addRoutine(track, seen, before);
             track.lastKnown = seen.at();
         }
         track.isUnread = false;
@@ -167,7 +167,8 @@ addRoutine(track, seen, before);
     /** Each scan repeats the changes since the approved run. */
     private void addRoutine(Track track, Observation seen, Optional<Observation> before) {
         if (track.lastKnown == null) {
-            before.ifPresent(old -> track.routine = Set.copyOf(ConfigNotes.of(old.finding()).accepted()));
+            before.ifPresent(old ->
+                    track.routine = Set.copyOf(ConfigNotes.of(old.finding()).accepted()));
         }
         List<String> listed = ConfigNotes.of(seen.finding()).accepted();
         for (String text : listed) {

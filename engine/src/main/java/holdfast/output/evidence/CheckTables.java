@@ -31,13 +31,22 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
         if (!frameworks.isEmpty()) {
             tables.add(controls());
         }
-checks().filter(check -> !check.routineChanges.isEmpty()).forEach(check -> tables.add(routineChanges(check, Integer.MAX_VALUE)));
+        checks().filter(check -> !check.routineChanges.isEmpty())
+                .forEach(check -> tables.add(routineChanges(check, Integer.MAX_VALUE)));
         return tables;
     }
 
     Table routineChanges(CheckRecord check, int limit) {
-        return Table.of("routine-changes", "First found (UTC), Node or cluster, Routine change, Run",
-            check.routineChanges.stream().limit(limit).map(change -> List.of(FleetTables.MINUTE.format(change.at()), change.subject(), change.text(), change.run())));
+        return Table.of(
+                "routine-changes",
+                "First found (UTC), Node or cluster, Routine change, Run",
+                check.routineChanges.stream()
+                        .limit(limit)
+                        .map(change -> List.of(
+                                FleetTables.MINUTE.format(change.at()),
+                                change.subject(),
+                                change.text(),
+                                change.run())));
     }
 
     private Stream<CheckRecord> checks() {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class EvidencePage {
 
     private static final int PASSES = 4;
-private static final int ROUTINE_CHANGES = 50;
+    private static final int ROUTINE_CHANGES = 50;
     private static final int FAULTS = 10;
 
     private final Evidence evidence;
@@ -223,7 +223,8 @@ private static final int ROUTINE_CHANGES = 50;
                     .formatted(Plural.count(check.kinds.size() - PASSES, "more row")));
         }
         if (!check.routineChanges.isEmpty()) {
-            paragraph("%s needed no approval. The complete list is in routine-changes.csv.".formatted(Plural.count(check.routineChanges.size(), "routine change")));
+            paragraph("%s needed no approval. The complete list is in routine-changes.csv."
+                    .formatted(Plural.count(check.routineChanges.size(), "routine change")));
             checks.routineChanges(check, ROUTINE_CHANGES).write(page);
         }
         page.raw("</article>\n");

@@ -1,6 +1,7 @@
 package holdfast.output.notify;
 
 import holdfast.audit.result.Basis;
+import holdfast.audit.result.ConfigNotes;
 import holdfast.audit.result.Finding;
 import java.util.HashSet;
 import java.util.List;
@@ -23,8 +24,8 @@ final class FailureState {
         finding.basis()
                 .subjects()
                 .forEach(subject -> state.append('\n').append(SUBJECT).append(subject));
-        finding.basis()
-                .details()
+        finding.basis().details().stream()
+                .filter(detail -> !ConfigNotes.isNote(detail))
                 .forEach(detail -> state.append('\n').append(DETAIL).append(detail));
         finding.basis().subjects().stream()
                 .filter(subject -> finding.status() == Finding.Status.FAIL
