@@ -1,5 +1,6 @@
 package holdfast.checks.config;
 
+import holdfast.model.access.UserEntry;
 import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.util.ArrayList;
@@ -23,6 +24,11 @@ final class Comparison {
     final Map<String, String> now;
     final boolean acceptsRoutine;
 
+    /** What is expected if routine work is accepted. */
+    final ExpectedConfig withRoutine;
+
+    private final OwnTimers timers;
+
     private final List<Difference> unexplained = new ArrayList<>();
     private final List<Difference> routine = new ArrayList<>();
     private final Set<String> routineWork = new LinkedHashSet<>();
@@ -37,10 +43,21 @@ final class Comparison {
         this.expected = expected;
         this.now = now;
         this.acceptsRoutine = acceptsRoutine;
+        this.withRoutine = acceptsRoutine ? expected : new ExpectedConfig(approved, true);
+        this.timers = new OwnTimers(now, UserEntry.all(now.getOrDefault(ConfigSnapshot.USERS, "")));
     }
 
-    void add(Collection<String> changedItems, Routine rules) {
-        changedItems.stream()
+    void add(Collection<String> changedItems, OwnRuns runs, Routine rules) {
+        if (acceptsRoutine) {
+            listAccessCommands();
+        }
+        // The entries of user.cfg can differ from the expected ones although its text does not.
+        Stream.concat(
+                        changedItems.stream(),
+                        Stream.of(ConfigSnapshot.USERS)
+                                .filter(item -> !expected.users().equals(timers.users())))
+                .distinct()
+                .filter(item -> !timers.isTimer(item, runs))
                 .filter(item -> !ConfigSnapshot.isContext(item) && isCompared(item))
                 .map(this::change)
                 // A reboot empties /run.
@@ -57,16 +74,18 @@ final class Comparison {
 
     private void add(ItemChange change, PackageChanges packages, Routine rules) {
         String original = approved.items().get(change.item());
-        boolean wasFixed = original != null && !Objects.equals(original, change.before());
+        boolean wasFixed = !ConfigSnapshot.isExtended(change.item())
+                && original != null
+                && !Objects.equals(original, change.before());
         Optional<String> upgrade = wasFixed ? Optional.empty() : packages.upgrade(change);
         if (upgrade.isPresent() && ConfigSnapshot.isExtended(change.item())) {
             upgrades.add(upgrade.get());
             return;
         }
         Optional<String> ofPackage = upgrade.or(() -> packages.installation(change));
-        List<Difference> differences = packages.deviation(change).map(List::of).orElseGet(change::differences);
+        List<Difference> differences = packages.deviation(change).map(List::of).orElseGet(() -> differences(change));
         Set<String> reported = differences.stream()
-                .filter(difference -> ofPackage.isEmpty() && !rules.isRoutine(difference))
+                .filter(difference -> ofPackage.isEmpty() && !rules.isRoutine(difference) && !isOwnRoutine(difference))
                 .map(Difference::text)
                 .collect(Collectors.toSet());
         for (Difference difference : differences) {
@@ -78,6 +97,35 @@ final class Comparison {
                 routineWork.add(ofPackage.orElseGet(() -> rules.describe(difference)));
             }
         }
+    }
+
+    private List<Difference> differences(ItemChange change) {
+        return change.item().equals(ConfigSnapshot.USERS)
+                        && !expected.users().equals(UserEntry.all(Objects.requireNonNullElse(change.before(), "")))
+                ? new UserDifferences(expected.users(), timers.users()).all()
+                : change.differences();
+    }
+
+    private boolean isOwnRoutine(Difference difference) {
+        return withRoutine.expects(difference, now)
+                || difference.entry().filter(timers::endsGrant).isPresent();
+    }
+
+    /** Their results are expected, so that reverting one, such as an offboarding, is drift. */
+    private void listAccessCommands() {
+        ExpectedConfig without = new ExpectedConfig(approved, false);
+        Stream.concat(
+                        new UserDifferences(without.users(), expected.users()).all().stream(),
+                        Difference.changedKeys(without.items(), expected.items())
+                                .filter(item -> !item.equals(ConfigSnapshot.USERS))
+                                .sorted()
+                                .flatMap(item -> new ItemChange(
+                                                item,
+                                                without.items().get(item),
+                                                expected.items().get(item))
+                                        .differences().stream()))
+                .sorted(Comparator.comparing(Difference::rank))
+                .forEach(difference -> routineWork.add(difference.text()));
     }
 
     ItemChange change(String item) {

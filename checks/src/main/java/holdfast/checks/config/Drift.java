@@ -82,7 +82,7 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                 .collect(Collectors.partitioningBy(files -> approved.items().containsKey(files.node() + ":/")));
         ConfigSnapshot now =
                 ConfigFiles.snapshot(read.stream().map(Facts::files).toList());
-        ExpectedConfig expected = ExpectedConfig.of(approved);
+        ExpectedConfig expected = new ExpectedConfig(approved, policy.acceptsRoutineChanges());
         Set<String> changed = now.changedSince(expected.items());
         List<ConfigFiles> unapproved = wasRead.getOrDefault(false, List.of());
         unapproved.forEach(files -> changed.removeIf(
@@ -90,10 +90,12 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
         Comparison comparison = new Comparison(approved, expected, now.items(), policy.acceptsRoutineChanges());
         Set<String> present =
                 read.stream().flatMap(facts -> facts.files().all().stream()).collect(Collectors.toSet());
-        comparison.add(changed, new Routine(approved.items(), now.items(), present, policy));
+        OwnRuns own = new OwnRuns(read.stream()
+                .collect(Collectors.toMap(facts -> facts.files().node(), Facts::runs, (first, other) -> first)));
+        comparison.add(changed, own, new Routine(approved.items(), now.items(), present, policy));
         ConfigNotes notes = new ConfigNotes(comparison.accepted(), comparison.isPartial());
         if (!comparison.open().isEmpty()) {
-            return failure(comparison, notes, read);
+            return failure(comparison, own, notes, read);
         }
         if (!unapproved.isEmpty()) {
             return Verdict.unknown(
@@ -103,12 +105,10 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
         return Member.unread(members).orElseGet(() -> pass(approved.run(), expected.exception(), notes));
     }
 
-    private static Verdict failure(Comparison comparison, ConfigNotes notes, List<Facts> read) {
+    private static Verdict failure(Comparison comparison, OwnRuns own, ConfigNotes notes, List<Facts> read) {
         Verdict.Fail fail = new DriftFailure(
                         comparison,
-                        new OwnRuns(read.stream()
-                                .collect(Collectors.toMap(
-                                        facts -> facts.files().node(), Facts::runs, (first, other) -> first))),
+                        own,
                         read.stream()
                                 .flatMap(facts -> facts.calls().stream())
                                 .filter(call -> !call.at()

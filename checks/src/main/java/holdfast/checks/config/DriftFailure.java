@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +80,7 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
 
     private String message(List<Difference> all) {
         List<String> authors =
-                all.stream().limit(SHOWN_CHANGES).map(one -> author(one.item())).toList();
+                all.stream().limit(SHOWN_CHANGES).map(one -> author(one)).toList();
         StringBuilder message = new StringBuilder();
         for (int i = 0; i < authors.size(); i++) {
             boolean isLast = i == authors.size() - 1;
@@ -96,7 +95,7 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
     private List<String> evidence(List<Difference> all, Map<String, List<Difference>> byItem) {
         List<String> evidence = new ArrayList<>(all.stream()
                 .limit(SHOWN_LINES)
-                .map(one -> one.text() + author(one.item()))
+                .map(one -> one.text() + author(one))
                 .toList());
         if (all.size() > SHOWN_LINES) {
             evidence.add("and " + Plural.count(all.size() - SHOWN_LINES, "more change"));
@@ -143,8 +142,11 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
                 .orElse(List.of());
     }
 
-    private String author(String item) {
-        List<String> authors = new ArrayList<>(runAfterForeignChange(item)
+    private String author(Difference difference) {
+        String item = difference.item();
+        List<String> authors = new ArrayList<>(comparison
+                .withRoutine
+                .runAfter(difference)
                 .map("the file had changed before holdfast run %s wrote it"::formatted)
                 .or(() -> own.authorsOf(item, comparison.approved.at(), comparison.now.containsKey(item)))
                 .stream()
@@ -155,20 +157,6 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
             authors.add("API calls by " + Plural.list(users, SHOWN_CALLS));
         }
         return " (%s)".formatted(authors.isEmpty() ? "author unknown" : String.join("; ", authors));
-    }
-
-    /** Returns the first run that found another text than the approved one, or than the previous run had left. */
-    private Optional<String> runAfterForeignChange(String item) {
-        String known = ConfigChange.digest(comparison.approved.items().get(item));
-        for (ConfigChange change : comparison.approved.changes()) {
-            if (change.item().equals(item)) {
-                if (!change.before().equals(known)) {
-                    return Optional.of(change.run());
-                }
-                known = ConfigChange.digest(change.after().orElse(null));
-            }
-        }
-        return Optional.empty();
     }
 
     private static List<String> diff(List<String> before, List<String> after) {

@@ -1,10 +1,12 @@
 package holdfast.model.access;
 
+import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.remedy.Effect;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -115,7 +117,16 @@ public record UserEntry(Kind kind, String subject, String part, String path) {
 
     /** Identifies the entry in the history. */
     public String key() {
-        return String.join("\t", kind.name(), subject, part, path);
+        return String.join("\t", ConfigSnapshot.USERS, kind.name(), subject, part, path);
+    }
+
+    /** Returns empty for the name of an item. */
+    public static Optional<UserEntry> ofKey(String key) {
+        String[] parts = key.split("\t", 5);
+        return Stream.of(Kind.values())
+                .filter(kind -> parts.length == 5 && kind.name().equals(parts[1]))
+                .findFirst()
+                .map(kind -> new UserEntry(kind, parts[2], parts[3], parts[4]));
     }
 
     private static void object(Map<UserEntry, String> all, Kind kind, String id, Map<String, String> attributes) {

@@ -6,8 +6,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's packages, and which of them its watched files come from.
@@ -56,9 +58,7 @@ public record ConfigOrigins(Map<String, String> versions, Set<String> offered, M
         }
         switch (words.length < 3 ? "" : words[0]) {
             case "offered", "local" -> {
-                if (!words[2].equals("removed")) {
-                    versions.put(words[1], words[2]);
-                }
+                versions.compute(words[1], (name, old) -> words[2].equals("removed") ? null : words[2]);
                 if (words[0].equals("offered")) {
                     offered.add(words[1]);
                 }
@@ -69,10 +69,13 @@ public record ConfigOrigins(Map<String, String> versions, Set<String> offered, M
         }
     }
 
-    /** Returns the lines that add the origins of some files to an earlier state, with their packages if those are new. */
+    /** Returns the lines that add the origins of some files to an earlier state, with their packages if those are new or removed. */
     public String linesFor(List<String> paths, ConfigOrigins earlier) {
         StringBuilder lines = new StringBuilder();
         for (String path : paths) {
+            earlier.packageOf(path)
+                    .filter(name -> !versions.containsKey(name))
+                    .ifPresent(name -> lines.append("local %s removed\n".formatted(name)));
             Origin origin = files.get(path);
             if (origin != null) {
                 String owner = origin.owner();
@@ -84,6 +87,14 @@ public record ConfigOrigins(Map<String, String> versions, Set<String> offered, M
             }
         }
         return lines.toString();
+    }
+
+    /** Whether two texts are equal, apart from what pam-auth-update generates from its profiles. */
+    public static boolean isRegenerated(@Nullable String before, @Nullable String after) {
+        int local = before == null ? -1 : before.lastIndexOf("\n" + LOCAL_CHANGES);
+        return before != null && after != null && local >= 0
+                ? after.endsWith(before.substring(local))
+                : Objects.equals(before, after);
     }
 
     public boolean is(String path, State state) {

@@ -75,7 +75,7 @@ public record AccessRecord(AccessState before, AccessState after, boolean isMeas
         return commands.stream()
                 .flatMap(step -> step.effects().stream())
                 .map(Effect::kind)
-                .anyMatch(kind -> kind.editsUsers() || kind == Effect.Kind.UNKNOWN);
+                .anyMatch(Effect.Kind::mayEditUsers);
     }
 
     static AccessRecord between(AccessState before, AccessState after) {

@@ -113,7 +113,7 @@ public final class ConfigWatch {
 
     /** A profile of pam-auth-update is an item itself, so accepting what it generates hides nothing. */
     private boolean isAsWritten(String item, ConfigSnapshot now) {
-        return DeclaredItems.isRegenerated(written.get(item), now.items().get(item));
+        return ConfigOrigins.isRegenerated(written.get(item), now.items().get(item));
     }
 
     /** Returns the changes of the confirmed steps. */
@@ -138,24 +138,25 @@ public final class ConfigWatch {
     }
 
     private List<ConfigChange> ofUsers(@Nullable String old, @Nullable String now) {
-        if (Objects.equals(old, now)) {
+        if (Objects.equals(old, now) || effects.stream().map(Effect::kind).noneMatch(Effect.Kind::mayEditUsers)) {
             return List.of();
         }
         boolean isUndo = kind == Kind.UNDO;
         PlannedUsers users =
                 PlannedUsers.of(isUndo ? List.of() : effects, old == null ? "" : old, now == null ? "" : now);
-        return Stream.concat(
-                        users.changed().stream()
-                                .filter(entry -> isUndo || users.isPlanned(entry))
-                                .map(entry -> change(
-                                        kind,
-                                        ConfigChange.ENTRY + entry.key(),
-                                        users.before().get(entry),
-                                        users.after().get(entry))),
-                        // Older versions compare only the entire file.
-                        Stream.of(change(kind, ConfigSnapshot.USERS, old, now))
-                                .filter(file -> isUndo || (kind == Kind.FIX && users.explainsAll())))
-                .toList();
+        List<ConfigChange> changes = new ArrayList<>();
+        users.changed().stream()
+                .filter(entry -> isUndo || users.isPlanned(entry))
+                .forEach(entry -> changes.add(change(
+                        kind,
+                        entry.key(),
+                        users.before().get(entry),
+                        users.after().get(entry))));
+        changes.addFirst(change(Kind.FOUND, ConfigSnapshot.USERS, null, old == null ? "" : old));
+        if (isUndo || users.explainsAll()) {
+            changes.add(change(kind, ConfigSnapshot.USERS, old, now));
+        }
+        return changes;
     }
 
     private List<ConfigChange> ofItems(ConfigSnapshot now, RootSession session) {

@@ -5,7 +5,6 @@ import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.remedy.Effect;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -47,14 +46,6 @@ record DeclaredItems(List<Effect> effects, String node, Map<String, String> befo
             case ACCOUNT_KEYS -> isKeyFile(path, effect) && hasOnlyKeysOf(effect, item);
             default -> false;
         });
-    }
-
-    /** Whether two texts are equal, apart from what pam-auth-update generates from its profiles. */
-    static boolean isRegenerated(@Nullable String before, @Nullable String after) {
-        int local = before == null ? -1 : before.lastIndexOf("\n" + ConfigOrigins.LOCAL_CHANGES);
-        return before != null && after != null && local >= 0
-                ? after.endsWith(before.substring(local))
-                : Objects.equals(before, after);
     }
 
     private Optional<String> installedOrRemovedOwner(String item, String path) {

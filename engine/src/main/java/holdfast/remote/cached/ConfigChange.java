@@ -8,13 +8,11 @@ import org.jspecify.annotations.Nullable;
  * What a confirmed run did to one item of a {@link ConfigSnapshot}, or to one entry of {@code user.cfg}.
  *
  * @param cluster the cluster's key in the history
- * @param item its name; for an entry, {@link #ENTRY} and its key
+ * @param item its name; for an entry, its key
  * @param before the {@link #digest} of the earlier text
  * @param after the new text; empty if the item was removed. For a node's packages, only the lines to add
  */
 public record ConfigChange(String cluster, String run, Kind kind, String item, String before, Optional<String> after) {
-
-    public static final String ENTRY = ConfigSnapshot.USERS + "/";
 
     /** When a change is expected. The history stores these names. */
     public enum Kind {

@@ -48,6 +48,10 @@ public record Effect(Kind kind, List<String> values, boolean isReversed) {
             return new Effect(this, List.of(values), false);
         }
 
+        public boolean mayEditUsers() {
+            return this == UNKNOWN || editsUsers();
+        }
+
         public boolean editsUsers() {
             return compareTo(REWRITE) >= 0;
         }
