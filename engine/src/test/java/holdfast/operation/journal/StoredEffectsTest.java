@@ -45,7 +45,7 @@ final class StoredEffectsTest {
                 .containsExactly(Kind.MEMBER.of("pve2").reversed());
         assertThat(step(": prepares-cluster\nsystemctl enable --now \"$UNIT\"", "")
                         .effects())
-                .containsExactly(Kind.PREPARATION.of());
+                .containsExactly(Kind.PREPARATION.of(""));
         assertThat(step("user='ops'\nuseradd -m \"$user\"", "").effects()).containsExactly(Kind.ACCOUNT.of("ops"));
     }
 
