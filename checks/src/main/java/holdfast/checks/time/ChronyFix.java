@@ -265,6 +265,7 @@ public final class ChronyFix {
                             start.undo(),
                             start.touches(),
                             start.limit())
+                    .declaring(start.effects())
                     .manual(start.manual())));
         }
         return Optional.empty();
@@ -316,8 +317,8 @@ public final class ChronyFix {
                 .declaring(Stream.concat(
                                 Stream.of(Effect.Kind.PACKAGE.of("chrony"), Effect.unit(CHRONY)),
                                 replaced.stream()
-                                        .map(name ->
-                                                Effect.Kind.PACKAGE.of(name).reversed()))
+                                        .flatMap(name -> Stream.of(
+                                                Effect.Kind.PACKAGE.of(name).reversed(), Effect.unit(name))))
                         .toList())
                 .manual("apt install chrony")));
         notes.add(

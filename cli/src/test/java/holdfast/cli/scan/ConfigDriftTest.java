@@ -117,7 +117,7 @@ final class ConfigDriftTest {
                 title: The job exists
                 severity: low
                 require: [{file: /etc/cron.d/job, contains: daily}]
-                fix: [{line: '@daily root true', in: /etc/cron.d/job}, {run: '%s', undo: 'true'}]
+                fix: [{line: '@daily root true', in: /etc/cron.d/job}, {run: '%s', undo: 'true', changes: {files: /etc/cron.d/declared}}]
                 """.formatted(meanwhile));
         return run(Stream.concat(
                         Stream.of(
@@ -144,7 +144,7 @@ final class ConfigDriftTest {
     @Test
     void aConfirmedFixAndItsUndoAreNotDrift() throws IOException {
         approveThreeMembers();
-        Invocation fixed = fix("true");
+        Invocation fixed = fix("echo own >/etc/cron.d/declared");
         assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
         assertThat(drift().get("status").asString()).isEqualTo("pass");
         assertThat(run("undo", "last", "--yes").code()).isZero();

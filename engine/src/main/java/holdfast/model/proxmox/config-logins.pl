@@ -62,7 +62,8 @@ sub local_pam_changes {
     my $type = $name =~ s/-noninteractive//r;
     my %enabled = map { $_ => 1 } needed("/var/lib/pam/$name") =~ /^Module: (.*)/mg;
     my @profiles = grep { $_->{"\u$type-Type"} && ($type eq $name || ($_->{"Session-Interactive-Only"} // "") ne "yes") } pam_profiles();
-    my @changes = map { $_->{name} } grep { $enabled{ $_->{name} } xor ($_->{Default} // "") eq "yes" } @profiles;
+    my %seen = map { $_ => 1 } keys %enabled, lines(needed("/var/lib/pam/seen"));
+    my @changes = grep { $seen{$_} } map { $_->{name} } grep { $enabled{ $_->{name} } xor ($_->{Default} // "") eq "yes" } @profiles;
     @profiles = grep { $enabled{ $_->{name} } } @profiles;
     my @generated = stack(needed("/usr/share/pam/common-$name") =~ s/^\$\w+_(primary|additional)$/generated_block($type, "$1", @profiles)/mger);
     my $previous = "start";

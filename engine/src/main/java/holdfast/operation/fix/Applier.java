@@ -17,6 +17,7 @@ import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.time.Clock;
@@ -452,11 +453,13 @@ final class Applier {
         perform(attempt, session, config, true);
         if (!plan.reloads().isEmpty()) {
             attempt.step("reload");
-            config.ifPresent(watch -> watch.beforeStep(
-                    plan.reloads().stream()
+            // An undo removes PAM profiles first, so a file that its commands edit is complete only after the reloads.
+            List<Effect> declared = plan.isUndo()
+                    ? plan.effects()
+                    : plan.reloads().stream()
                             .flatMap(reload -> reload.effects().stream())
-                            .toList(),
-                    session));
+                            .toList();
+            config.ifPresent(watch -> watch.beforeStep(declared, session));
             attempt.call(session, attempt.script().call("activate", "90"), Duration.ofSeconds(100));
             config.ifPresent(watch -> watch.afterStep(session));
         }
