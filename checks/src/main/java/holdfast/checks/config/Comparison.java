@@ -43,8 +43,7 @@ final class Comparison {
         changedItems.stream()
                 .filter(item -> !ConfigSnapshot.isContext(item) && isCompared(item))
                 .map(this::change)
-                // A reboot empties /run.
-                .filter(change -> change.after() != null || !change.path().startsWith("/run/"))
+                .filter(change -> !happensByItself(change))
                 .collect(Collectors.groupingBy(ItemChange::node, TreeMap::new, Collectors.toList()))
                 .forEach((node, changes) -> {
                     PackageChanges packages = new PackageChanges(
@@ -82,6 +81,15 @@ final class Comparison {
 
     ItemChange change(String item) {
         return new ItemChange(item, expected.items().get(item), now.get(item));
+    }
+
+    /** A reboot empties {@code /run}. Proxmox VE rewrites the comments of its cron file, as when a guest is purged. */
+    private boolean happensByItself(ItemChange change) {
+        String backups = change.node() + ":" + ConfigSnapshot.CRON_BACKUPS;
+        return change.path().equals("/etc/cron.d/vzdump")
+                ? now.containsKey(backups)
+                        && now.get(backups).equals(approved.items().get(backups))
+                : change.after() == null && change.path().startsWith("/run/");
     }
 
     private boolean isCompared(String item) {

@@ -207,6 +207,16 @@ final class ComparisonTest {
     }
 
     @Test
+    void cronFileOfBackupsCountsOnlyWithOtherJobs() {
+        String jobs = "pve1:" + ConfigSnapshot.CRON_BACKUPS;
+        approved.putAll(Map.of(jobs, "same", "pve1:/etc/cron.d/vzdump", "old"));
+        now.putAll(Map.of(jobs, "same", "pve1:/etc/cron.d/vzdump", "new"));
+        assertThat(passes()).isEqualTo("unchanged since run first");
+        now.put(jobs, "other");
+        assertThat(fails().because()).startsWith("pve1:/etc/cron.d/vzdump changed");
+    }
+
+    @Test
     void olderApprovalComparesOnlyItsOwnItems() {
         approved.keySet().removeIf(ConfigSnapshot::isExtended);
         assertThat(passes()).contains("after you approve");

@@ -120,6 +120,7 @@ compare_with_packages();
 watch($_, 0) for grep { !$units{$_} } @roots;
 watch($_, 0) for grep { !$text{$_} && -f } sort keys %referenced;
 attribute_links();
+$text{"/etc/pve/vzdump.cron"} = [hidden(join "\n", map { s/^(?:\S+ ){5}(?=root vzdump )//r } grep { !/^#/ } lines(needed("/etc/cron.d/vzdump")))];
 $text{"/var/lib/dpkg/status"} = [origin_lines()];
 # A name that cannot be printed gets a digest, so that two such files stay two items.
 section("system", join "", map { item(/[^ -~]/ ? "$_ " . hidden($_) : $_, @{ $text{$_} }) } sort keys %text);

@@ -45,6 +45,9 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
     /** The path of a node's item with its packages, and the origins of its files. */
     public static final String PACKAGES = "/var/lib/dpkg/status";
 
+    /** The path of a node's item with a digest of {@code /etc/cron.d/vzdump} without its comments and schedules. */
+    public static final String CRON_BACKUPS = "/etc/pve/vzdump.cron";
+
     /** Precedes a package's name in the path of the one item for its unmodified systemd files in {@code /usr}. */
     public static final String UNITS_OF = "/var/lib/dpkg/info/";
 
@@ -78,7 +81,7 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
 
     /** Whether an item is stored only to explain the changes of others. It is never drift. */
     public static boolean isContext(String item) {
-        return item.equals(GUESTS) || pathOf(item).equals(PACKAGES);
+        return item.equals(GUESTS) || List.of(PACKAGES, CRON_BACKUPS).contains(pathOf(item));
     }
 
     /** Whether an item is one of those on logins and on what runs as root, which older snapshots lack. */
