@@ -10,8 +10,10 @@ my @roots = (
     map { ("/etc/$_", "/usr/local/lib/$_", "/usr/lib/$_") } qw(tmpfiles.d sysusers.d userdb));
 my $roots = join "|", map { quotemeta } map { m{^/usr(/lib/.*)} ? ($_, $1) : $_ } @roots;
 my $in_roots = qr{^(?:$roots)(?:/|\z)};
-my $copy = qr/(?:~|\.(?:bak|save|orig|pam-old|md5sums|(?:dpkg|ucf)-[a-z]+))\z/;
-my ($version, $shipped) = shipped_files(qr{(?:$roots|/etc/cron[.\w]+|/etc/sudoers(?:\.d)?|/etc/network/interfaces\.d)(?=[/\n])});
+my $suffixes = join "|", qw(bak save orig pam-old md5sums dpkg-[a-z]+ ucf-[a-z]+);
+my $copy = qr/(?:~|\.(?:$suffixes))\z/;
+my $read_above = join "|", '/etc/cron[.\w]+', '/etc/sudoers(?:\.d)?', '/etc/network/interfaces\.d';
+my ($version, $shipped) = shipped_files(qr{(?:$roots|$read_above)(?=[/\n])});
 my (%text, %origin, %units, %referenced);
 
 sub link_target {
@@ -33,7 +35,7 @@ sub source_lines {
 
 sub pam_lines {
     my ($path, $text) = @_;
-    $referenced{$_} = 1 for $text =~ s/#.*//gr =~ m{(?:include\s+|substack\s+|\b(?:conf|accessfile|conffile)=)(/\S+)}g;
+    $referenced{$_} = 1 for $text =~ s/#.*//gr =~ m{(?:include\s+|substack\s+|conf=|(?:access|conf)file=)(/\S+)}g;
     my ($name) = $path =~ m{^/etc/pam\.d/common-([a-z-]+)\z};
     return stack_lines($text), $name ? local_pam_changes($name, $text) : ();
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 /** What is special about the events of the check that compares the configuration with the approved one. */
 public final class ConfigEvents {
 
-    private static final String CHECK = "config.drift";
+    static final String CHECK = "config.drift";
 
     private ConfigEvents() {}
 

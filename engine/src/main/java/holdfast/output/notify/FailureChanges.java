@@ -51,6 +51,10 @@ final class FailureChanges {
 
     /** Returns the old and the new values, followed by the message. */
     String describe(Condition now, String former) {
+        // Its faults are digests of files, while its message says what has changed.
+        if (now.check().equals(ConfigEvents.CHECK)) {
+            return now.message();
+        }
         FaultChange change = change(now, former);
         String values = change.isKnown()
                 ? change.describe()

@@ -1,6 +1,7 @@
 package holdfast.output.notify;
 
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.ConfigNotes;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
@@ -32,6 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param causes for each event that another one explains, that event
  * @param evidence the lines to show below an event
  * @param undelivered for a summary, the events that the channel did not accept
+ * @param routine for a summary, the changes that needed no approval
  */
 public record Notice(
         String id,
@@ -44,7 +46,8 @@ public record Notice(
         String showOptions,
         Map<Notification.Event, Notification.Event> causes,
         Map<Notification.Event, List<String>> evidence,
-        List<Notification.Event> undelivered) {
+        List<Notification.Event> undelivered,
+        List<String> routine) {
 
     /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.notice/1";
@@ -53,6 +56,7 @@ public record Notice(
     public static final String SCHEMA_RESOURCE = "/holdfast/notify/notice-1.schema.json";
 
     private static final int MAX_JSON_EVENTS = 500;
+    private static final int MAX_ROUTINE_LINES = 100;
 
     public Notice {
         events = List.copyOf(events);
@@ -82,12 +86,14 @@ public record Notice(
                 "",
                 Map.of(),
                 Map.of(),
+                List.of(),
                 List.of());
     }
 
     /** Returns a copy whose suggested command has these options. */
     public Notice withShowOptions(String options) {
-        return new Notice(id, at, series, run, controller, counts, events, options, causes, evidence, undelivered);
+        return new Notice(
+                id, at, series, run, controller, counts, events, options, causes, evidence, undelivered, routine);
     }
 
     /** Returns a copy whose text lists each event that this run explains under its cause. */
@@ -103,7 +109,8 @@ public record Notice(
                 showOptions,
                 EventLines.causes(events, scanned),
                 ConfigEvents.evidence(events, scanned),
-                undelivered);
+                undelivered,
+                routine);
     }
 
     /** Creates a notice without events, which shows that scans are still running. It omits the messages of undelivered events, which may be what was rejected. */
@@ -119,7 +126,11 @@ public record Notice(
                 "",
                 Map.of(),
                 Map.of(),
-                undelivered.stream().map(Notification.Event::withoutMessage).toList());
+                undelivered.stream().map(Notification.Event::withoutMessage).toList(),
+                ConfigNotes.in(run).entrySet().stream()
+                        .flatMap(notes -> notes.getValue().accepted().stream()
+                                .map(change -> Clean.line(notes.getKey() + ": " + change, 300)))
+                        .toList());
     }
 
     /** Creates a notice without events, for testing delivery. */
@@ -135,6 +146,7 @@ public record Notice(
                 "",
                 Map.of(),
                 Map.of(),
+                List.of(),
                 List.of());
     }
 
@@ -192,10 +204,24 @@ public record Notice(
         }
         // A command that is cut could not be pasted.
         String origin = origin(Clean.line(showOptions).length() > limit / 5 ? "" : showOptions);
-        return head
+        String first = head
                 + new EventLines(events.isEmpty() ? undelivered : events, causes, evidence)
-                        .text(limit - head.length() - origin.length())
-                + origin;
+                        .text(limit - head.length() - origin.length());
+        return first + routineLines(limit - first.length() - origin.length()) + origin;
+    }
+
+    /** Lists as many as fit into this number of characters. */
+    private String routineLines(int room) {
+        for (int shown = Math.min(routine.size(), MAX_ROUTINE_LINES); shown > 0; shown--) {
+            String text = "\nRoutine changes since the approved run:\n- %s\n%s"
+                    .formatted(
+                            String.join("\n- ", routine.subList(0, shown)),
+                            shown < routine.size() ? "- and %d more\n".formatted(routine.size() - shown) : "");
+            if (text.length() <= room) {
+                return text;
+            }
+        }
+        return "";
     }
 
     private String origin(String options) {
