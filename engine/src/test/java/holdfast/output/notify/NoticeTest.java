@@ -73,6 +73,7 @@ final class NoticeTest {
                     " --checks-dir /srv".repeat(5 * count),
                     Map.of(),
                     Map.of(events.getFirst(), Collections.nCopies(40, "e".repeat(90))),
+                    List.of(),
                     List.of());
             JsonNode json = JsonMapper.shared().readTree(notice.json(2000));
             assertThat(json.get("text").asString())
