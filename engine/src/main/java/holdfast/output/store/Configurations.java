@@ -10,15 +10,20 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Stores the versions of each cluster's configuration, so that a scan can compare it with that of any approved run. */
 public final class Configurations {
 
     /** Precedes the cluster's key in the rows of changes. A new table would lock older versions out of a shared history. */
     private static final String CHANGES = "changes ";
+
+    /** Precedes it in the rows of extended items, which older versions would report as removed. */
+    private static final String EXTENDED = "extended ";
 
     private final Transactions transactions;
     private final Connection connection;
@@ -69,7 +74,7 @@ public final class Configurations {
                             connection,
                             "INSERT INTO configuration VALUES (?, ?, ?, ?, ?) ON CONFLICT (cluster, item, since) "
                                     + "DO UPDATE SET present = excluded.present, content = excluded.content",
-                            cluster.getKey(),
+                            (ConfigSnapshot.isExtended(item) ? EXTENDED : "") + cluster.getKey(),
                             item,
                             next,
                             content == null ? 0 : 1,
@@ -93,12 +98,12 @@ public final class Configurations {
                 Sql.update(
                         connection,
                         "INSERT INTO configuration VALUES (?, ?, ?, ?, ?)",
-                        CHANGES + change.cluster(),
+                        CHANGES + (isExtended(change) ? EXTENDED : "") + change.cluster(),
                         "%s %09d %s %s %s"
                                 .formatted(
                                         change.run(),
                                         i,
-                                        change.isUndo() ? "undo" : "fix",
+                                        change.kind().name().toLowerCase(Locale.ROOT),
                                         change.before(),
                                         change.item()),
                         next,
@@ -109,18 +114,25 @@ public final class Configurations {
         });
     }
 
+    private static boolean isExtended(ConfigChange change) {
+        return ConfigSnapshot.isExtended(change.item()) || change.kind().compareTo(ConfigChange.Kind.UNDO) > 0;
+    }
+
     private List<ConfigChange> changes(String cluster, long after) throws SQLException, StoreException {
         List<ConfigChange> changes = new ArrayList<>();
         Sql.query(
                 connection,
-                "SELECT item, present, content FROM configuration WHERE cluster = ? AND since > ? ORDER BY since, item",
-                List.of(CHANGES + cluster, after),
+                "SELECT item, present, content FROM configuration WHERE cluster IN (?, ?) AND since > ? ORDER BY since, item",
+                List.of(CHANGES + cluster, CHANGES + EXTENDED + cluster, after),
                 row -> {
                     String[] key = row.getString(1).split(" ", 5);
                     changes.add(new ConfigChange(
                             cluster,
                             key[0],
-                            key[2].equals("undo"),
+                            Stream.of(ConfigChange.Kind.values())
+                                    .filter(kind -> kind.name().equalsIgnoreCase(key[2]))
+                                    .findFirst()
+                                    .orElse(ConfigChange.Kind.FOUND),
                             key[4],
                             key[3],
                             row.getInt(2) == 1 ? Optional.of(row.getString(3)) : Optional.empty()));
@@ -132,9 +144,9 @@ public final class Configurations {
         Map<String, String> items = new HashMap<>();
         Sql.query(
                 connection,
-                "SELECT item, content FROM configuration c WHERE cluster = ? AND present = 1 AND since = "
+                "SELECT item, content FROM configuration c WHERE cluster IN (?, ?) AND present = 1 AND since = "
                         + "(SELECT MAX(since) FROM configuration v WHERE v.cluster = c.cluster AND v.item = c.item AND v.since <= ?)",
-                List.of(cluster, seq),
+                List.of(cluster, EXTENDED + cluster, seq),
                 row -> items.put(row.getString(1), row.getString(2)));
         return items;
     }

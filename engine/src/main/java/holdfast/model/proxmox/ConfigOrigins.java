@@ -1,0 +1,110 @@
+package holdfast.model.proxmox;
+
+import holdfast.remote.cached.ConfigSnapshot;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's packages, and which of them its watched files come from.
+ *
+ * @param versions of the installed packages; empty for one without a watched file
+ * @param offered the packages with a watched file that a configured repository offers
+ * @param files by path
+ */
+public record ConfigOrigins(Map<String, String> versions, Set<String> offered, Map<String, Origin> files) {
+
+    /** Starts the last line of a file of pam-auth-update: a digest of how it differs from what the profiles generate. */
+    public static final String LOCAL_CHANGES = "local changes: ";
+
+    /** How a file relates to its package. */
+    public enum State {
+        /** An unmodified file, or a link with which the installation enabled an unmodified unit. */
+        SHIPPED,
+        /** Another link that enables an unmodified unit. */
+        ENABLED,
+        /** A link of the installation whose unit no longer exists. */
+        LEFTOVER,
+        MODIFIED,
+        MISSING
+    }
+
+    /** The state of a file, and the name of its package. */
+    public record Origin(State state, String owner) {
+        public boolean isUnmodified() {
+            return state == State.SHIPPED || state == State.ENABLED;
+        }
+    }
+
+    /** Reads them from the items of a {@link ConfigSnapshot}. */
+    public static ConfigOrigins of(Map<String, String> items, String node) {
+        ConfigOrigins all = new ConfigOrigins(new HashMap<>(), new HashSet<>(), new HashMap<>());
+        items.getOrDefault(node + ":" + ConfigSnapshot.PACKAGES, "").lines().forEach(all::add);
+        return all;
+    }
+
+    /** A line that is not recognized explains no change. */
+    private void add(String line) {
+        String[] words = line.split(" ", 3);
+        if (words[0].equals("installed")) {
+            List.of(line.split(" ")).stream().skip(1).forEach(name -> versions.put(name, ""));
+            return;
+        }
+        switch (words.length < 3 ? "" : words[0]) {
+            case "offered", "local" -> {
+                versions.compute(words[1], (name, old) -> words[2].equals("removed") ? null : words[2]);
+                if (words[0].equals("offered")) {
+                    offered.add(words[1]);
+                }
+            }
+            case "shipped", "enabled", "leftover", "modified", "missing" ->
+                files.put(words[2], new Origin(State.valueOf(words[0].toUpperCase(Locale.ROOT)), words[1]));
+            default -> {}
+        }
+    }
+
+    /** Returns the lines that add the origins of some files to an earlier state, with their packages if those are new or removed. */
+    public String linesFor(List<String> paths, ConfigOrigins earlier) {
+        StringBuilder lines = new StringBuilder();
+        for (String path : paths) {
+            earlier.packageOf(path)
+                    .filter(name -> !versions.containsKey(name))
+                    .ifPresent(name -> lines.append("local %s removed\n".formatted(name)));
+            Origin origin = files.get(path);
+            if (origin != null) {
+                String owner = origin.owner();
+                lines.append("%s %s %s\n".formatted(origin.state().name().toLowerCase(Locale.ROOT), owner, path));
+                if (versions.containsKey(owner) && !earlier.versions.containsKey(owner)) {
+                    lines.append("%s %s %s\n"
+                            .formatted(offered.contains(owner) ? "offered" : "local", owner, versions.get(owner)));
+                }
+            }
+        }
+        return lines.toString();
+    }
+
+    /** Whether two texts are equal, apart from what pam-auth-update generates from its profiles. */
+    public static boolean isRegenerated(@Nullable String before, @Nullable String after) {
+        int local = before == null ? -1 : before.lastIndexOf("\n" + LOCAL_CHANGES);
+        return before != null && after != null && local >= 0
+                ? after.endsWith(before.substring(local))
+                        || after.startsWith(before.substring(0, local + 1) + LOCAL_CHANGES)
+                : Objects.equals(before, after);
+    }
+
+    public boolean is(String path, State state) {
+        Origin origin = files.get(path);
+        return origin != null && origin.state() == state;
+    }
+
+    /** Returns the package of an unmodified file, or of the unmodified unit that a link enables. */
+    public Optional<String> packageOf(String path) {
+        return Optional.ofNullable(files.get(path)).filter(Origin::isUnmodified).map(Origin::owner);
+    }
+}
