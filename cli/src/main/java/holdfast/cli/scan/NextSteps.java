@@ -60,12 +60,31 @@ record NextSteps(TypedCommand typed, boolean verbose) {
                 .anyMatch(finding -> finding.refusal().isPresent()
                         && finding.advice().stream().anyMatch(Advice::isSync))) {
             lines.add("next: " + typed.completed(Advice.SYNC));
+        } else if (canWaive(run)) {
+            // The result of a fix has no advice for the checks that it did not attempt.
+            if (typed.line().matches("\\S+ fix\\b.*")) {
+                lines.add("how to resolve each failure: " + typed.completed("holdfast scan"));
+            }
+            lines.add(waive());
         } else {
             worst(run)
                     .ifPresent(check ->
                             lines.add("next: %s checks %s%s".formatted(typed.program(), check, typed.checkOptions())));
         }
         return lines;
+    }
+
+    /** A waiver needs a policy file, and comes after everything that a fix can do. */
+    private boolean canWaive(Run run) {
+        return !typed.lacksProject()
+                && typed.line().matches("\\S+ (scan|fix)\\b.*")
+                && run.findings().noneMatch(Finding::fixable)
+                && run.findings().anyMatch(OpenFailures::isOffered);
+    }
+
+    private String waive() {
+        return "next: resolve what you can, then accept the rest: " + typed.completed("holdfast waive")
+                + typed.checkOptions();
     }
 
     private static Optional<String> worst(Run run) {
@@ -103,6 +122,8 @@ record NextSteps(TypedCommand typed, boolean verbose) {
             lines.add("next: " + typed.completed(Advice.INIT));
         } else if (fixable && run.findings().anyMatch(Finding::fixable)) {
             fix().ifPresent(fix -> lines.add((isShard ? "next (covers all shards): " : "next: ") + fix));
+        } else if (canWaive(run)) {
+            lines.add(waive());
         }
         return lines;
     }

@@ -3,7 +3,6 @@ package holdfast.cli.scan;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.ClusterResult;
-import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Scan;
 import holdfast.base.problem.ExitCode;
@@ -11,13 +10,17 @@ import holdfast.base.problem.Problems;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
+import holdfast.base.text.Shell;
 import holdfast.checks.TemplatesIndex;
 import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
+import holdfast.cli.console.Prompts;
+import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
+import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FrameworkOption;
@@ -25,6 +28,7 @@ import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
+import holdfast.cli.scan.OpenFailures.Found;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.model.policy.Waiver;
@@ -37,36 +41,44 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
-/** Adds a waiver to the policy file, or renews one. */
+/** Adds waivers to the policy file, or renews them. */
 @Command(
         name = "waive",
         sortOptions = false,
-        description = "Accept the current faults of a check until a given date, or renew a waiver.",
+        description = "Accept the current faults of checks until a given date, or renew a waiver.",
         exitCodeList = {
-            "0:the policy contains the waiver",
+            "0:the policy contains the waivers, or none was chosen",
             "2:usage, inventory or policy error, or nothing to waive; the policy is unchanged"
         },
         footer = {
             "",
-            "Runs the check, and records its faults in the policy file; any other fault still fails. A renewal keeps the nodes and subjects. Changes nothing on the nodes and preserves comments in the policy file.",
+            "Without CHECK, lists the open failures and prompts for those to accept. Critical, unknown and fixable results, drift, and checks whose faults change by themselves must be named.",
+            "",
+            "Runs the checks, and records their faults in the policy file; any other fault still fails. A renewal keeps the nodes and subjects. Changes nothing on the nodes and preserves comments in the policy file.",
             "",
             "Examples:",
+            "  holdfast waive",
             "  holdfast waive backup.guests --until 2027-03-31 --why 'new backup server in March'",
             "  holdfast waive guest.isolation --subject vm:101 --until 90d --why 'license dongle'",
             "  holdfast waive certificate.served --on pve3 --until 30d --why 'ticket 4711' --who ops@example.com"
         })
 public final class WaiveCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "CHECK", description = "ID of the check")
-    private String id = "";
+    @Parameters(paramLabel = "CHECK", arity = "0..*", description = "IDs of the checks (default: prompt)")
+    private List<String> ids = new ArrayList<>();
 
     @Option(
             names = "--on",
@@ -77,13 +89,12 @@ public final class WaiveCommand implements Callable<Integer> {
 
     @Option(
             names = "--until",
-            required = true,
             paramLabel = "DATE",
-            description = "Last day of the waiver, as YYYY-MM-DD or a number of days such as 30d")
-    private String until = "";
+            description = "Last day of the waiver, as YYYY-MM-DD or a number of days such as 30d (default: prompt)")
+    private @Nullable String until;
 
-    @Option(names = "--why", required = true, paramLabel = "TEXT", description = "Reason for the waiver")
-    private String why = "";
+    @Option(names = "--why", paramLabel = "TEXT", description = "Reason for the waiver (default: prompt)")
+    private @Nullable String why;
 
     @Option(names = "--who", paramLabel = "NAME", description = "Owner of the waiver (default: the local user)")
     private @Nullable String who;
@@ -119,6 +130,13 @@ public final class WaiveCommand implements Callable<Integer> {
     @Mixin
     private ForksOption forks = new ForksOption();
 
+    @Mixin
+    private FrameworkOption frameworks = new FrameworkOption();
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
     private final Environment environment;
 
     WaiveCommand(Environment environment) {
@@ -137,7 +155,7 @@ public final class WaiveCommand implements Callable<Integer> {
         waive.ssh = ssh;
         waive.store = store;
         waive.sources = new CheckSources(environment);
-        waive.id = wanted.check();
+        waive.ids = List.of(wanted.check());
         waive.on = wanted.nodes();
         waive.until = wanted.expires().toString();
         waive.why = wanted.reason();
@@ -147,87 +165,193 @@ public final class WaiveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Check<?> check = check();
-        LocalDate expires = expiry();
-        String owner = who == null ? Operator.name() : who.strip();
-        if (why.isBlank() || owner.isBlank()) {
+        Prompts prompts = Prompts.of(environment.terminal(), /* yes= */ false);
+        validate(prompts);
+        CheckRegistry available = sources.load();
+        Inventory loaded = inventory.load();
+        List<Host> hosts = inventory.select(loaded);
+        CheckRegistry registry = frameworks.addTo(available, ids.isEmpty() ? hosts : List.of(), ids, sources);
+        List<Check<?>> checks =
+                ids.stream().distinct().<Check<?>>map(id -> check(registry, id)).toList();
+        sources.validate(hosts, new Notices(environment, false));
+        policyFile();
+        if (checks.isEmpty()) {
+            waiveChosen(registry, loaded, hosts, prompts);
+        } else {
+            write(named(checks, loaded, hosts, terms(prompts)), registry, hosts);
+        }
+        return ExitCode.OK;
+    }
+
+    private void validate(Prompts prompts) {
+        if (!prompts.enabled() && (ids.isEmpty() || until == null || why == null)) {
+            throw new UsageError(
+                    "without a terminal, waive requires CHECK, --until and --why, for example: holdfast waive backup.guests --until 30d --why 'ticket 4711'");
+        }
+        if (ids.isEmpty() && (entire || widen || !subjects.isEmpty() || !on.isEmpty())) {
+            throw new UsageError(
+                    "--on, --subject, --widen and --entire-check require a CHECK; to list the failures of some hosts, use -l");
+        }
+        if (until != null) {
+            expiry("--until: ", until);
+        }
+        if ((why != null && why.isBlank()) || owner().isBlank()) {
             throw new UsageError("a waiver requires a reason and an owner, for example: --why 'ticket 4711'");
         }
         if (entire && !subjects.isEmpty()) {
             throw new UsageError("--entire-check and --subject cannot be used together");
         }
         ssh.validate();
-        Inventory loaded = inventory.load();
-        List<Host> hosts = inventory.select(loaded);
-        sources.validate(hosts, new Notices(environment, false));
-        policyFile();
-        boolean namesNodes = !on.isEmpty() && check instanceof Check.OfNode<?>;
-        WaiverRequest request = new WaiverRequest(id, on, subjects, why.strip(), owner, expires);
-        List<Host> scanned = hosts.stream()
-                .filter(host -> !namesNodes || request.waiver(on, List.of()).names(List.of(host.name())))
-                .toList();
-        if (namesNodes) {
-            requireNames(loaded.hosts().stream().map(Host::name).toList());
+    }
+
+    private String owner() {
+        return who == null ? Operator.name() : who.strip();
+    }
+
+    private LocalDate today() {
+        return LocalDate.ofInstant(environment.now(), ZoneOffset.UTC);
+    }
+
+    /** Prompts for what the options leave open, and returns the request for a check. */
+    private Function<String, WaiverRequest> terms(Prompts prompts) {
+        LocalDate expires = until != null
+                ? expiry("--until: ", until)
+                : prompts.value("Until (YYYY-MM-DD, or days such as 30d)", "90d", answer -> expiry("", answer));
+        String reason = why != null ? why.strip() : prompts.value("Reason", "", WaiveCommand::reason);
+        return id -> new WaiverRequest(id, on, subjects, reason, owner(), expires);
+    }
+
+    private static String reason(String answer) {
+        if (answer.isEmpty() || !answer.equals(Clean.line(answer))) {
+            throw new UsageError("type the reason as one line of plain text; reports show it");
         }
-        Scan.Result result = scan(check, loaded, scanned);
+        return answer;
+    }
+
+    private List<WaiverChanges> named(
+            List<Check<?>> checks, Inventory loaded, List<Host> hosts, Function<String, WaiverRequest> terms)
+            throws InterruptedException {
+        Predicate<Check<?>> namesNodes = check -> !on.isEmpty() && check instanceof Check.OfNode<?>;
+        checks.stream()
+                .filter(namesNodes)
+                .forEach(check -> requireNames(
+                        check.id(), loaded.hosts().stream().map(Host::name).toList()));
+        boolean needsAll = !checks.stream().allMatch(namesNodes);
+        Scan.Result result = scan(
+                checks,
+                loaded,
+                hosts.stream()
+                        .filter(host -> needsAll || on.stream().anyMatch(name -> Glob.matches(name, host.name())))
+                        .toList());
+        List<Waiver> inFile = WaiverEditor.waivers(policyFile().text());
+        List<Found> found = Found.in(result);
+        List<WaiverChanges> all = new ArrayList<>();
+        for (Check<?> check : checks) {
+            WaiverRequest request = terms.apply(check.id());
+            List<Place> places = found.stream()
+                    .filter(one -> one.finding().check().equals(check.id()))
+                    .map(Found::place)
+                    .toList();
+            // A cluster's name is known only after its members were read.
+            if (!namesNodes.test(check)
+                    && (!on.isEmpty()
+                            || widen
+                            || request.existing(inFile, places).isEmpty())) {
+                requireTargets(check.id(), result);
+            }
+            all.add(WaiverChanges.of(request, inFile, places, widen, entire, today()));
+        }
+        return all;
+    }
+
+    private void waiveChosen(CheckRegistry registry, Inventory loaded, List<Host> hosts, Prompts prompts)
+            throws InterruptedException {
+        Scan.Result result = scan(new CheckSelection().checks(registry), loaded, hosts);
+        requireTargets("the checks", result);
+        OpenFailures failures =
+                new OpenFailures(Found.in(result).stream().filter(Found::isOpen).toList(), registry, prompts);
+        Map<String, List<Place>> chosen = failures.choose();
+        if (chosen.isEmpty()) {
+            println(failures.open().isEmpty() ? "no open failure was found" : "nothing was waived");
+        } else {
+            Function<String, WaiverRequest> terms = terms(prompts);
+            List<Waiver> inFile = WaiverEditor.waivers(policyFile().text());
+            write(
+                    chosen.entrySet().stream()
+                            .map(one ->
+                                    WaiverChanges.ofOpen(terms.apply(one.getKey()), inFile, one.getValue(), today()))
+                            .toList(),
+                    registry,
+                    hosts);
+        }
+        TypedCommand typed = new RunOptions().typed(spec);
+        List<String> others = failures.showOthers();
+        if (!others.isEmpty()) {
+            println("to accept by name: "
+                    + typed.completed(
+                            "holdfast waive " + (others.size() == 1 ? Shell.word(others.getFirst()) : "CHECK...")));
+        }
+        if (!failures.open().isEmpty()) {
+            boolean isFixable =
+                    failures.open().stream().anyMatch(one -> one.finding().fixable());
+            println("next: " + typed.completed(isFixable ? "holdfast fix" : "holdfast scan"));
+        }
+    }
+
+    /** Writes all changes or none. */
+    private void write(List<WaiverChanges> all, CheckRegistry registry, List<Host> hosts) {
         EditedFile file = policyFile();
         List<Waiver> inFile = WaiverEditor.waivers(file.text());
-        List<Place> places = places(result);
-        // A cluster's name is known only after its members were read.
-        if (!namesNodes
-                && (!on.isEmpty() || widen || request.existing(inFile, places).isEmpty())) {
-            requireTargets(result);
+        String text = file.text();
+        for (WaiverChanges changes : all) {
+            boolean isOfCluster = check(registry, changes.request().check()) instanceof Check.OfCluster<?>;
+            List<Host> affected = hosts.stream()
+                    .filter(host -> isOfCluster
+                            || changes.written().stream().anyMatch(waiver -> waiver.names(List.of(host.name()))))
+                    .toList();
+            if (!affected.isEmpty()
+                    && affected.stream()
+                            .allMatch(host -> host.policy().waivers().containsAll(changes.written()))) {
+                continue;
+            }
+            for (Host host : affected) {
+                if (!host.policy().waivers().equals(inFile)) {
+                    throw manually(
+                            all,
+                            "the inventory sets 'waivers' for %s, which overrides the policy file; add the lines above to its 'holdfast:' variable"
+                                    .formatted(host.name()));
+                }
+            }
+            text = changes.applyTo(text)
+                    .orElseThrow(() -> manually(
+                            all,
+                            "cannot edit %s safely, because it uses JSON or anchors, or the reason or owner is not valid; write the lines above manually"
+                                    .formatted(file.path())));
         }
-        WaiverChanges changes = WaiverChanges.of(
-                request, inFile, places, widen, entire, LocalDate.ofInstant(environment.now(), ZoneOffset.UTC));
-        write(
-                changes,
-                file,
-                hosts.stream()
-                        .filter(host -> check instanceof Check.OfCluster<?>
-                                || changes.written().stream().anyMatch(waiver -> waiver.names(List.of(host.name()))))
-                        .toList());
-        changes.lines(file.path().toString())
-                .forEach(line -> environment.terminal().out().println(Clean.line(line, 2000)));
-        if (expires.isAfter(
-                LocalDate.ofInstant(environment.now(), ZoneOffset.UTC).plusYears(1))) {
+        if (!text.equals(file.text())) {
+            file.write(text);
+        }
+        all.forEach(changes -> changes.lines(file.path().toString()).forEach(this::println));
+        if (all.getFirst().request().expires().isAfter(today().plusYears(1))) {
             new Notices(environment, false)
                     .accept("this waiver lasts more than a year, and nothing reminds you of it until then");
         }
-        return ExitCode.OK;
     }
 
-    private void write(WaiverChanges changes, EditedFile file, List<Host> affected) {
-        if (!affected.isEmpty()
-                && affected.stream().allMatch(host -> host.policy().waivers().containsAll(changes.written()))) {
-            return;
-        }
-        List<Waiver> inFile = WaiverEditor.waivers(file.text());
-        for (Host host : affected) {
-            if (!host.policy().waivers().equals(inFile)) {
-                throw manually(
-                        changes,
-                        "the inventory sets 'waivers' for %s, which overrides the policy file; add the lines above to its 'holdfast:' variable"
-                                .formatted(host.name()));
-            }
-        }
-        file.write(changes.applyTo(file.text())
-                .orElseThrow(() -> manually(
-                        changes,
-                        "cannot edit %s safely, because it uses JSON or anchors, or the reason or owner is not valid; write the lines above manually"
-                                .formatted(file.path()))));
+    private void println(String line) {
+        environment.terminal().out().println(Clean.line(line, 2000));
     }
 
-    private UsageError manually(WaiverChanges changes, String reason) {
+    private UsageError manually(List<WaiverChanges> all, String reason) {
         environment.terminal().err().println("waivers:");
-        changes.written().stream()
+        all.stream()
+                .flatMap(changes -> changes.written().stream())
                 .flatMap(waiver -> WaiverEditor.yaml(waiver).lines().skip(1))
                 .forEach(environment.terminal().err()::println);
         return new UsageError(reason);
     }
 
-    private Check<?> check() {
-        CheckRegistry registry = new FrameworkOption().addTo(sources.load(), List.of(), List.of(id), sources);
+    private Check<?> check(CheckRegistry registry, String id) {
         if (registry.find(id).isEmpty()) {
             sources.ignored(inventory.sources).forEach(new Notices(environment, false));
         }
@@ -236,19 +360,19 @@ public final class WaiveCommand implements Callable<Integer> {
                         "no check is named '%s'%s".formatted(Clean.line(id, 80), Problems.hint(id, registry.ids()))));
     }
 
-    private LocalDate expiry() {
-        LocalDate today = LocalDate.ofInstant(environment.now(), ZoneOffset.UTC);
+    private LocalDate expiry(String option, String text) {
+        LocalDate today = today();
         LocalDate last;
         try {
-            last = until.matches("\\d{1,4}d")
-                    ? today.plusDays(Long.parseLong(until.replace("d", "")))
-                    : LocalDate.parse(until);
+            last = text.matches("\\d{1,4}d")
+                    ? today.plusDays(Long.parseLong(text.replace("d", "")))
+                    : LocalDate.parse(text);
         } catch (DateTimeParseException e) {
-            throw new UsageError("--until: '%s' is not a valid date; use YYYY-MM-DD or a number of days such as 30d"
-                    .formatted(Clean.line(until, 80)));
+            throw new UsageError("%s'%s' is not a valid date; use YYYY-MM-DD or a number of days such as 30d"
+                    .formatted(option, Clean.line(text, 80)));
         }
         if (last.isBefore(today)) {
-            throw new UsageError("--until: %s is in the past".formatted(last));
+            throw new UsageError("%s%s is in the past".formatted(option, last));
         }
         return last;
     }
@@ -267,13 +391,13 @@ public final class WaiveCommand implements Callable<Integer> {
                 .orElse(files.getFirst());
     }
 
-    private Scan.Result scan(Check<?> check, Inventory loaded, List<Host> hosts) throws InterruptedException {
+    private Scan.Result scan(List<Check<?>> checks, Inventory loaded, List<Host> hosts) throws InterruptedException {
         Notices notices = new Notices(environment, false);
         try (Sessions sessions = ssh.sessions(notices);
                 Archive archive = Archive.open(store, false, notices)) {
             Scan.Result result = new Scan(
                             sessions,
-                            List.of(check),
+                            checks,
                             forks.reads(),
                             notices.progress(),
                             new Templates(TemplatesIndex.class.getClassLoader()))
@@ -288,7 +412,7 @@ public final class WaiveCommand implements Callable<Integer> {
         }
     }
 
-    private void requireTargets(Scan.Result result) {
+    private void requireTargets(String id, Scan.Result result) {
         if (result.nodes().stream().allMatch(node -> node.error().isPresent())
                 && result.nodes().stream().noneMatch(node -> on.contains(node.name()))) {
             throw new UsageError(
@@ -297,43 +421,22 @@ public final class WaiveCommand implements Callable<Integer> {
         }
         if (!on.isEmpty()) {
             for (ClusterResult cluster : result.clusters()) {
-                Waiver wanted = new Waiver(id, on, why, "", LocalDate.MAX);
+                Waiver wanted = new Waiver(id, on, "", "", LocalDate.MAX);
                 if (wanted.names(cluster.members()) && !wanted.namesCluster(cluster.name(), cluster.members())) {
                     throw new UsageError("%s applies to the entire cluster, not to one member; use --on %s"
                             .formatted(id, cluster.name()));
                 }
             }
-            requireNames(Stream.concat(
-                            result.clusters().stream().map(ClusterResult::name),
-                            result.nodes().stream().map(NodeResult::name))
-                    .toList());
+            requireNames(
+                    id,
+                    Stream.concat(
+                                    result.clusters().stream().map(ClusterResult::name),
+                                    result.nodes().stream().map(NodeResult::name))
+                            .toList());
         }
     }
 
-    private static List<Place> places(Scan.Result result) {
-        return Stream.concat(
-                        result.nodes().stream()
-                                .filter(node -> node.error().isEmpty())
-                                .flatMap(node -> node.findings().stream()
-                                        .map(finding ->
-                                                new Place(node.name(), List.of(), faults(finding), finding.message()))),
-                        result.clusters().stream()
-                                .flatMap(cluster -> cluster.findings().stream()
-                                        .map(finding -> new Place(
-                                                cluster.name(),
-                                                cluster.members(),
-                                                faults(finding),
-                                                finding.message()))))
-                .toList();
-    }
-
-    private static List<String> faults(Finding finding) {
-        return finding.undetermined()
-                ? List.of(Waiver.UNKNOWN)
-                : finding.basis().subjects();
-    }
-
-    private void requireNames(List<String> known) {
+    private void requireNames(String id, List<String> known) {
         for (String name : on) {
             if (known.stream().noneMatch(candidate -> Glob.matches(name, candidate))) {
                 throw new UsageError("--on: '%s' is not a node or cluster that %s applies to%s"

@@ -70,6 +70,17 @@ record WaiverChanges(
         return new WaiverChanges(request, renewed, added, valid, places);
     }
 
+    /** Accepts exactly the open faults of these places. An expired waiver is renewed only if it covers the same. */
+    static WaiverChanges ofOpen(WaiverRequest request, List<Waiver> all, List<Place> places, LocalDate today) {
+        WaiverChanges widened = of(request, all, places, /* widen= */ true, /* entire= */ false, today);
+        List<Waiver> renewed = request.existing(all, places).stream()
+                .filter(old -> widened.added.contains(widened.renewal(old)))
+                .toList();
+        List<Waiver> added = new ArrayList<>(widened.added);
+        renewed.forEach(old -> added.remove(widened.renewal(old)));
+        return new WaiverChanges(request, renewed, added, widened.valid, places);
+    }
+
     /** One reason must not replace the reasons for unrelated faults. */
     private static void requireOneReason(List<Waiver> renewed) {
         if (renewed.stream().map(Waiver::reason).distinct().count() > 1

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.cli.console.Operator;
 import holdfast.cli.replay.Replay;
+import holdfast.model.policy.Waiver;
+import holdfast.model.policy.WaiverEditor;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -119,5 +122,76 @@ final class WaiveCommandTest {
                 "waivers: [{check: %s, nodes: [%s], reason: r, owner: o, expires: 2099-01-01}]\n"
                         .formatted(check, node));
         assertThat(run("scan --checks " + check).out().replaceAll("\\s+", " ")).contains("waiver unmatched", message);
+    }
+
+    @Test
+    void severalChecksAreWaivedTogetherOrNotAtAll() {
+        assertThat(run("waive time.synchronized sshd.crypto --until 30d --why ticket")
+                        .code())
+                .isEqualTo(2);
+        assertThat(policy).hasContent(ORIGINAL);
+        run("waive time.synchronized access.expired-tokens --until 30d --why ticket");
+        assertThat(run("scan --checks time.synchronized,access.expired-tokens").code())
+                .isZero();
+    }
+
+    private Invocation choose(String... answers) {
+        cluster.section("access.files", "users", "user:root@pam:1:0::::::\ntoken:root@pam!all:0:0::\n");
+        return cluster.program().answering(List.of(answers), cluster.words("waive", "--policy", policy.toString()));
+    }
+
+    @Test
+    void promptAcceptsNeitherCriticalNorFixableFailures() throws IOException {
+        Invocation waived = choose("99", "all", "yesterday", "", "", "ticket");
+        assertThat(waived.code()).as(waived.err()).isZero();
+        assertThat(waived.out()).contains("access.root-tokens on recorded: critical");
+        assertThat(WaiverEditor.waivers(Files.readString(policy)))
+                .noneMatch(Waiver::isEntire)
+                .map(Waiver::check)
+                .contains("access.token-ownership")
+                .doesNotContain("access.root-tokens", "access.token-expiry");
+        String written = Files.readString(policy);
+        assertThat(choose().code()).isZero();
+        assertThat(policy).hasContent(written);
+    }
+
+    @Test
+    void nothingIsWaivedWithoutACompleteChoice() {
+        assertThat(choose("").code()).isZero();
+        assertThat(choose("1", "30d").code()).isEqualTo(2);
+        assertThat(run("waive --until 30d --why ticket").code()).isEqualTo(2);
+        assertThat(policy).hasContent(ORIGINAL);
+    }
+
+    @Test
+    void promptRenewsExpiredWaivers() throws IOException {
+        choose("all", "2099-01-31", "ticket");
+        String written = Files.readString(policy);
+        Files.writeString(policy, written.replace("2099", "2020"));
+        choose("all", "2099-01-31", "ticket");
+        assertThat(policy).hasContent(written);
+    }
+
+    @Test
+    void promptDoesNotRenewABroaderWaiver() throws IOException {
+        Files.writeString(
+                policy,
+                "waivers:\n  - {check: access.token-ownership, nodes: [recorded], reason: r, owner: o, expires: 2020-01-01}\n");
+        choose("all", "30d", "ticket");
+        assertThat(policy).content().contains("2020-01-01");
+        assertThat(run("scan --checks access.token-ownership").code()).isZero();
+    }
+
+    @Test
+    void scanNamesWaiveOnlyIfItHasSomethingToOffer() {
+        choose("none");
+        assertThat(run("scan --checks access.token-ownership").out().lines())
+                .last()
+                .asString()
+                .contains(" waive ");
+        assertThat(run("scan --checks access.root-tokens").out()).doesNotContain(" waive ");
+        assertThat(run("scan --checks access.token-ownership,access.token-expiry")
+                        .out())
+                .doesNotContain(" waive ");
     }
 }

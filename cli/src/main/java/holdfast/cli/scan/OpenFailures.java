@@ -1,0 +1,176 @@
+package holdfast.cli.scan;
+
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.check.Severity;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.Headlines;
+import holdfast.audit.result.Subjects;
+import holdfast.audit.scan.Scan;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.cli.console.Prompts;
+import holdfast.cli.console.Text;
+import holdfast.cli.console.UsageError;
+import holdfast.model.policy.Waiver;
+import holdfast.model.policy.WaiverRequest.Place;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The results that keep a scan from passing, and the operator's choice among them. */
+record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
+
+    private static final int MAX_MESSAGES = 5;
+
+    /** A finding with its node or cluster. */
+    record Found(Finding finding, Place place) {
+
+        static List<Found> in(Scan.Result result) {
+            return Stream.concat(
+                            result.nodes().stream()
+                                    .filter(node -> node.error().isEmpty())
+                                    .flatMap(node -> node.findings().stream()
+                                            .map(finding -> of(finding, node.name(), List.of()))),
+                            result.clusters().stream()
+                                    .flatMap(cluster -> cluster.findings().stream()
+                                            .map(finding -> of(finding, cluster.name(), cluster.members()))))
+                    .toList();
+        }
+
+        private static Found of(Finding finding, String name, List<String> members) {
+            List<String> faults = finding.undetermined()
+                    ? List.of(Waiver.UNKNOWN)
+                    : finding.basis().subjects();
+            return new Found(finding, new Place(name, members, faults, finding.message()));
+        }
+
+        boolean isOpen() {
+            return finding.status() == Finding.Status.FAIL || finding.status() == Finding.Status.UNKNOWN;
+        }
+    }
+
+    static boolean isOffered(Finding finding) {
+        return finding.status() == Finding.Status.FAIL && whyNotOffered(finding).isEmpty();
+    }
+
+    private static Optional<String> whyNotOffered(Finding finding) {
+        if (finding.undetermined()) {
+            return Optional.of("the result is unknown");
+        }
+        if (finding.severity() == Severity.CRITICAL) {
+            return Optional.of("critical");
+        }
+        if (finding.fixable()) {
+            return Optional.of("holdfast fix resolves it");
+        }
+        if (finding.check().equals("config.drift")) {
+            return Optional.of("holdfast approve accepts intended changes");
+        }
+        return Subjects.changeByThemselves(finding.check())
+                ? Optional.of("a waiver also covers future faults")
+                : Optional.empty();
+    }
+
+    /** Lists the failures that are offered, and returns the chosen ones by check. */
+    Map<String, List<Place>> choose() {
+        List<List<Found>> offered = byCheck(OpenFailures::isOffered);
+        Map<String, List<Place>> chosen = new LinkedHashMap<>();
+        if (offered.isEmpty()) {
+            return chosen;
+        }
+        print("", "Open failures. A waiver accepts the present faults, and repairs nothing.");
+        for (int i = 0; i < offered.size(); i++) {
+            show(i + 1, offered.get(i));
+        }
+        prompts.optional(
+                        "Accept which (numbers such as 1,3, or 'all')",
+                        Optional.empty(),
+                        answer -> selected(answer, offered))
+                .orElse(List.of())
+                .forEach(same ->
+                        chosen.put(check(same), same.stream().map(Found::place).toList()));
+        return chosen;
+    }
+
+    private void show(int number, List<Found> same) {
+        List<Finding> findings = same.stream().map(Found::finding).toList();
+        print(
+                "%3d  ".formatted(number),
+                "%s: %s"
+                        .formatted(
+                                findings.getFirst().severity().label(),
+                                Headlines.of(
+                                        findings,
+                                        registry.find(check(same))
+                                                .orElseThrow()
+                                                .definition()
+                                                .problem())));
+        Map<String, List<Found>> byMessage = same.stream()
+                .collect(
+                        Collectors.groupingBy(one -> one.finding().message(), LinkedHashMap::new, Collectors.toList()));
+        byMessage.entrySet().stream()
+                .limit(MAX_MESSAGES)
+                .forEach(entry -> print("     ", where(entry.getValue()) + ": " + entry.getKey()));
+        if (byMessage.size() > MAX_MESSAGES) {
+            print("     ", "and " + Plural.count(byMessage.size() - MAX_MESSAGES, "other result"));
+        }
+    }
+
+    private static List<List<Found>> selected(String answer, List<List<Found>> offered) {
+        if (answer.equalsIgnoreCase("all")) {
+            return offered;
+        }
+        return Stream.of(answer.split("[\\s,]+"))
+                .map(word -> {
+                    if (!word.matches("[1-9]\\d{0,3}") || Integer.parseInt(word) > offered.size()) {
+                        throw new UsageError("type numbers from 1 to %d, 'all' or 'none'".formatted(offered.size()));
+                    }
+                    return offered.get(Integer.parseInt(word) - 1);
+                })
+                .toList();
+    }
+
+    /** Lists the results that must be named explicitly, and returns their checks. */
+    List<String> showOthers() {
+        List<List<Found>> others = byCheck(finding -> !isOffered(finding));
+        if (!others.isEmpty()) {
+            print("", "Still open, and waived only by name:");
+        }
+        others.forEach(same -> print(
+                "  ",
+                "%s: %s"
+                        .formatted(
+                                where(same),
+                                whyNotOffered(same.getFirst().finding()).orElseThrow())));
+        return others.stream().map(OpenFailures::check).toList();
+    }
+
+    /** The worst come first. */
+    private List<List<Found>> byCheck(Predicate<Finding> wanted) {
+        return List.copyOf(open.stream()
+                .filter(one -> wanted.test(one.finding()))
+                .sorted(Comparator.comparing((Found one) -> one.finding().severity())
+                        .reversed())
+                .collect(Collectors.groupingBy(one -> one.finding().check(), LinkedHashMap::new, Collectors.toList()))
+                .values());
+    }
+
+    private static String check(List<Found> same) {
+        return same.getFirst().finding().check();
+    }
+
+    private static String where(List<Found> same) {
+        return check(same) + " on "
+                + Plural.list(same.stream().map(one -> one.place().name()).toList(), 10);
+    }
+
+    private void print(String prefix, String text) {
+        Text.wrap(prefix, Clean.line(text, 2000), prompts.terminal().columns())
+                .forEach(prompts.terminal().out()::println);
+    }
+}
