@@ -137,7 +137,8 @@ public final class Administrators implements AccessCheck {
         FixBlockers blockers = new FixBlockers();
         for (Principal subject : violations) {
             narrow(access, simulation, list, subject)
-                    .ifPresent(why -> blockers.add(
+                    .ifPresent(why -> blockers.addUndefined(
+                            subject,
                             why,
                             "add %1$s to access.administrators, or define its permissions in the access list: acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
                                     .formatted(Clean.line(subject.toString()))));

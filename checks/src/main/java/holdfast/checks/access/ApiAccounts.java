@@ -1,17 +1,20 @@
 package holdfast.checks.access;
 
+import holdfast.model.access.Principal;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The API accounts that {@code init} prompts for.
  *
  * @param administrators the users, groups and tokens with administrator privileges that the policy does not approve
  * @param longLivedTokens the tokens that a fix gives an expiry date
+ * @param named the personal accounts of administrators
  */
-public record ApiAccounts(List<Administrator> administrators, List<String> longLivedTokens) {
+public record ApiAccounts(List<Administrator> administrators, List<String> longLivedTokens, List<String> named) {
 
     /**
      * An account.
@@ -28,8 +31,10 @@ public record ApiAccounts(List<Administrator> administrators, List<String> longL
     }
 
     private static ApiAccounts of(Access access, Policy policy) {
+        Map<Principal, Access.Violation> unapproved = Administrators.violations(access, policy);
+        SelfElevation.administrators(access, policy).forEach(unapproved::putIfAbsent);
         return new ApiAccounts(
-                Administrators.violations(access, policy).entrySet().stream()
+                unapproved.entrySet().stream()
                         .map(one -> new Administrator(
                                 one.getKey().toString(),
                                 one.getValue().name(),
@@ -37,6 +42,7 @@ public record ApiAccounts(List<Administrator> administrators, List<String> longL
                         .toList(),
                 TokenExpiry.longLived(access, policy.access().tokenMaxDays()).stream()
                         .map(token -> token.id())
-                        .toList());
+                        .toList(),
+                NamedAdministrators.of(access, policy));
     }
 }

@@ -76,7 +76,7 @@ public final class ApprovedList implements AccessCheck {
                     count(access.config().tokens().size(), "token", "tokens"),
                     count(access.config().grants().size(), "ACL entry", "ACL entries"));
         }
-        return planFix(access, policy, list, differences)
+        return planFix(access, policy, list)
                 .on(failFor(
                                 "differences from the access list",
                                 identities.entrySet().stream()
@@ -88,14 +88,25 @@ public final class ApprovedList implements AccessCheck {
     // ------------------------------------------------------------------ the fix
 
     /**
-     * Restores roles and ACL entries from the list. Created or deleted objects, group memberships, and user and token
-     * settings are left to the operator, because changing them cannot be undone exactly.
+     * Restores roles and ACL entries from the list, and creates its accounts if the policy allows that. Deletions, and
+     * the memberships and settings of existing users and tokens, are left to the operator.
      */
-    private static AdvisedRemedy planFix(Access access, Policy policy, AccessList list, List<Difference> differences) {
+    private static AdvisedRemedy planFix(Access access, Policy policy, AccessList list) {
         UserConfig config = access.config();
         PermissionSimulation simulation = new PermissionSimulation(config);
         FixBlockers blockers = new FixBlockers();
-        differences.stream()
+        ListedAccounts accounts = new ListedAccounts(access, list);
+        if (policy.access().createListed()) {
+            accounts.create(simulation, blockers);
+            if (!blockers.isEmpty()) {
+                return blockers.refused();
+            }
+        } else if (accounts.areMissing()) {
+            blockers.advise(
+                    "to let the fix create the missing groups and pve users, add to the policy: access: { create_listed: true }");
+        }
+        accounts.manualMemberships().forEach(blockers::advise);
+        AccessDiff.of(list, simulation.after()).stream()
                 .filter(difference -> difference.what() != AccessDiff.ObjectType.ACL)
                 .forEach(difference -> planObject(config, list, difference, simulation, blockers));
         // An entry may refer to a role that this same fix creates.
@@ -106,13 +117,13 @@ public final class ApprovedList implements AccessCheck {
         config.grants()
                 .forEach(grant ->
                         existing.add(new AclEntry(grant.path(), grant.subject(), grant.role(), grant.propagate())));
-        wanted.values().stream()
+        List<AclEntry> missing = wanted.values().stream()
                 .filter(entry -> !existing.contains(entry))
-                .forEach(entry -> ListedPermissions.blocker(withRoles, entry)
-                        .ifPresentOrElse(
-                                why -> blockers.add(
-                                        why, "create the missing object, or remove the entry from the access list"),
-                                () -> ListedPermissions.add(simulation, List.of(entry))));
+                .toList();
+        missing.forEach(entry -> ListedPermissions.blocker(withRoles, entry)
+                .ifPresentOrElse(
+                        why -> blockers.add(why, "create the missing object, or remove the entry from the access list"),
+                        () -> ListedPermissions.add(simulation, List.of(entry))));
         List<Grant> extra = config.grants().stream()
                 .filter(grant -> !wanted.containsKey(new EntryKey(grant.path(), grant.subject(), grant.role())))
                 .toList();
@@ -161,7 +172,7 @@ public final class ApprovedList implements AccessCheck {
         notes.add("missing entries are added first, then extra entries are removed");
         extra.forEach(grant -> notes.add("%s will be removed: the access list does not grant it to %s"
                 .formatted(grant.description(), grant.subject())));
-        return simulation.toRemedy(access, notes).ending(Losses.of(access, after));
+        return accounts.described(simulation.toRemedy(access, notes), missing).ending(Losses.of(access, after));
     }
 
     /** Plans the change to a user, group, token or role, or records why it is manual. */

@@ -315,7 +315,8 @@ public final class DestructiveReach implements AccessCheck {
             (ListedPermissions.contains(list, subject)
                             ? ListedPermissions.put(simulation, access.config(), list, subject)
                             : Optional.of("%s is not in the access list".formatted(subject)))
-                    .ifPresent(why -> blockers.add(
+                    .ifPresent(why -> blockers.addUndefined(
+                            subject,
                             why,
                             "define the permissions of %1$s in the access list: acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
                                     .formatted(Clean.line(subject.toString()))));

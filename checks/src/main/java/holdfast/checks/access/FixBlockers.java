@@ -1,6 +1,7 @@
 package holdfast.checks.access;
 
 import holdfast.base.text.Plural;
+import holdfast.model.access.Principal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -22,6 +23,14 @@ final class FixBlockers {
     void add(String reason, String... instead) {
         reasons.add(reason);
         steps.addAll(Arrays.asList(instead));
+    }
+
+    /** Adds a reason whose step defines the permissions of a subject. */
+    void addUndefined(Principal subject, String reason, String define) {
+        if (subject.kind() == Principal.Kind.TOKEN) {
+            advise(PveumAdvice.findNeeds(subject.id()));
+        }
+        add(reason, define);
     }
 
     /** Adds a step that the operator can still take manually. */

@@ -29,22 +29,40 @@ public final class NamedAdministrators implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, List.of(Observed.ADMINISTRATORS), access -> {
-            // A temporary grant does not make an administrator.
-            Access permanent = access.with(TemporaryRole.without(access.config()));
-            List<String> named = access.config().users().values().stream()
-                    .filter(user -> !user.id().equals(UserConfig.ROOT) && access.isPerson(user))
-                    .map(UserConfig.User::id)
-                    .filter(id -> permanent.isAdministrative(Principal.user(id)))
-                    .toList();
+        return Access.evaluateEverywhere(members, List.of(Observed.ADMINISTRATORS), access -> {
+            List<String> named = of(access, policy);
+            if (named.isEmpty() && policy.access().singleAdministrator()) {
+                return Verdict.notConfigured("one person runs the cluster")
+                        .exempting("access.single_administrator", List.of(true));
+            }
             return named.isEmpty()
                     ? Verdict.fail(
-                                    "no administrator other than root@pam can log in, so the logs cannot show who made a change")
+                                    "no administrator other than root@pam can log in%s, so the logs cannot show who made a change",
+                                    policy.access().withoutSecondFactor().stream()
+                                                    .allMatch(UserConfig.ROOT::equals)
+                                            ? ""
+                                            : " (not counting access.without_second_factor)")
                             .comparedOn("only-root")
                             .expected("an enabled administrator with a personal account")
                             .actual("none")
-                            .advice(ADD_GROUP, ADD_USER, APPROVE)
+                            .advice(
+                                    ADD_GROUP,
+                                    ADD_USER,
+                                    APPROVE,
+                                    "or, if one person runs the cluster, record that in the policy: access: { single_administrator: true }")
                     : Verdict.pass("named administrators: %s", Access.names(named));
         });
+    }
+
+    /** An account that is exempt from a second factor is for a tool or for emergencies, so it names no person. */
+    static List<String> of(Access access, Policy policy) {
+        // A temporary grant does not make an administrator.
+        PrivilegeEscalation permanent = new PrivilegeEscalation(access.with(TemporaryRole.without(access.config())));
+        return access.config().users().values().stream()
+                .filter(user -> !user.id().equals(UserConfig.ROOT) && access.isPerson(user))
+                .map(UserConfig.User::id)
+                .filter(id -> !policy.access().withoutSecondFactor().contains(id))
+                .filter(id -> permanent.isAdministrator(Principal.user(id)))
+                .toList();
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.model.access.AccessList;
 import holdfast.model.access.ConfigEdit;
 import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
@@ -19,8 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * Applies planned permission changes to an in-memory user.cfg, so that the result can be evaluated before anything is
- * changed. The changes are ordered so that no account temporarily loses a permission: roles, added entries, privilege
- * separation, removed entries.
+ * changed. The changes are ordered so that no account temporarily loses a permission: groups, users and roles, added
+ * entries, privilege separation, removed entries.
  */
 final class PermissionSimulation {
 
@@ -32,14 +33,14 @@ final class PermissionSimulation {
 
     private final UserConfig before;
     private final ConfigEdit edit;
-    private final Set<Change> roleChanges = new LinkedHashSet<>();
+    private final Set<Change> objectChanges = new LinkedHashSet<>();
     private final Set<Map.Entry<Principal, Change.Run>> added = new LinkedHashSet<>();
     private final Set<Change> separated = new LinkedHashSet<>();
     private final Set<Change> removed = new LinkedHashSet<>();
     private final Set<String> touched = new LinkedHashSet<>();
 
-    /** The same changes as manual commands: roles, added entries per subject, and removals. */
-    private final List<String> roleCommands = new ArrayList<>();
+    /** The same changes as manual commands: objects, added entries per subject, and removals. */
+    private final List<String> objectCommands = new ArrayList<>();
 
     private final Map<Principal, List<String>> grantCommands = new LinkedHashMap<>();
 
@@ -51,10 +52,26 @@ final class PermissionSimulation {
         this.edit = new ConfigEdit(before);
     }
 
+    void createGroup(String name) {
+        objectChanges.add(PveumFix.addGroup(name));
+        objectCommands.add(PveumAdvice.addGroup(name));
+        touched.add(name);
+        edit.group(name, List.of());
+    }
+
+    void createUser(AccessList.UserEntry user, List<String> groups) {
+        long expires = ConfigEdit.expiry(user.expires(), 0);
+        objectChanges.add(PveumFix.addUser(user.id(), user.enabled(), expires, groups));
+        objectCommands.add(PveumAdvice.addUser(user.id(), user.enabled(), expires, groups));
+        touched.add(user.id());
+        touched.addAll(groups);
+        edit.user(user.id(), user.enabled(), expires).memberships(user.id(), groups);
+    }
+
     /** Creates a custom role or sets its privileges. */
     void role(String name, SortedSet<String> privileges) {
-        roleChanges.add(PveumFix.setRole(name, privileges, before.role(name)));
-        roleCommands.add(PveumAdvice.role(before.role(name).isPresent() ? "modify" : "add", name, privileges));
+        objectChanges.add(PveumFix.setRole(name, privileges, before.role(name)));
+        objectCommands.add(PveumAdvice.role(before.role(name).isPresent() ? "modify" : "add", name, privileges));
         touched.add(name);
         edit.role(name, privileges);
     }
@@ -102,7 +119,7 @@ final class PermissionSimulation {
      * to review.
      */
     AdvisedRemedy toRemedy(Access access, List<String> notes) {
-        List<Change> all = new ArrayList<>(roleChanges);
+        List<Change> all = new ArrayList<>(objectChanges);
         for (Map.Entry<Principal, Change.Run> entry : added) {
             // A rollback that cannot disable privilege separation again must not leave the token without permissions.
             boolean needed = access.files().knownTokenPolicy().requireSeparation()
@@ -146,10 +163,10 @@ final class PermissionSimulation {
                                     .formatted(separate, seen, PveumAdvice.modifyToken(token, "--privsep 0")))
                             .orElse(separate));
         }
-        if (roleCommands.isEmpty() && removedGrants.isEmpty()) {
+        if (objectCommands.isEmpty() && removedGrants.isEmpty()) {
             return lines.values().stream().map(PveumAdvice::chain).toList();
         }
-        List<String> commands = new ArrayList<>(roleCommands);
+        List<String> commands = new ArrayList<>(objectCommands);
         lines.values().forEach(commands::addAll);
         removedGrants.stream()
                 .map(Grant::subject)

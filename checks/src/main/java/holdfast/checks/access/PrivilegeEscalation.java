@@ -120,6 +120,11 @@ final class PrivilegeEscalation {
         return methods;
     }
 
+    /** Whether the subject has all privileges, or can obtain them. */
+    boolean isAdministrator(Principal subject) {
+        return access.isAdministrative(subject) || canGainAll(subject);
+    }
+
     /** Whether the subject can obtain all privileges. */
     boolean canGainAll(Principal subject) {
         return of(subject).stream().anyMatch(EscalationMethod::grantsAll);

@@ -30,6 +30,17 @@ final class PveumAdvice {
         return "pveum user %s %s".formatted(verb, quote(user));
     }
 
+    static String addUser(String user, boolean enabled, long expires, List<String> groups) {
+        return user("add", user)
+                + (enabled ? "" : " --enable 0")
+                + (expires == 0 ? "" : " --expire " + expires)
+                + (groups.isEmpty() ? "" : " --groups " + quote(String.join(",", groups)));
+    }
+
+    static String addGroup(String group) {
+        return "pveum group add " + quote(group);
+    }
+
     static String modifyUser(String user, String options) {
         return "%s %s".formatted(user("modify", user), options);
     }
@@ -66,8 +77,11 @@ final class PveumAdvice {
                                 quote('"' + privilege + '"')));
     }
 
-    /** Adds a narrower entry, which the operator must fill in, and removes the old one only after verifying it. */
+    /** For a user or group, adds an entry that the operator must fill in, and removes the old one after verifying it. */
     static String narrow(Grant grant) {
+        if (grant.subject().kind() == Principal.Kind.TOKEN) {
+            return narrowToken(grant.subject().id());
+        }
         return chain(Stream.of(
                         Stream.of(addAcl("PATH", grant.subject(), "ROLE", true)),
                         verification(grant.subject(), "PATH", "PRIVILEGE"),
@@ -98,11 +112,18 @@ final class PveumAdvice {
 
     private static final String PVEUM = "pveum ";
 
-    /** The step that limits a token to an entry of its own, which the operator must fill in. */
+    /** The step that limits a token to entries of its own. */
     static String separate(Token token) {
-        return "grant the token only what it needs, then enable privilege separation: "
-                + chain(List.of(
-                        addAcl("PATH", Principal.token(token.id()), "ROLE", true), modifyToken(token, "--privsep 1")));
+        return "print the commands that limit the token to what it uses: " + narrowToken(token.id());
+    }
+
+    /** The step that precedes advice in which the operator must fill in a token's paths and roles. */
+    static String findNeeds(String token) {
+        return "find the paths and roles that the token uses: " + narrowToken(token);
+    }
+
+    private static String narrowToken(String token) {
+        return "holdfast token narrow " + quote(token);
     }
 
     static String modifyToken(Token token, String options) {

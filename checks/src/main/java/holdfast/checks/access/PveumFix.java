@@ -275,6 +275,26 @@ final class PveumFix {
                 .declaring(AccessEdits.grant(grant).reversed());
     }
 
+    /** Creates a user without a password. */
+    static Change.Run addUser(String user, boolean enabled, long expires, List<String> groups) {
+        return create(Principal.user(user), PveumAdvice.addUser(user, enabled, expires, groups))
+                .declaring(List.of(
+                        AccessEdits.addUser(Principal.user(user), ""),
+                        AccessEdits.setUser(user, enabled, expires, groups)));
+    }
+
+    static Change.Run addGroup(String group) {
+        return create(Principal.group(group), PveumAdvice.addGroup(group)).declaring(AccessEdits.addGroup(group));
+    }
+
+    private static Change.Run create(Principal subject, String command) {
+        String kind = subject.kind().label();
+        return run(
+                command,
+                "create %s %s".formatted(kind, subject.id()),
+                ifSubjectExists(subject, "pveum %s delete %s".formatted(kind, Shell.quote(subject.id()))));
+    }
+
     /** Creates the user disabled and deletes it, which removes the entries and memberships of that name. */
     static Change.Run purgeUser(String user) {
         return run(

@@ -67,8 +67,8 @@ public final class RootTokens implements AccessCheck {
                                                         ? "never expires"
                                                         : "expires on " + day(token.expires()))),
                         "find out what uses the token: holdfast token trace " + PveumAdvice.quote(token.id()),
-                        "create a dedicated user with the required role: pveum user add NAME@pve && pveum acl modify PATH --users NAME@pve --roles ROLE",
-                        "create a token with the same role for that user: holdfast token create 'NAME@pve!NAME' --role ROLE --path PATH --owner OWNER --purpose PURPOSE --secret-file FILE",
+                        PveumAdvice.findNeeds(token.id()),
+                        "create a dedicated user and token with those: holdfast token create 'NAME@pve!NAME' --with-user --role ROLE --path PATH --owner OWNER --purpose PURPOSE --secret-file FILE",
                         "remove the old token once it is no longer used: " + PveumAdvice.removeToken(config, token))
                 .as(token.separated() ? Severity.MEDIUM : Severity.CRITICAL);
     }

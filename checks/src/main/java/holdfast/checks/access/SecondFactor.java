@@ -13,6 +13,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.Principal;
@@ -75,8 +76,7 @@ public final class SecondFactor implements AccessCheck {
         List<String> exhausted = new ArrayList<>();
         int secured = 0;
         for (User user : access.config().users().values()) {
-            boolean administrator = access.isAdministrative(Principal.user(user.id()))
-                    || elevation.canGainAll(Principal.user(user.id()));
+            boolean administrator = elevation.isAdministrator(Principal.user(user.id()));
             if (!user.isActive(access.now())
                     || (policy.access().secondFactor() == SecondFactorRule.ADMINISTRATORS && !administrator)) {
                 continue;
@@ -165,14 +165,24 @@ public final class SecondFactor implements AccessCheck {
                                                 ? "only a WebAuthn key, and datacenter.cfg has no webauthn setting; "
                                                         + Webauthn.WITHOUT_SETTING
                                                 : hasFactors ? "all second factors are disabled" : "no second factor")),
-                hasKey
-                        ? "restore the webauthn setting with which the key was registered: see access.webauthn"
-                        : "log in to the web interface as %s and add TOTP, then Recovery Keys, under Datacenter > Permissions > Two Factor"
-                                .formatted(user.id()),
-                user.id().equals(UserConfig.ROOT)
-                        ? "if root@pam is reserved for emergencies, exempt it in the policy: access: { without_second_factor: [root@pam] }"
-                        : "if the account is not used for logins%s, disable it: %s"
-                                .formatted(
-                                        access.tokenCondition(user), PveumAdvice.modifyUser(user.id(), "--enable 0")));
+                advice(access, user, hasKey).toArray(String[]::new));
+    }
+
+    private static List<String> advice(Access access, User user, boolean hasKey) {
+        String setUp = hasKey
+                ? "restore the webauthn setting with which the key was registered: see access.webauthn"
+                : "log in to the web interface as %s and add TOTP, then Recovery Keys, under Datacenter > Permissions > Two Factor"
+                        .formatted(user.id());
+        if (user.id().equals(UserConfig.ROOT)) {
+            return List.of(
+                    setUp,
+                    "if root@pam is reserved for emergencies, exempt it in the policy: access: { without_second_factor: [root@pam] }");
+        }
+        return List.of(
+                setUp,
+                "if a tool uses %s, give the tool an API token first ('holdfast token create'), or add this exemption to the policy: access: { without_second_factor: %s }"
+                        .formatted(user.id(), Policy.yaml(List.of(Clean.line(user.id())))),
+                "if the account is not used for logins%s, disable it: %s"
+                        .formatted(access.tokenCondition(user), PveumAdvice.modifyUser(user.id(), "--enable 0")));
     }
 }

@@ -11,7 +11,9 @@ import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.Principal;
 import holdfast.model.policy.Policy;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -53,6 +55,28 @@ public final class SelfElevation implements AccessCheck {
         }
         return failFor("accounts that can escalate their privileges", violations)
                 .expected("no privilege escalation for accounts outside access.administrators");
+    }
+
+    /** Returns the unapproved accounts that can obtain all privileges, each with the roles that allow it. */
+    static Map<Principal, Violation> administrators(Access access, Policy policy) {
+        PrivilegeEscalation elevation = new PrivilegeEscalation(access);
+        Map<Principal, Violation> found = new LinkedHashMap<>();
+        for (Principal subject : elevation.subjects()) {
+            if (!access.isListed(subject, policy) && elevation.canGainAll(subject)) {
+                String roles = elevation.of(subject).stream()
+                        .flatMap(method -> method.held().stream())
+                        .map(held -> "%s on %s".formatted(held.role(), held.source()))
+                        .distinct()
+                        .collect(Collectors.joining("; "));
+                found.put(
+                        subject,
+                        Access.violation(
+                                Fault.of("privilege-escalation", subject),
+                                subject.toString(),
+                                "%s: %s, which can obtain all privileges".formatted(subject, roles)));
+            }
+        }
+        return found;
     }
 
     private static Violation violationOf(Principal subject, List<PrivilegeEscalation.EscalationMethod> escalations) {

@@ -33,7 +33,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Without privilege separation, a token has all current and future permissions of its user. */
 @CheckInfo(
@@ -55,12 +57,30 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, List.of(Observed.TOKENS), access -> evaluate(access, policy));
+        return Access.evaluate(members, List.of(Observed.TOKENS), access -> evaluate(access, policy, token -> true));
     }
 
-    private static Verdict evaluate(Access access, Policy policy) {
-        List<Token> tokens =
-                access.liveTokens().stream().filter(token -> !token.separated()).toList();
+    @Override
+    public Verdict evaluateFixed(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(
+                members,
+                access -> evaluate(
+                        access,
+                        policy,
+                        token -> !access.list(policy).matches(Optional::isEmpty)
+                                || !needsApproval(access, policy, token)));
+    }
+
+    private static boolean needsApproval(Access access, Policy policy, Token token) {
+        return access.isAdministrative(Principal.user(token.user()))
+                && !access.isListed(Principal.token(token.id()), policy);
+    }
+
+    private static Verdict evaluate(Access access, Policy policy, Predicate<Token> examined) {
+        List<Token> tokens = access.liveTokens().stream()
+                .filter(token -> !token.separated())
+                .filter(examined)
+                .toList();
         if (tokens.isEmpty()) {
             return pass(
                             "all unexpired API tokens have privilege separation (%s)",
@@ -93,7 +113,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                                 "there are too many tokens and paths to evaluate",
                                 "check user.cfg for unneeded tokens and ACL entries")
                         : list.map(known -> fromAccessList(access, known, tokens))
-                                .orElseGet(() -> fromUserEntries(access, tokens));
+                                .orElseGet(() -> withoutList(access, policy, tokens));
         };
     }
 
@@ -103,7 +123,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         FixBlockers blockers = new FixBlockers();
         for (Token token : tokens) {
             separate(simulation, access.config(), list, token)
-                    .ifPresent(why -> blockers.add(why, accessListAdvice(token)));
+                    .ifPresent(why -> blockers.addUndefined(Principal.token(token.id()), why, accessListAdvice(token)));
         }
         if (!blockers.isEmpty()) {
             return blockers.refused();
@@ -167,20 +187,47 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                                 lost.size() > MAX_NAMES ? "; and more" : ""));
     }
 
-    /** Without an access list, copies the user's current entries, so that the token's permissions stay the same. */
-    private static AdvisedRemedy fromUserEntries(Access access, List<Token> tokens) {
+    /** Only an approved token gets the entries of an administrator. The other tokens do not wait for that decision. */
+    private static AdvisedRemedy withoutList(Access access, Policy policy, List<Token> tokens) {
+        List<Token> undecided = tokens.stream()
+                .filter(token -> needsApproval(access, policy, token))
+                .toList();
+        List<Token> ready = tokens.stream()
+                .filter(token -> !needsApproval(access, policy, token))
+                .toList();
+        if (!ready.isEmpty()) {
+            AdvisedRemedy copies = fromUserEntries(
+                    access,
+                    ready,
+                    undecided.stream()
+                            .map(token -> "not changed: " + whyUndecided(token))
+                            .toList());
+            return new AdvisedRemedy(
+                    copies.remedy(),
+                    Stream.concat(copies.commands().stream(), undecided.stream().map(PveumAdvice::separate))
+                            .toList());
+        }
+        FixBlockers blockers = new FixBlockers();
+        undecided.forEach(token -> blockers.add(whyUndecided(token), PveumAdvice.separate(token)));
+        blockers.advise("or, if the token must be an administrator, approve it on a terminal: holdfast init");
+        return blockers.refused();
+    }
+
+    private static String whyUndecided(Token token) {
+        return "%s belongs to administrator %s: copying the user's entries would make the token an administrator, and it is not in access.administrators"
+                .formatted(token.id(), token.user());
+    }
+
+    /** Copies the user's current entries, so that the token's permissions stay the same. */
+    private static AdvisedRemedy fromUserEntries(Access access, List<Token> tokens, List<String> remarks) {
         PermissionSimulation simulation = new PermissionSimulation(access.config());
         FixBlockers blockers = new FixBlockers();
-        List<String> notes = new ArrayList<>();
+        List<String> notes = new ArrayList<>(remarks);
         for (Token token : tokens) {
-            if (access.isAdministrative(Principal.user(token.user()))) {
-                blockers.add(
-                        "%s belongs to administrator %s: copying the user's entries would make the token an administrator, and its permissions are not defined in an access list"
-                                .formatted(token.id(), token.user()),
-                        token.user().equals(UserConfig.ROOT) ? accessListAdvice(token) : PveumAdvice.separate(token));
-                continue;
-            }
-            List<Grant> grants = grantsOf(access, token);
+            // root@pam has all privileges without an entry.
+            List<Grant> grants = token.user().equals(UserConfig.ROOT)
+                    ? List.of(new Grant("/", Principal.user(UserConfig.ROOT), Privileges.ADMINISTRATOR, true, 0))
+                    : grantsOf(access, token);
             Optional<Grant> invalid = grants.stream()
                     .filter(grant -> !AclPaths.isKnown(grant.path()))
                     .findFirst();

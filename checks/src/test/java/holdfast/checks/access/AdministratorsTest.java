@@ -87,8 +87,7 @@ final class AdministratorsTest {
                         "pveum acl modify 'PATH' --users 'alice@pve' --roles 'ROLE' && pveum user permissions 'alice@pve' --path 'PATH' --output-format json | grep -qF '\"PRIVILEGE\"' && pveum acl delete '/' --users 'alice@pve' --roles 'Administrator'");
         withUsers(new Administrators(), "acl:1:/:bob@pve:Administrator:\ntoken:bob@pve!all:0:0::\n")
                 .under("access: { administrators: [bob@pve] }")
-                .advising(
-                        "pveum acl modify 'PATH' --tokens 'bob@pve!all' --roles 'ROLE' && pveum user token modify 'bob@pve' 'all' --privsep 1")
+                .advising("holdfast token narrow 'bob@pve!all'")
                 .notAdvising("pveum acl delete '/' --users 'bob@pve'");
     }
 

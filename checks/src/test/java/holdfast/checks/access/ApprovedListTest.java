@@ -1,8 +1,12 @@
 package holdfast.checks.access;
 
 import static holdfast.checks.access.AccessFixture.withUsers;
+import static holdfast.testkit.CheckBench.bench;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
+import holdfast.remote.remedy.Change;
+import holdfast.testkit.CheckBench;
 import org.junit.jupiter.api.Test;
 
 final class ApprovedListTest {
@@ -47,5 +51,50 @@ final class ApprovedListTest {
         withUsers(new ApprovedList(), "acl:1:/:bob@pve:Administrator:\n")
                 .under(LIST)
                 .failsAs(Severity.HIGH, "+ acl Administrator on / for bob@pve");
+    }
+
+    private static CheckBench creating(boolean isAllowed, AccessFixture state) {
+        return bench(new ApprovedList(), state.source()).under("""
+                access:
+                  create_listed: %s
+                  lists:
+                    - users: [ { id: dan@pve } ]
+                      groups: [ { name: ops, members: [dan@pve] } ]
+                      acl: [ { path: /vms, subject: '@ops', role: PVEVMUser } ]
+                """.formatted(isAllowed));
+    }
+
+    private static AccessFixture state(String lines) {
+        return AccessFixture.with("user:root@pam:1:0::::::\n" + lines);
+    }
+
+    @Test
+    void accountsAreCreatedOnlyIfThePolicyAllowsIt() {
+        creating(false, state("")).advising("create_listed: true").refusesToFix("dan@pve");
+        creating(true, state("")).fixedBy(steps -> {
+            assertThat(steps.advice().getFirst())
+                    .startsWith("pveum group add 'ops' && pveum user add 'dan@pve' --groups 'ops' && pveum acl");
+            assertThat(steps.changes())
+                    .filteredOn(Change.Gain.class::isInstance)
+                    .hasSize(3);
+            assertThat(steps.notes()).anyMatch(note -> note.endsWith("pveum passwd 'dan@pve'"));
+        });
+    }
+
+    @Test
+    void nameWithLeftoversIsNotCreated() {
+        creating(true, state("").passwords("dan\n")).refusesToFix("leftover password");
+        creating(true, state("").factors("factor\tdan@pve\ttotp\t1\t0\t1\n")).refusesToFix("leftover second factor");
+        creating(true, state("").unread("passwords")).refusesToFix("could not be read");
+        creating(true, state("acl:1:/:dan@pve:Administrator:\n")).refusesToFix("leftover ACL entry");
+        creating(true, state("acl:1:/:@ops:Administrator:\n")).refusesToFix("leftover ACL entry");
+        creating(true, state("group:ops:dan@pve::\n")).refusesToFix("membership");
+    }
+
+    @Test
+    void existingUserGetsNoMembership() {
+        creating(true, state("user:dan@pve:1:0::::::\n"))
+                .advising("pveum group add 'ops' && pveum user modify 'dan@pve' --append 1 --groups 'ops'")
+                .refusesToFix("dan@pve in @ops");
     }
 }

@@ -32,4 +32,21 @@ final class NamedAdministratorsTest {
         with("user:alice@pve:1:0::::::\nacl:1:/:alice@pve:PVEAuditor:\n", "alice\n")
                 .fails("");
     }
+
+    @Test
+    void accountThatCanObtainAllPrivilegesCounts() {
+        with("user:ops@pve:1:0::::::\nacl:1:/:ops@pve:PVEAdmin:\n", "ops\n").passes("ops@pve");
+    }
+
+    @Test
+    void exemptAccountNamesNoPerson() {
+        with("user:tf@pve:1:0::::::\nacl:1:/:tf@pve:Administrator:\n", "tf\n")
+                .under("access: { without_second_factor: [tf@pve] }")
+                .fails("access.without_second_factor");
+    }
+
+    @Test
+    void singleAdministratorIsAVisibleExemption() {
+        with("", "").under("access: { single_administrator: true }").skips("access.single_administrator: true");
+    }
 }

@@ -200,4 +200,15 @@ final class SecondFactorTest {
                 .fails("alice@pve")
                 .advising("the realm enforces TFA");
     }
+
+    @Test
+    void adviceOffersATokenOrTheExemptionForATool() {
+        bench(
+                        new SecondFactor(),
+                        AccessFixture.with("user:tf@pve:1:0::::::\nacl:1:/:tf@pve:Administrator:\n")
+                                .passwords("tf\n")
+                                .source())
+                .advising("if a tool uses tf@pve")
+                .advising("holdfast token create");
+    }
 }

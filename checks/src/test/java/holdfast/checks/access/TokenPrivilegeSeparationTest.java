@@ -1,6 +1,7 @@
 package holdfast.checks.access;
 
 import static holdfast.checks.access.AccessFixture.ofCi;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ final class TokenPrivilegeSeparationTest {
     @Test
     void adviceForAdministratorTokenNeedsNoAccessList() {
         ofCi(new TokenPrivilegeSeparation(), "token:ci@pve!run:0:0::\nacl:1:/:ci@pve:Administrator:\n")
-                .advising("pveum acl modify 'PATH' --tokens 'ci@pve!run' --roles 'ROLE' && pveum user token modify")
+                .advising("holdfast token narrow 'ci@pve!run'")
                 .notAdvising("access list");
     }
 
@@ -31,5 +32,27 @@ final class TokenPrivilegeSeparationTest {
                         new TokenPrivilegeSeparation(),
                         "token:ci@pve!run:0:0::\ngroup:ops:ci@pve::\nacl:1:/:@ops:Administrator:\n")
                 .failsAs(Severity.CRITICAL, "ci@pve!run (its user is an administrator)");
+    }
+
+    @Test
+    void approvedTokensGetTheEntriesOfTheirAdministrators() {
+        ofCi(
+                        new TokenPrivilegeSeparation(),
+                        "token:ci@pve!run:0:0::\nuser:root@pam:1:0::::::\ntoken:root@pam!all:0:0::\nacl:1:/:ci@pve:Administrator:\n")
+                .under("access: { administrators: ['ci@pve!run', 'root@pam!all'] }")
+                .fixedBy(steps -> assertThat(steps.advice().toString())
+                        .contains(
+                                "'/' --tokens 'ci@pve!run' --roles 'Administrator'",
+                                "'/' --tokens 'root@pam!all' --roles 'Administrator'"));
+    }
+
+    @Test
+    void unapprovedTokenDoesNotBlockTheOthers() {
+        ofCi(
+                        new TokenPrivilegeSeparation(),
+                        "token:ci@pve!run:0:0::\nuser:root@pam:1:0::::::\ntoken:root@pam!all:0:0::\nacl:1:/:ci@pve:PVEAuditor:\n")
+                .fixedBy(steps -> assertThat(steps.changes().toString())
+                        .contains("ci@pve!run")
+                        .doesNotContain("root@pam"));
     }
 }

@@ -135,6 +135,19 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
                 Map.of());
     }
 
+    /** In a new cluster, the only named administrator may still turn out to be a tool. */
+    void singleAdministrator(boolean isNew) {
+        if (api().noneMatch(accounts -> accounts.named().size() <= (isNew ? 1 : 0))
+                || draft.has(cluster, policy -> policy.access().singleAdministrator())) {
+            return;
+        }
+        println("");
+        println("In a team, each administrator needs a personal account in Proxmox VE.");
+        if (prompts.confirm("Does only one person run %s?".formatted(Clean.line(cluster.name(), 80)), false)) {
+            draft.approve(cluster, "access.single_administrator", true, Map.of());
+        }
+    }
+
     /** Returns whether the tokens are to stay without an expiry date. */
     boolean waivesTokenExpiry(LocalDate today) {
         List<String> tokens = api().flatMap(accounts -> accounts.longLivedTokens().stream())

@@ -103,14 +103,14 @@ final class PolicyDraft {
     }
 
     /**
-     * Extends a list for one cluster. An inventory that init does not maintain can get another cluster at any time.
+     * Sets a value or extends a list for one cluster. An inventory that init does not maintain can get another cluster at any time.
      *
      * @param comments by item
      */
-    void approve(Survey cluster, String key, List<?> items, Map<String, String> comments) {
+    void approve(Survey cluster, String key, Object value, Map<String, String> comments) {
         boolean isOnlyCluster =
                 !fleet.isAdopted() && isFleet(cluster) && policies.overridden().isEmpty();
-        edit(cluster, isOnlyCluster, key, items, comments);
+        edit(cluster, isOnlyCluster, key, value, comments);
     }
 
     /** Limits the decisions about the present clusters to them, before another one is added. */
@@ -290,7 +290,7 @@ final class PolicyDraft {
     }
 
     private static boolean isEmpty(Object value) {
-        return value.equals("") || value.equals(List.of());
+        return value.equals("") || value.equals(false) || value.equals(List.of());
     }
 
     private static Object value(Policy policy, String key) {

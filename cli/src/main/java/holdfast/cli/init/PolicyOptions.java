@@ -202,6 +202,7 @@ public final class PolicyOptions {
                 clients.rootLogins(isOwnDecided);
                 new ServiceQuestions(cluster, draft, prompts).ask();
                 clients.apiAdministrators();
+                clients.singleAdministrator(isNew);
                 if (clients.waivesTokenExpiry(today)) {
                     waivers.add(new Waived(
                             new Waiver(

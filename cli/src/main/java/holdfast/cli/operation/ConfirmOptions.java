@@ -20,10 +20,10 @@ public final class ConfirmOptions {
         return new Confirmation(check, yes);
     }
 
-    /** Rejects these options when the command would show no plan. */
-    public void rejectWithout(String option) {
-        if (check || yes) {
-            throw new UsageError("%s requires %s".formatted(check ? "--check" : "--yes", option));
+    /** Rejects a dry run when the command would show no plan. */
+    public void rejectCheckWithout(String option) {
+        if (check) {
+            throw new UsageError("--check requires " + option);
         }
     }
 }

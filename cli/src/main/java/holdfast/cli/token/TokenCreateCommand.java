@@ -155,7 +155,7 @@ final class TokenCreateCommand implements Callable<Integer> {
             throw new UsageError("--role and --path must be used together");
         }
         if (!withUser) {
-            plan.rejectWithout("--with-user");
+            plan.rejectCheckWithout("--with-user");
         }
         if (noPrivilegeSeparation && !roles.isEmpty()) {
             throw new UsageError(

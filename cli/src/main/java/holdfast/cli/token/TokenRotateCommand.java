@@ -123,9 +123,7 @@ final class TokenRotateCommand implements Callable<Integer> {
             throw new UsageError("specify either a token (USER@REALM!NAME) or --due; --finish requires a token");
         }
         if (named != null) {
-            if (plan.confirmation().isDryRun()) {
-                plan.rejectWithout("--due");
-            }
+            plan.rejectCheckWithout("--due");
             return TokenContext.run(options, context -> rotate(context, named, Optional.empty()));
         }
         if (!plan.confirmation().isDryRun()) {

@@ -232,4 +232,17 @@ class OffboardingTest {
         Invocation result = Program.of(cluster).run(words("ann@pam --yes"));
         assertThat(result.out()).doesNotContain("manual:").contains("pkill -KILL --ns 1");
     }
+
+    @Test
+    void accessListDoesNotCreateAnOffboardedUser(@TempDir Path directory) throws IOException {
+        Program.of(cluster).run(words("ci@pve --yes --reviewed"));
+        cluster.share("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
+        Path policy = Files.writeString(
+                directory.resolve("policy.yml"), "access: {create_listed: true, lists: [{users: [{id: ci@pve}]}]}");
+        List<String> fix = new ArrayList<>(
+                List.of("fix", "--yes", "--checks", "access.approved-list", "--policy", policy.toString()));
+        fix.addAll(TokenNodes.with(cluster));
+        assertThat(Program.of(cluster).run(fix).out()).contains("offboarded", "pveum user add 'ci@pve'");
+        assertThat(node.read("/etc/pve/user.cfg")).doesNotContain("ci@pve");
+    }
 }

@@ -163,7 +163,9 @@ final class PolicyOptionsTest {
                         new RecentLogins.Login("root", Cidr.parse("192.0.2.9").orElseThrow(), "password", DAY),
                         new RecentLogins.Login("root", Cidr.parse("192.0.2.2").orElseThrow(), "SHA256:member", DAY))),
                 Reading.known(new ApiAccounts(
-                        List.of(new ApiAccounts.Administrator("ci@pve", "ci@pve", "")), List.of("ci@pve!t"))),
+                        List.of(new ApiAccounts.Administrator("ci@pve", "ci@pve", "")),
+                        List.of("ci@pve!t"),
+                        List.of("a@pve", "b@pve"))),
                 NO_CLIENTS.closedBy(),
                 ExistingAccounts.NONE);
         return survey(
@@ -205,7 +207,10 @@ final class PolicyOptionsTest {
 
     private static Survey.Clients clients(Function<Policy, OwnerServices.Closed> closedBy, ExistingAccounts accounts) {
         return new Survey.Clients(
-                Reading.known(List.of()), Reading.known(new ApiAccounts(List.of(), List.of())), closedBy, accounts);
+                Reading.known(List.of()),
+                Reading.known(new ApiAccounts(List.of(), List.of(), List.of("a@pve", "b@pve"))),
+                closedBy,
+                accounts);
     }
 
     private static Survey with(Survey.Clients clients, String... hosts) {
@@ -673,5 +678,18 @@ final class PolicyOptionsTest {
                 .hasMessageContaining("--approve-access");
         assertThatThrownBy(() -> policy(survey, List.of(), "--profile", "enhanced"))
                 .hasMessageContaining("--profile");
+    }
+
+    @Test
+    void singleAdministratorIsRecordedForItsClusterOnly() throws IOException {
+        Survey.Clients onlyRoot = new Survey.Clients(
+                Reading.known(List.of()),
+                Reading.known(new ApiAccounts(List.of(), List.of(), List.of())),
+                NO_CLIENTS.closedBy(),
+                ExistingAccounts.NONE);
+        assertThat(policy(with(onlyRoot, "ams1"), List.of(), DECIDED)).doesNotContain("single_administrator");
+        policy(with(onlyRoot, "ams1", "ber1"), List.of("y", ""), DECIDED);
+        assertThat(of("ams1").access().singleAdministrator()).isTrue();
+        assertThat(of("ber1").access().singleAdministrator()).isFalse();
     }
 }

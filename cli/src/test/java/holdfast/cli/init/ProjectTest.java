@@ -106,7 +106,7 @@ final class ProjectTest {
                     .isNotEmpty()
                     .allSatisfy(key -> assertThat(
                                     key.get().apply(Policies.builtIn(profile).base()))
-                            .isIn("", List.of()));
+                            .isIn("", List.of(), false));
         }
     }
 

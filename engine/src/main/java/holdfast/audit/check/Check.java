@@ -63,6 +63,11 @@ public sealed interface Check<F> {
          */
         Verdict evaluate(List<Member<F>> members, Policy policy);
 
+        /** Evaluates the check to verify a fix, ignoring failures that the fix does not address. */
+        default Verdict evaluateFixed(List<Member<F>> members, Policy policy) {
+            return evaluate(members, policy);
+        }
+
         /** Whether a standalone node is evaluated as a cluster of one; otherwise the check does not apply to it. */
         default boolean appliesToStandalone() {
             return false;

@@ -58,7 +58,7 @@ public final class Evaluator {
 
     /** Verifies a cluster fix, as {@link #fixed} does for a node. */
     public static <F> Verdict fixed(Check.OfCluster<F> check, List<Read> nodes, Policy policy) {
-        return guarded(() -> check.evaluate(members(check::probe, nodes), policy));
+        return guarded(() -> check.evaluateFixed(members(check::probe, nodes), policy));
     }
 
     /**

@@ -19,6 +19,14 @@ public final class AccessEdits {
         return Kind.USER.of(user.id(), comment);
     }
 
+    public static Effect setUser(String user, boolean enabled, long expires, Collection<String> groups) {
+        return Kind.USER_SETTINGS.of(user, Boolean.toString(enabled), Long.toString(expires), String.join(",", groups));
+    }
+
+    public static Effect addGroup(String name) {
+        return Kind.GROUP.of(name);
+    }
+
     public static Effect disable(Principal user) {
         return Kind.DISABLED_USER.of(user.id());
     }
@@ -76,6 +84,10 @@ public final class AccessEdits {
         Principal token = Principal.token(name);
         Optional<ConfigEdit> edited = switch (effect.kind()) {
             case USER -> Optional.of(edit.user(name, true, 0).comment(name, effect.value(1)));
+            case USER_SETTINGS ->
+                Optional.of(edit.user(name, Boolean.parseBoolean(effect.value(1)), Long.parseLong(effect.value(2)))
+                        .memberships(name, UserConfig.list(effect.value(3))));
+            case GROUP -> Optional.of(edit.group(name, List.of()));
             case DISABLED_USER -> config.user(name).map(user -> edit.user(name, false, user.expires()));
             case NO_GROUPS -> Optional.of(edit.memberships(name, List.of()));
             case TOKEN ->

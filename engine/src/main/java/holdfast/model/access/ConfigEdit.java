@@ -60,7 +60,7 @@ public final class ConfigEdit {
     }
 
     /** A list has no time of day, so the present expiry stays if it is on the listed day. */
-    private static long expiry(Optional<LocalDate> lastDay, long present) {
+    public static long expiry(Optional<LocalDate> lastDay, long present) {
         return lastDay.equals(AccessExport.lastDay(present))
                 ? present
                 : lastDay.map(day -> day.plusDays(1).atStartOfDay().toEpochSecond(ZoneOffset.UTC) - 1)

@@ -388,6 +388,8 @@ public record Policy(
      * @param reviewDays how long an approval counts as a review; 0 for no limit
      * @param requirePools whether every guest must be in a pool
      * @param requireGroups whether people must get their permissions through groups
+     * @param singleAdministrator whether one person runs the cluster, and needs no personal account
+     * @param createListed whether a fix creates the missing groups and users of the access list
      * @param tenants the tenants and their resources
      * @param lists the desired access configuration, by cluster
      * @param revokeInUse whether this run may remove tokens that a list marks as in use ({@code fix --revoke}); it
@@ -408,6 +410,8 @@ public record Policy(
             int reviewDays,
             boolean requirePools,
             boolean requireGroups,
+            boolean singleAdministrator,
+            boolean createListed,
             List<Tenant> tenants,
             List<AccessList> lists,
             boolean revokeInUse) {
@@ -445,6 +449,8 @@ public record Policy(
                     reviewDays,
                     requirePools,
                     requireGroups,
+                    singleAdministrator,
+                    createListed,
                     tenants,
                     lists,
                     true);

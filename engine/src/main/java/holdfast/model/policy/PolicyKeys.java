@@ -813,7 +813,19 @@ public final class PolicyKeys {
                     Scope.CLUSTER,
                     new Type.ListOf(Item.USER_ID),
                     p -> p.access().withoutSecondFactor(),
-                    "Users that are exempt from two-factor authentication, such as a root@pam account reserved for emergencies."),
+                    "Users that are exempt from two-factor authentication, such as a root@pam account reserved for emergencies, or the account of a tool. They do not count as named administrators."),
+            new Key(
+                    "access.single_administrator",
+                    Scope.CLUSTER,
+                    new Type.Flag(),
+                    p -> p.access().singleAdministrator(),
+                    "Whether one person runs the cluster. This exempts it from access.named-administrators."),
+            new Key(
+                    "access.create_listed",
+                    Scope.FLEET,
+                    new Type.Flag(),
+                    p -> p.access().createListed(),
+                    "Whether the fix of access.approved-list creates the listed groups, and the listed users of the pve realm with their memberships. It sets no password."),
             new Key(
                     "access.enforced_realms",
                     Scope.FLEET,

@@ -499,6 +499,8 @@ final class PolicyReader {
                 number(s, "access.review_days"),
                 flag(s, "access.require_pools"),
                 flag(s, "access.require_groups"),
+                flag(s, "access.single_administrator"),
+                flag(s, "access.create_listed"),
                 list(s, "access.tenants").stream()
                         .map(Fields::of)
                         .map(PolicyReader::tenant)

@@ -74,6 +74,7 @@ public record PolicySummary(
                                 "access.second_factor",
                                 policy.access().secondFactor() == SecondFactorRule.NOBODY,
                                 "nobody"),
+                        setting("access.single_administrator", policy.access().singleAdministrator(), "true"),
                         setting("access.unused_days", policy.access().unusedDays() == 0, "0"),
                         setting("cluster.require_quorum", !policy.cluster().requireQuorum(), "false"),
                         setting("sshd.password_authentication", policy.sshd().passwordAuthentication(), "true"),

@@ -174,6 +174,15 @@ public record AccessHistory(List<Run> runs) {
                 .findFirst();
     }
 
+    /** Returns the last offboarding of a user of Proxmox VE. */
+    public Optional<Run> offboardedUser(String user) {
+        String subject = AccessState.USER + user;
+        return inEffect(access ->
+                        access.subjects().contains(subject) && !access.after().is(subject, AccessState.ACTIVE))
+                .filter(AccessHistory::isOffboarding)
+                .findFirst();
+    }
+
     private static boolean isOffboarding(Run run) {
         return run.record().command().equals("access offboard");
     }

@@ -84,8 +84,8 @@ public final class Planner {
      */
     public Plan plan(Scan.Result scan, InventoryLogins inventory, Restoring restoring) throws InterruptedException {
         List<Refusal> refusals = new ArrayList<>();
-        Scan.Result scanned =
-                new EndedAccess(sessions, checks, restoring.keys(), restoring.others(), forks).withheld(scan, refusals);
+        Scan.Result scanned = new EndedAccess(sessions, checks, restoring.keys(), restoring.others(), forks)
+                .withheld(new OffboardedUsers(sessions, forks).withheld(scan), refusals);
         List<Draft> drafts = Drafts.of(AliasMerger.of(scanned), checks, refusals);
         Predicate<Draft> isAccount = draft -> draft.account().isPresent();
         List<TargetPlan> accounts = make(drafts.stream().filter(isAccount).toList(), Map.of(), refusals);

@@ -34,6 +34,8 @@ public record Effect(Kind kind, List<String> values, boolean isReversed) {
         // The remaining kinds edit user.cfg. AccessEdits defines their values.
         REWRITE,
         USER,
+        USER_SETTINGS,
+        GROUP,
         DISABLED_USER,
         NO_GROUPS,
         TOKEN,

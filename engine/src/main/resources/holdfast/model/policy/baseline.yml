@@ -70,6 +70,8 @@ access:
   token_rotation_days: 365
   second_factor: administrators
   without_second_factor: []
+  single_administrator: false
+  create_listed: false
   enforced_realms: []
   min_recovery_keys: 3
   root_days: 3

@@ -70,6 +70,8 @@ access:
   token_rotation_days: 90
   second_factor: everybody
   without_second_factor: []
+  single_administrator: false
+  create_listed: false
   enforced_realms: []
   min_recovery_keys: 5
   root_days: 1
