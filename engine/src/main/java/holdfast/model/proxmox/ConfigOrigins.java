@@ -92,7 +92,7 @@ public record ConfigOrigins(Map<String, String> versions, Set<String> offered, M
     /** Whether two texts are equal, apart from what pam-auth-update generates from its profiles. */
     public static boolean isRegenerated(@Nullable String before, @Nullable String after) {
         int local = before == null ? -1 : before.lastIndexOf("\n" + LOCAL_CHANGES);
-        return before != null && after != null && local >= 0
+        return (before != null && after != null && local >= 0)
                 ? after.endsWith(before.substring(local))
                         || after.startsWith(before.substring(0, local + 1) + LOCAL_CHANGES)
                 : Objects.equals(before, after);
