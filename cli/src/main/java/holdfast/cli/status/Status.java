@@ -1,7 +1,8 @@
 package holdfast.cli.status;
 
+import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.result.ClusterResult;
-import holdfast.audit.result.ConfigNotes;
+import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
@@ -145,7 +146,7 @@ record Status(
     }
 
     Map<String, ConfigNotes> configNotes() {
-        return run.map(ConfigNotes::in).orElse(Map.of());
+        return run.map(ConfigFindings::notes).orElse(Map.of());
     }
 
     boolean isStale() {

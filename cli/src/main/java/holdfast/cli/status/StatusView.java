@@ -1,6 +1,6 @@
 package holdfast.cli.status;
 
-import holdfast.audit.result.ConfigNotes;
+import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.TrendPoint;
 import holdfast.base.text.Clean;

@@ -1,5 +1,6 @@
 package holdfast.audit.result;
 
+import holdfast.audit.check.ConfigNotes;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Waiver;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package holdfast.audit.result;
 
+import holdfast.audit.check.ConfigNotes;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.model.policy.Waiver;

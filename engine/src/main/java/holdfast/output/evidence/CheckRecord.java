@@ -1,6 +1,6 @@
 package holdfast.output.evidence;
 
-import holdfast.audit.result.ConfigNotes;
+import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
 import java.time.Instant;
@@ -167,10 +167,10 @@ final class CheckRecord {
     /** Each scan repeats the changes since the approved run. */
     private void addRoutine(Track track, Observation seen, Optional<Observation> before) {
         if (track.lastKnown == null) {
-            before.ifPresent(old ->
-                    track.routine = Set.copyOf(ConfigNotes.of(old.finding()).accepted()));
+            before.ifPresent(old -> track.routine =
+                    Set.copyOf(ConfigFindings.notes(old.finding()).accepted()));
         }
-        List<String> listed = ConfigNotes.of(seen.finding()).accepted();
+        List<String> listed = ConfigFindings.notes(seen.finding()).accepted();
         for (String text : listed) {
             if (!track.routine.contains(text)) {
                 routineChanges.add(new RoutineChange(seen.at(), seen.run(), seen.subject(), text));

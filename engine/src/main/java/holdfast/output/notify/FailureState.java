@@ -1,7 +1,7 @@
 package holdfast.output.notify;
 
+import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.result.Basis;
-import holdfast.audit.result.ConfigNotes;
 import holdfast.audit.result.Finding;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package holdfast.output.notify;
 
 import holdfast.audit.check.Severity;
-import holdfast.audit.result.ConfigNotes;
+import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
@@ -127,7 +127,7 @@ public record Notice(
                 Map.of(),
                 Map.of(),
                 undelivered.stream().map(Notification.Event::withoutMessage).toList(),
-                ConfigNotes.in(run).entrySet().stream()
+                ConfigFindings.notes(run).entrySet().stream()
                         .flatMap(notes -> notes.getValue().accepted().stream()
                                 .map(change -> Clean.line(notes.getKey() + ": " + change, 300)))
                         .toList());

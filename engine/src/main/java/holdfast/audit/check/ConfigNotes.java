@@ -1,9 +1,6 @@
-package holdfast.audit.result;
+package holdfast.audit.check;
 
-import holdfast.audit.check.FaultId;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -22,9 +19,7 @@ public record ConfigNotes(List<String> accepted, boolean isPartial) {
 
     private static final int KEPT = 2000;
 
-    public static ConfigNotes of(Finding finding) {
-        List<String> details =
-                finding.check().equals("config.drift") ? finding.basis().details() : List.of();
+    public static ConfigNotes of(List<String> details) {
         return new ConfigNotes(
                 details.stream()
                         .filter(detail -> detail.startsWith(ACCEPTED + " "))
@@ -33,22 +28,8 @@ public record ConfigNotes(List<String> accepted, boolean isPartial) {
                 details.stream().anyMatch(detail -> detail.startsWith(PARTIAL + " ")));
     }
 
-    /** Returns the notes of the clusters and standalone nodes that have any, by name. */
-    public static Map<String, ConfigNotes> in(Run run) {
-        Map<String, ConfigNotes> all = new LinkedHashMap<>();
-        Stream.concat(
-                        run.clusters().stream()
-                                .map(cluster -> Map.entry("cluster " + cluster.name(), cluster.findings())),
-                        run.nodes().stream().map(node -> Map.entry(node.name(), node.findings())))
-                .forEach(place -> place.getValue().stream()
-                        .map(ConfigNotes::of)
-                        .filter(notes -> notes.isPartial() || !notes.accepted().isEmpty())
-                        .forEach(notes -> all.merge(place.getKey(), notes, ConfigNotes::and)));
-        return all;
-    }
-
     /** Two clusters can have the same name. */
-    private ConfigNotes and(ConfigNotes other) {
+    public ConfigNotes and(ConfigNotes other) {
         return new ConfigNotes(
                 Stream.concat(accepted.stream(), other.accepted.stream()).toList(), isPartial || other.isPartial);
     }
