@@ -115,7 +115,8 @@ class InitTest extends OwnState {
             Path file = directory.resolve("fleet/policy.yml");
             Invocation ended = program()
                     .answering(
-                            List.of("perhaps", "", "root", "anna", "nas", "/mnt/pve/nas/holdfast", "none", "n"), words);
+                            List.of("perhaps", "", "root", "anna", "nas", "/mnt/pve/nas/holdfast", "none", "n", "y"),
+                            words);
             assertThat(ended.code()).as(ended.out() + ended.err()).isEqualTo(2);
             assertThat(ended.out()).contains("SSH key        SHA256:", "your key");
             assertThat(ended.err())

@@ -209,7 +209,11 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         }
         FixBlockers blockers = new FixBlockers();
         undecided.forEach(token -> blockers.add(whyUndecided(token), PveumAdvice.separate(token)));
-        blockers.advise("or, if the token must be an administrator, approve it on a terminal: holdfast init");
+        blockers.advise(
+                "or, if the token must be an administrator, approve it in the policy: access: { administrators: %s }"
+                        .formatted(Policy.yaml(undecided.stream()
+                                .map(token -> Clean.line(token.id()))
+                                .toList())));
         return blockers.refused();
     }
 

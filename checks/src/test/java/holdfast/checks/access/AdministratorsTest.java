@@ -22,7 +22,7 @@ final class AdministratorsTest {
                         "administrators on / that are not in access.administrators: @ops (alice@pve), bob@pve, carol@corp, bob@pve!ci")
                 .showing("@ops: Administrator on / (user.cfg line 6, via @ops)")
                 .advising("pveum acl delete '/' --groups 'ops' --roles 'Administrator'")
-                .advising("pveum acl delete '/' --tokens 'bob@pve!ci' --roles 'Administrator'")
+                .advising("holdfast token narrow 'bob@pve!ci'")
                 .advising("access: { administrators: ['@ops'] }");
     }
 
@@ -50,7 +50,7 @@ final class AdministratorsTest {
                 .fails("not in access.administrators: bob@pve!all, bob@pve!ci")
                 .showing(
                         "bob@pve!all: Administrator on / (user.cfg line 5), inherited from its user (no privilege separation)")
-                .advising("pveum user token modify 'bob@pve' 'all' --privsep 1");
+                .advising("holdfast token narrow 'bob@pve!all'");
     }
 
     @Test

@@ -41,10 +41,12 @@ final class PveumFixTest {
 
     private static List<Change.Run> runs(CheckBench bench) {
         List<Change.Run> runs = new ArrayList<>();
-        bench.fixedBy(steps -> Queries.actions(steps).forEach(change -> {
-            assertThat(change).isInstanceOf(Change.Run.class);
-            runs.add((Change.Run) change);
-        }));
+        bench.fixedBy(steps -> Queries.actions(steps).stream()
+                .filter(change -> !(change instanceof Change.Gain))
+                .forEach(change -> {
+                    assertThat(change).isInstanceOf(Change.Run.class);
+                    runs.add((Change.Run) change);
+                }));
         return runs;
     }
 
@@ -597,7 +599,7 @@ final class PveumFixTest {
     void refusedFixIsNotOfferedAsAdvice() {
         bench(new TokenPrivilegeSeparation(), with("token:root@pam!run:0:0::\n").source())
                 .refusesToFix("would make the token an administrator")
-                .advising("define the token's permissions in the access list")
+                .advising("holdfast token narrow 'root@pam!run'")
                 .notAdvising("Administrator")
                 .notAdvising("--privsep");
         bench(

@@ -331,7 +331,10 @@ public final class WaiveCommand implements Callable<Integer> {
         if (!text.equals(file.text())) {
             file.write(text);
         }
-        all.forEach(changes -> changes.lines(file.path().toString()).forEach(this::println));
+        all.forEach(changes -> (ids.isEmpty()
+                        ? changes.headings(String.valueOf(file.path().getFileName()))
+                        : changes.lines(file.path().toString()))
+                .forEach(this::println));
         if (all.getFirst().request().expires().isAfter(today().plusYears(1))) {
             new Notices(environment, false)
                     .accept("this waiver lasts more than a year, and nothing reminds you of it until then");

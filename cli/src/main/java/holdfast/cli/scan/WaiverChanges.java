@@ -178,15 +178,24 @@ record WaiverChanges(
         return lines;
     }
 
-    private void describe(String action, Waiver waiver, String file, List<String> lines) {
-        lines.add("%s %s on %s until %s (owner: %s) in %s"
+    /** Names the waivers, for a prompt that has already shown their faults. */
+    List<String> headings(String file) {
+        return written().stream().map(waiver -> heading("waived", waiver, file)).toList();
+    }
+
+    private static String heading(String action, Waiver waiver, String file) {
+        return "%s %s on %s until %s (owner: %s) in %s"
                 .formatted(
                         action,
                         waiver.check(),
                         String.join(", ", waiver.nodes()),
                         waiver.expires(),
                         waiver.owner(),
-                        file));
+                        file);
+    }
+
+    private void describe(String action, Waiver waiver, String file, List<String> lines) {
+        lines.add(heading(action, waiver, file));
         (waiver.isEntire() ? List.of("the entire check, including future faults") : covered(waiver))
                 .forEach(subject -> lines.add("  covers: " + subject));
     }

@@ -135,13 +135,17 @@ final class WaiveCommandTest {
                 .isZero();
     }
 
-    private Invocation choose(String... answers) {
+    private void addRootToken() {
         cluster.section("access.files", "users", "user:root@pam:1:0::::::\ntoken:root@pam!all:0:0::\n");
+    }
+
+    private Invocation choose(String... answers) {
         return cluster.program().answering(List.of(answers), cluster.words("waive", "--policy", policy.toString()));
     }
 
     @Test
     void promptAcceptsNeitherCriticalNorFixableFailures() throws IOException {
+        addRootToken();
         Invocation waived = choose("99", "all", "yesterday", "", "", "ticket");
         assertThat(waived.code()).as(waived.err()).isZero();
         assertThat(waived.out()).contains("access.root-tokens on recorded: critical");
@@ -165,6 +169,7 @@ final class WaiveCommandTest {
 
     @Test
     void promptRenewsExpiredWaivers() throws IOException {
+        addRootToken();
         choose("all", "2099-01-31", "ticket");
         String written = Files.readString(policy);
         Files.writeString(policy, written.replace("2099", "2020"));
@@ -174,6 +179,7 @@ final class WaiveCommandTest {
 
     @Test
     void promptDoesNotRenewABroaderWaiver() throws IOException {
+        addRootToken();
         Files.writeString(
                 policy,
                 "waivers:\n  - {check: access.token-ownership, nodes: [recorded], reason: r, owner: o, expires: 2020-01-01}\n");
@@ -184,7 +190,7 @@ final class WaiveCommandTest {
 
     @Test
     void scanNamesWaiveOnlyIfItHasSomethingToOffer() {
-        choose("none");
+        addRootToken();
         assertThat(run("scan --checks access.token-ownership").out().lines())
                 .last()
                 .asString()
