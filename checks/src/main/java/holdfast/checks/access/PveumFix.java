@@ -287,12 +287,14 @@ final class PveumFix {
         return create(Principal.group(group), PveumAdvice.addGroup(group)).declaring(AccessEdits.addGroup(group));
     }
 
+    /** If the creation fails because the name was taken after the plan, the rollback must not delete that account. */
     private static Change.Run create(Principal subject, String command) {
         String kind = subject.kind().label();
         return run(
                 command,
                 "create %s %s".formatted(kind, subject.id()),
-                ifSubjectExists(subject, "pveum %s delete %s".formatted(kind, Shell.quote(subject.id()))));
+                "# skip if the step failed\n"
+                        + ifSubjectExists(subject, "pveum %s delete %s".formatted(kind, Shell.quote(subject.id()))));
     }
 
     /** Creates the user disabled and deletes it, which removes the entries and memberships of that name. */

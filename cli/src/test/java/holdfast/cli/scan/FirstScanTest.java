@@ -46,7 +46,7 @@ final class FirstScanTest {
                 .hasSize(4);
         assertThat(cluster.run("scan", "--checks", "access.token-privilege-separation")
                         .out())
-                .contains("access.lists", "docs/guides/access-and-tokens.md");
+                .contains("token narrow 'root@pam!old'");
 
         Path policy = Files.writeString(directory.resolve("waivers.yml"), "profile: baseline\n");
         cluster.run(

@@ -2,6 +2,7 @@ package holdfast.operation.access;
 
 import holdfast.base.text.Clean;
 import holdfast.model.access.AccessFiles;
+import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
 import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Accounts;
@@ -124,6 +125,15 @@ public final class AccessState {
 
     Set<String> subjects() {
         return subjects.keySet();
+    }
+
+    /** Returns the tokens, ACL entries and members that the deletion of a user or group would change. */
+    public List<String> dependents(Principal deleted) {
+        return subjects().stream()
+                .filter(subject -> subject.startsWith(TOKEN + deleted + "!")
+                        || (subject.startsWith(ENTRY) && subject.endsWith(" " + deleted))
+                        || is(subject, GROUP + deleted.id()))
+                .toList();
     }
 
     /** Empty if the subject does not exist. */

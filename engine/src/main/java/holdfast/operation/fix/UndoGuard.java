@@ -3,6 +3,7 @@ package holdfast.operation.fix;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.inventory.Assignment;
+import holdfast.model.access.Principal;
 import holdfast.model.accounts.AccessRule;
 import holdfast.operation.access.AccessHistory;
 import holdfast.operation.access.AccessRecord;
@@ -13,6 +14,7 @@ import holdfast.operation.journal.Entry;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.session.RootSession;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +75,7 @@ final class UndoGuard {
         boolean switchesRoot = wasClosed != isClosed
                 && RecordedAccess.reversed(entry).values().stream()
                         .noneMatch(recorded -> recorded.has(AccessRule.Layer.ROOT_LOGIN));
-        if (change.subjects().isEmpty() && !switchesRoot) {
+        if (change.subjects().isEmpty() && !switchesRoot && created().isEmpty()) {
             return AccessSummary.NONE;
         }
         Reading<AccessState> now =
@@ -81,6 +83,7 @@ final class UndoGuard {
         for (String subject : change.subjects()) {
             requireUnchanged(subject, change, now, withheld);
         }
+        requireUnused(change, now);
         requireLogin(change);
         now.ifKnown(change::complete);
         List<String> gains = new ArrayList<>(change.reversed().gained(/* withTokens= */ false));
@@ -133,6 +136,31 @@ final class UndoGuard {
                     later.map(other -> "undo the later run first if you no longer need its changes")
                             .orElse("reverse that change first if it is no longer needed"),
                     "or keep it, and reach the state that you want with the policy and 'holdfast fix'");
+        }
+    }
+
+    /** The users and groups that the fix of an access list has created. */
+    private List<Principal> created() {
+        return entry.commands().stream()
+                .flatMap(step -> step.effects().stream())
+                .filter(effect -> effect.applies(Effect.Kind.USER_SETTINGS) || effect.applies(Effect.Kind.GROUP))
+                .map(effect -> effect.kind() == Effect.Kind.GROUP
+                        ? Principal.group(effect.name())
+                        : Principal.user(effect.name()))
+                .toList();
+    }
+
+    /** Proxmox VE deletes an account together with everything that was added to it since. */
+    private void requireUnused(AccessRecord change, Reading<AccessState> now) throws PlanException {
+        for (Principal account : created()) {
+            List<String> later = new ArrayList<>(known(now, "user.cfg").dependents(account));
+            later.removeAll(change.subjects());
+            if (!later.isEmpty()) {
+                throw new PlanException(
+                        "the undo would delete %s, which has gained since run %s: %s"
+                                .formatted(Clean.line(account.toString(), 100), run, Plural.list(later, 5)),
+                        "reverse those additions first if they are no longer needed");
+            }
         }
     }
 

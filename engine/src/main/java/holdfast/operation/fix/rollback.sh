@@ -248,7 +248,10 @@ bad=$(grep -c '^@failed-to-restore' "$S/restore.log")
 pve_writable() { timeout -k 2 15 stat -c %A /etc/pve/local 2>/dev/null | grep -q '^lrw'; }
 postponed=
 for d in $(ls -d "$S"/commands/* 2>/dev/null | sort -r); do
-    if [ -e "$d/began" ] && [ ! -e "$d/undone" ]; then
+    if [ -e "$d/failed" ] && [ ! -e "$d/undone" ] && grep -qx '# skip if the step failed' "$d/undo"; then
+        true >"$d/undone"
+        echo "@note the failed step was not undone; check that it left nothing behind: $(cat "$d/purpose")"
+    elif [ -e "$d/began" ] && [ ! -e "$d/undone" ]; then
         run_script 300 "$d/undo" </dev/null 9>&-
         status=$?
         if [ "$status" = 0 ]; then

@@ -2,6 +2,7 @@ package holdfast.operation.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.model.access.Principal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -65,5 +66,17 @@ final class AccessRecordTest {
         assertThat(undo.modified(now)).contains("account bob");
         assertThat(record.differences("account bob", record, now)).containsExactly("key SHA256:two added");
         assertThat(record.differences("account bob", record, record.before())).isEmpty();
+    }
+
+    @Test
+    void dependentsOfAnAccountAreItsTokensEntriesAndMembers() {
+        AccessState state = new AccessState()
+                .put("user al@pve", "group dev", "yes")
+                .put("token al@pve!ci", "comment", "")
+                .put("ACL entry PVEAuditor on / for @dev", "propagation", "yes")
+                .put("ACL entry PVEAuditor on / for hal@pve", "propagation", "yes");
+        assertThat(state.dependents(Principal.user("al@pve"))).containsExactly("token al@pve!ci");
+        assertThat(state.dependents(Principal.group("dev")))
+                .containsExactly("ACL entry PVEAuditor on / for @dev", "user al@pve");
     }
 }
