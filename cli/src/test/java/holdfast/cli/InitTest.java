@@ -124,7 +124,7 @@ class InitTest extends OwnState {
                                     "/mnt/pve/nas/holdfast",
                                     "none",
                                     "n",
-                                    "y",
+                                    "n",
                                     ""),
                             words);
             assertThat(ended.code()).as(ended.out() + ended.err()).isEqualTo(2);
@@ -139,8 +139,7 @@ class InitTest extends OwnState {
             Policy policy = Policies.read(List.of(file), problems).base();
             assertThat(problems.list()).isEmpty();
             assertThat(policy.sshd().authorizedKeys()).isNotEmpty();
-            assertThat(Files.readString(file))
-                    .contains("single_administrator: true", "name: anna", "keys: [\"", "to: /mnt/pve/nas/holdfast");
+            assertThat(Files.readString(file)).contains("name: anna", "keys: [\"", "to: /mnt/pve/nas/holdfast");
 
             String edited = Files.readString(file) + "# edited\n";
             Files.writeString(file, edited);

@@ -293,8 +293,8 @@ final class PveumFix {
         return run(
                 command,
                 "create %s %s".formatted(kind, subject.id()),
-                "# skip if the step failed\n"
-                        + ifSubjectExists(subject, "pveum %s delete %s".formatted(kind, Shell.quote(subject.id()))));
+                ifSubjectExists(subject, "pveum %s delete %s".formatted(kind, Shell.quote(subject.id())))
+                        + Change.Run.SKIP_IF_FAILED);
     }
 
     /** Creates the user disabled and deletes it, which removes the entries and memberships of that name. */

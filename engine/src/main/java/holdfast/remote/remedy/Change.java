@@ -253,6 +253,9 @@ public sealed interface Change {
          */
         public static final String UNLESS_FAILED = "\n# may fail if the step failed";
 
+        /** Ends an undo that would remove what made its command fail. The rollback then prints a note instead. */
+        public static final String SKIP_IF_FAILED = "\n# skip if the step failed";
+
         public Run {
             touches = List.copyOf(touches);
         }

@@ -984,4 +984,16 @@ final class StepsTest {
         assertThat(rollback(RUN).output()).contains("@outcome undone").doesNotContain("modified outside");
         assertThat(file).doesNotExist();
     }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void markedUndoRunsOnlyIfItsCommandSucceeded(boolean succeeds) throws IOException {
+        Path ran = node.resolve("undo-ran");
+        prepare(RUN);
+        sh(script(RUN)
+                .callWithScript("touch " + ran + Change.Run.SKIP_IF_FAILED, "keep_undo", "000", "step")
+                .callWithScript(Boolean.toString(succeeds), "perform", "000", "5", "step", ""));
+        assertThat(rollback(RUN).output()).contains("@outcome undone");
+        assertThat(Files.exists(ran)).isEqualTo(succeeds);
+    }
 }
