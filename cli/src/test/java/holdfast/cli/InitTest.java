@@ -115,7 +115,8 @@ class InitTest extends OwnState {
             Path file = directory.resolve("fleet/policy.yml");
             Invocation ended = program()
                     .answering(
-                            List.of("perhaps", "", "root", "anna", "nas", "/mnt/pve/nas/holdfast", "none", "n"), words);
+                            List.of("perhaps", "", "root", "anna", "nas", "/mnt/pve/nas/holdfast", "none", "n", ""),
+                            words);
             assertThat(ended.code()).as(ended.out() + ended.err()).isEqualTo(2);
             assertThat(ended.out()).contains("SSH key        SHA256:", "your key");
             assertThat(ended.err())
@@ -128,6 +129,7 @@ class InitTest extends OwnState {
             Policy policy = Policies.read(List.of(file), problems).base();
             assertThat(problems.list()).isEmpty();
             assertThat(policy.sshd().authorizedKeys()).isNotEmpty();
+            assertThat(policy.acceptsRoutineChanges()).isTrue();
             assertThat(Files.readString(file)).contains("name: anna", "keys: [\"", "to: /mnt/pve/nas/holdfast");
 
             String edited = Files.readString(file) + "# edited\n";
