@@ -139,6 +139,7 @@ class InitTest extends OwnState {
             Policy policy = Policies.read(List.of(file), problems).base();
             assertThat(problems.list()).isEmpty();
             assertThat(policy.sshd().authorizedKeys()).isNotEmpty();
+            assertThat(policy.acceptsRoutineChanges()).isTrue();
             assertThat(Files.readString(file)).contains("name: anna", "keys: [\"", "to: /mnt/pve/nas/holdfast");
 
             String edited = Files.readString(file) + "# edited\n";
