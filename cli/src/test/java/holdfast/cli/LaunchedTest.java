@@ -151,6 +151,27 @@ final class LaunchedTest extends OwnState {
     }
 
     @Test
+    void demoShowsTheEntireJobAndStoresNothing() throws IOException, InterruptedException {
+        Launched demo = launch("", "demo");
+
+        assertThat(demo.code()).as(demo.output()).isZero();
+        assertThat(demo.output().lines()).hasSizeLessThanOrEqualTo(100);
+        assertThat(demo.output())
+                .containsSubsequence(
+                        "$ holdfast scan",
+                        "$ holdfast fix",
+                        "rolled back",
+                        "$ holdfast fix",
+                        "firewall.enabled",
+                        "confirmed",
+                        "$ holdfast fix",
+                        "nothing to change",
+                        "$ holdfast quorum",
+                        "GO");
+        assertThat(launch("", "history").output()).doesNotContainPattern("\\d{8}T\\d{6}Z");
+    }
+
+    @Test
     void demoNamesMissingPackage() throws IOException, InterruptedException {
         Launched ended = launch("PATH=/nonexistent; ", "demo");
         assertThat(ended.code()).as(ended.output()).isEqualTo(2);

@@ -214,7 +214,7 @@ final class PackageTest {
                 "."));
         try {
             assertThat(run(List.of("docker", "run", "--rm", "--network", "none", tag, "demo")))
-                    .contains("3 nodes: 0 clean, 3 with failures");
+                    .contains("changed, verified and confirmed");
         } finally {
             run(List.of("docker", "image", "rm", "-f", tag));
         }

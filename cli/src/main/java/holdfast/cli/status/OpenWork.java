@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -81,25 +82,41 @@ record OpenWork(List<Unfinished> unfinished, List<RecordedGrant> grants, List<Re
             }
             List<Entry.Started> later = laterByTask.computeIfAbsent(task, first -> new ArrayList<>());
             List<String> left = run.failedNodes().stream()
-                    .filter(node -> isInFleet.test(node) && !isCovered(started, node, later))
+                    .filter(node -> isInFleet.test(node) && !isCovered(started.checks(), node, later))
                     .toList();
-            if (!left.isEmpty() && runs.undone(runs.read(run.id())).isEmpty()) {
-                found.put(task, new Unfinished(run.id(), started.command(), left, State.UNFINISHED, next(started)));
+            if (!left.isEmpty()) {
+                RecordedRun recorded = runs.read(run.id());
+                List<String> open = left.stream()
+                        .filter(node -> !isCovered(needed(recorded, node), node, later))
+                        .toList();
+                if (!open.isEmpty() && runs.undone(recorded).isEmpty()) {
+                    found.put(task, new Unfinished(run.id(), started.command(), open, State.UNFINISHED, next(started)));
+                }
             }
             later.add(started);
         }
         return List.copyOf(found.values());
     }
 
+    /** Returns the checks whose planned changes a node did not get; all checks if the run has no such plan. */
+    private static List<String> needed(RecordedRun run, String node) {
+        List<String> planned = run.planned().values().stream()
+                .filter(plan -> plan.node().equals(node) || plan.members().contains(node))
+                .filter(plan -> !run.stateOf(plan.target()).equals(Optional.of(Entry.State.APPLIED)))
+                .flatMap(plan -> plan.checks().stream())
+                .toList();
+        return planned.isEmpty() ? run.started().checks() : planned;
+    }
+
     /** A later run of other checks leaves a missed key removal undone. */
-    private static boolean isCovered(Entry.Started run, String node, List<Entry.Started> later) {
+    private static boolean isCovered(List<String> checks, String node, List<Entry.Started> later) {
         List<Entry.Started> there =
                 later.stream().filter(other -> other.nodes().contains(node)).toList();
         return !there.isEmpty()
                 && there.stream()
                         .flatMap(other -> other.checks().stream())
                         .collect(Collectors.toSet())
-                        .containsAll(run.checks());
+                        .containsAll(checks);
     }
 
     /** Returns what a later run must have in common to continue this one; empty if it cannot be continued. */

@@ -29,6 +29,7 @@ import holdfast.remote.session.Sessions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -180,6 +181,12 @@ public final class Planner {
         return new PlanResult(Optional.empty(), refusals);
     }
 
+    /** The timer allows only so much for commands, so a longer limit would be of no use. */
+    private static Duration scaled(Duration limit, RootSession session) {
+        return Collections.max(
+                List.of(limit, Collections.min(List.of(session.scaled(limit), TargetPlan.MAX_EXTENSION))));
+    }
+
     private TargetPlan merge(Draft draft, List<Proposal> proposals, RootSession session)
             throws NodeException, PlanException {
         Map<String, List<Change>> ofPath = new LinkedHashMap<>();
@@ -201,7 +208,12 @@ public final class Planner {
                     case Change.Run run -> {
                         touched.addAll(run.touches());
                         commands.add(new PlannedCommand(
-                                        run.command(), run.purpose(), run.undo(), run.touches(), run.limit(), guarded)
+                                        run.command(),
+                                        run.purpose(),
+                                        run.undo(),
+                                        run.touches(),
+                                        scaled(run.limit(), session),
+                                        guarded)
                                 .keepingVote(run.keepsVote())
                                 .declaring(run.effects()));
                     }

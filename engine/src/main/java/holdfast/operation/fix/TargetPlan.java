@@ -60,7 +60,7 @@ public record TargetPlan(
         AccessSummary access) {
 
     /** The timeouts of many short commands would otherwise add up to hours, and a lockout would last as long. */
-    private static final Duration MAX_EXTENSION = Duration.ofMinutes(10);
+    static final Duration MAX_EXTENSION = Duration.ofMinutes(10);
 
     public TargetPlan {
         verifiedOn = List.copyOf(verifiedOn);

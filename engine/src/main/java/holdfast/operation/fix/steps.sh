@@ -431,6 +431,7 @@ perform() {
     let_go
     if [ "$status" != 0 ]; then
         true >"$S/commands/$1/failed"
+        [ "$status" != 124 ] || fail command "$3: timed out after $2 s; if the node is only slow, increase --time-factor"
         tail -c 4000 "$S/commands/$1/output"
         fail command "$3: exit status $status"
     fi

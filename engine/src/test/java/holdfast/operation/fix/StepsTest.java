@@ -907,7 +907,7 @@ final class StepsTest {
         assertThat(failed.output()).isEqualTo("because\n@failed command start it: exit status 7\n");
         assertThat(sh(script(RUN).callWithScript("sleep 20", "perform", "001", "1", "wait", ""))
                         .output())
-                .contains("@failed command wait: exit status 124");
+                .contains("@failed command wait: timed out after", "--time-factor");
         assertThat(sh(script(RUN).callWithScript("echo line 3: bad >&2; false", "validate", "10", "the files"))
                         .output())
                 .isEqualTo("line 3: bad\n@failed invalid the files (exit status 1)\n");
