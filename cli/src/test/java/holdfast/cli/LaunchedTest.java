@@ -168,7 +168,9 @@ final class LaunchedTest extends OwnState {
                         "nothing to change",
                         "$ holdfast quorum",
                         "GO");
-        assertThat(launch("", "history").output()).doesNotContainPattern("\\d{8}T\\d{6}Z");
+        String readme = Files.readString(Path.of("../README.md")).split("```(console)?\n", 3)[1];
+assertThat(demo.output()).containsSubsequence(readme.lines().map(line -> line.replaceAll("[✓✗]", "").strip()).toList());
+assertThat(launch("", "history").output()).doesNotContainPattern("\\d{8}T\\d{6}Z");
     }
 
     @Test

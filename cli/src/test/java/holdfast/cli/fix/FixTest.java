@@ -71,7 +71,7 @@ final class FixTest extends OwnState {
         try (SimulatedCluster cluster =
                 SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
             Invocation first = fix(cluster, servers());
-            assertThat(first.out()).contains("changed:     pve1, pve2, pve3", "not changed: nothing");
+            assertThat(first.out()).contains("changed:     pve1, pve2, pve3").doesNotContain("not changed");
             assertThat(first.code()).isZero();
             RecordedRun recorded = journal(first);
             assertThat(ended(recorded, State.APPLIED)).containsExactly("pve1", "pve2", "pve3");
