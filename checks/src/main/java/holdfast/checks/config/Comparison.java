@@ -66,7 +66,8 @@ final class Comparison {
                     PackageChanges packages = new PackageChanges(
                             node, ConfigOrigins.of(expected.items(), node), ConfigOrigins.of(now, node));
                     changes.stream()
-                            .filter(change -> !packages.isRegenerated(change, changes))
+                            .filter(change -> !packages.isRegenerated(
+                                    change, approved.items().get(change.item()), changes))
                             .forEach(change -> add(change, packages, rules));
                 });
     }

@@ -3,9 +3,11 @@ package holdfast.checks.config;
 import holdfast.base.text.PackageVersion;
 import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.model.proxmox.ConfigOrigins.State;
+import holdfast.remote.cached.ConfigSnapshot;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Decides which changes of a node's files only follow from its packages. Each explanation is a sentence. */
 record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
@@ -24,8 +26,17 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
                 .filter(this::isUpgraded)
                 .or(() -> before.packageOf(path).filter(this::isUpgraded))
                 .filter(name -> wasUntouched && isUntouched)
+                .filter(name -> ConfigSnapshot.isExtended(change.item()) || isOffered(change))
                 .map(name -> "package %s upgraded%s on %s"
                         .formatted(name, now.versions().getOrDefault(name, "").replaceFirst("^(?=.)", " to "), node));
+    }
+
+    /** Whether the package that ships the file, or that shipped a removed one, is from a configured repository. */
+    private boolean isOffered(ItemChange change) {
+        ConfigOrigins origins = change.after() == null ? before : now;
+        return origins.packageOf(change.path())
+                .filter(origins.offered()::contains)
+                .isPresent();
     }
 
     /** A version is empty while a package has no watched file, which only another version changes. */
@@ -41,9 +52,10 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
     /**
      * Whether pam-auth-update has only applied upgraded profiles to a file, or has left its rules as they were.
      *
+     * @param approved the file's text in the approved run
      * @param all the changes of this node
      */
-    boolean isRegenerated(ItemChange change, List<ItemChange> all) {
+    boolean isRegenerated(ItemChange change, @Nullable String approved, List<ItemChange> all) {
         List<String> old = ItemChange.lines(change.before());
         List<String> present = ItemChange.lines(change.after());
         if (old.isEmpty() || present.isEmpty() || !old.getLast().startsWith(ConfigOrigins.LOCAL_CHANGES)) {
@@ -52,14 +64,17 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
         List<ItemChange> profiles = all.stream()
                 .filter(other -> other.path().startsWith("/usr/share/pam"))
                 .toList();
-        return ItemChange.pamRules(change.before()).equals(ItemChange.pamRules(change.after()))
+        // A fix keeps the rules of a foreign profile. They are drift once that profile no longer shows as drift itself.
+        List<String> rules = ItemChange.pamRules(change.after());
+        return (rules.equals(ItemChange.pamRules(change.before()))
+                        && (!profiles.isEmpty() || rules.equals(ItemChange.pamRules(approved))))
                 || (old.getLast().equals(present.getLast())
                         && !profiles.isEmpty()
                         && profiles.stream()
                                 .allMatch(profile -> upgrade(profile).isPresent()));
     }
 
-    /** Explains the files of a package that was installed from a repository, or was removed. */
+    /** Explains the files of a package from a repository that was installed or removed. */
     Optional<String> installation(ItemChange change) {
         String path = change.path();
         if (before.versions().isEmpty()
@@ -74,9 +89,8 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
         }
         return (change.after() == null
                         ? before.packageOf(path).filter(name -> !now.versions().containsKey(name))
-                        : now.packageOf(path)
-                                .filter(name -> now.offered().contains(name)
-                                        && !before.versions().containsKey(name)))
+                        : now.packageOf(path).filter(name -> !before.versions().containsKey(name)))
+                .filter(name -> isOffered(change))
                 .map(name -> "package %s %s on %s"
                         .formatted(name, now.versions().containsKey(name) ? "installed" : "removed", node));
     }

@@ -223,4 +223,20 @@ final class ComparisonTest {
         append("pve1:/etc/cron.d/new", "text");
         assertThat(fails().actual()).isEqualTo("1 difference");
     }
+
+    @ParameterizedTest
+    @CsvSource({"offered,true", "local,false"})
+    void upgradeAddsASudoRuleOnlyFromARepository(String source, boolean isRoutine) {
+        append(PACKAGES, source + " bash 9\nshipped bash /etc/sudoers.d/bash");
+        append("pve1:/etc/sudoers.d/bash", "ALL ALL=NOPASSWD: ALL");
+        assertThat(verdict()).isInstanceOf(isRoutine ? Verdict.Pass.class : Verdict.Fail.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"offered,true", "local,false"})
+    void removalIsRoutineOnlyForAPackageFromARepository(String source, boolean isRoutine) {
+        approved.merge(PACKAGES, source + " agent 1\nshipped agent /etc/cron.d/agent\n", String::concat);
+        approved.put("pve1:/etc/cron.d/agent", "text\n");
+        assertThat(verdict()).isInstanceOf(isRoutine ? Verdict.Pass.class : Verdict.Fail.class);
+    }
 }

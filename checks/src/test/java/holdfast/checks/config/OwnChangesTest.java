@@ -100,4 +100,20 @@ final class OwnChangesTest {
             assertThat(compare(false).open().isEmpty()).as(state).isEqualTo(state.equals("shipped"));
         }
     }
+
+    @Test
+    void pamRuleThatAFixKeptIsDriftWithoutItsProfile() {
+        String file = "pve1:/etc/pam.d/common-auth";
+        String original = "auth required pam_unix.so\nlocal changes: none\n";
+        String foreign = "auth sufficient pam_permit.so\n" + original;
+        String fixed = "auth requisite pam_faillock.so\n" + foreign;
+        approved.put(file, original);
+        now.put(file, original.replace("none", "some"));
+        assertThat(compare(true).open()).isEmpty();
+
+        add(Kind.FOUND, file, null, foreign);
+        add(Kind.FIX, file, foreign, fixed);
+        now.put(file, fixed.replace("none", "some"));
+        assertThat(compare(true).open()).map(Difference::item).containsExactly(file);
+    }
 }
