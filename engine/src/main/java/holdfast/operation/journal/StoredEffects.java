@@ -1,5 +1,6 @@
 package holdfast.operation.journal;
 
+import holdfast.base.text.PublicKeyLine;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Effect.Kind;
 import java.util.ArrayList;
@@ -15,7 +16,8 @@ final class StoredEffects {
 
     /** How the versions that declared no effects spelled them. Their scripts never change. The group is the name. */
     private static final Map<Kind, String> OLD_SCRIPTS = new TreeMap<>(Map.of(
-            Kind.PACKAGE, "(?:\\b(?:install_package|undo_remove) '| -y (?:--\\S+ )*install )([a-z0-9][a-z0-9.+-]+)",
+            Kind.PACKAGE,
+                    "(?:\\b(?:install_package|undo_remove) '|\\G' '| -y (?:--\\S+ )*install )([a-z0-9][a-z0-9.+-]+)",
             Kind.FILE, "\\Ased -i .* (/etc/pam\\.d/common-auth)",
             Kind.UNIT, "systemctl (?:enable|disable|mask|unmask) (?:-\\S+ )*(\\w[\\w@.-]*)",
             Kind.ACCOUNT, "(?s)\\Auser='([^']+)'.*\\n\\s*useradd ",
@@ -26,6 +28,7 @@ final class StoredEffects {
             Kind.ROLE, "pveum role add '?([\\w.-]+)",
             Kind.PERMISSION, "pveum acl modify .* --roles '([\\w.-]+)"));
 
+    private static final Pattern OLD_KEYS = Pattern.compile("(?s)\\Auser='([^']+)'\\nkeys='(.*?)'\\nhome=");
     private static final Pattern OLD_USER_TOOL = Pattern.compile("\\bpveum\\b|\\bpvesh\\b.* .?/access");
 
     private StoredEffects() {}
@@ -62,6 +65,16 @@ final class StoredEffects {
         effects.addAll(Effect.reversed(spelledIn(undo).stream()
                 .filter(effect -> !effects.contains(effect))
                 .toList()));
+        OLD_KEYS.matcher(command)
+                .results()
+                .forEach(found -> effects.add(new Effect(
+                        Kind.ACCOUNT_KEYS,
+                        Stream.concat(
+                                        Stream.of(found.group(1)),
+                                        PublicKeyLine.in(found.group(2)).stream()
+                                                .map(PublicKeyLine::fingerprint))
+                                .toList(),
+                        false)));
         if (OLD_USER_TOOL.matcher(command + "\n" + undo).find()) {
             effects.add(Kind.REWRITE.of());
         }

@@ -54,4 +54,17 @@ final class StoredEffectsTest {
         assertThat(StoredEffects.read(Optional.of(List.of(List.of("LATER", "x"), List.of())), "", ""))
                 .containsOnly(Kind.UNKNOWN.of());
     }
+
+    @Test
+    void olderJournalsNameEveryRemovedPackageAndAddedKey() {
+        assertThat(step("remove_packages 'rpcbind' 'nis'", "undo_remove 'rpcbind' 'nis'\necho 'an' 'other'")
+                        .effects())
+                .containsExactlyInAnyOrder(
+                        Kind.PACKAGE.of("rpcbind").reversed(),
+                        Kind.PACKAGE.of("nis").reversed());
+        String key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
+        assertThat(step("user='ops'\nkeys='" + key + "'\nhome=$(getent passwd)", "")
+                        .effects())
+                .containsExactly(Kind.ACCOUNT_KEYS.of("ops", "SHA256:ZkAslGjFiUHdGf/WUL8rQvkib4PTvQatUV0OUQSncCA"));
+    }
 }
