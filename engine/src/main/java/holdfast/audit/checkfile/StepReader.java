@@ -134,7 +134,7 @@ final class StepReader {
                                                 ? command
                                                 : "sh -c " + Shell.quote(command),
                                         Change.brief(command))
-                                .declaring(effects(map))
+                                .declaring(effects(map, command))
                                 .manual(command)));
         };
         boolean keepsVote = map.get("keeps_vote")
@@ -145,10 +145,10 @@ final class StepReader {
                 .toList();
     }
 
-    private List<Effect> effects(Mapping step) {
+    private List<Effect> effects(Mapping step, String command) {
         Optional<Mapping> declared = step.get("changes").flatMap(value -> fields.map(value, "changes"));
         if (declared.isEmpty()) {
-            return List.of(Effect.Kind.UNKNOWN.of());
+            return ImpliedEffects.of(command);
         }
         Mapping map = declared.get();
         fields.allowOnly(map, List.of("files", "packages", "units"), "changes");
@@ -233,7 +233,7 @@ final class StepReader {
                                         .text(),
                                 List.of(),
                                 Duration.ofSeconds(seconds))
-                        .declaring(effects(map)))));
+                        .declaring(effects(map, command)))));
     }
 
     private Optional<String> path(Value value, String key) {
