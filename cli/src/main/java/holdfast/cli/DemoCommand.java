@@ -61,7 +61,9 @@ final class DemoCommand implements Callable<Integer> {
                     "-i",
                     cluster.inventory().toString(),
                     "-F",
-                    cluster.sshConfig().toString());
+                    cluster.sshConfig().toString(),
+                    // The group_vars next to an ansible.cfg could redirect the fixes to real hosts.
+                    "--no-ansible-config");
             List<String> options = new ArrayList<>(where);
             // As root, the plan would refuse the changes that lock root out.
             options.addAll(List.of("-u", "ops", "-b"));
