@@ -1,5 +1,7 @@
 package holdfast.cli.console;
 
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Advice;
 import holdfast.base.text.Clean;
@@ -41,26 +43,37 @@ public final class PolicyBlocks {
     }
 
     public static PolicyBlocks of(Inventory inventory, Scan.Result scan) {
+        return of(
+                inventory,
+                scan.clusters().stream().map(ClusterResult::name).toList(),
+                scan.clusterHosts(inventory),
+                scan.nodes().stream().map(NodeResult::name).toList());
+    }
+
+    static PolicyBlocks of(Inventory inventory, List<String> clusters, List<ClusterHosts> members, List<String> nodes) {
         Map<String, String> keys = new HashMap<>();
-        List<ClusterHosts> members = scan.clusterHosts(inventory);
         for (int i = 0; i < members.size(); i++) {
-            String name = scan.clusters().get(i).name();
-            String key = key(inventory, name, members.get(i).hosts());
+            String name = clusters.get(i);
+            List<Host> hosts = certain(members.get(i));
+            String key = key(inventory, name, hosts);
             keys.merge("cluster " + name, key, (one, other) -> "GROUP");
-            members.get(i).hosts().forEach(host -> {
-                keys.put(host.name(), key);
-                keys.put("cluster %s of %s".formatted(name, host.name()), key);
-            });
+            hosts.forEach(host -> keys.put(host.name(), key));
         }
-        scan.nodes()
-                .forEach(node -> inventory
-                        .host(node.name())
-                        .ifPresent(host ->
-                                keys.computeIfAbsent(host.name(), name -> key(inventory, name, List.of(host)))));
+        nodes.forEach(node -> inventory
+                .host(node)
+                .ifPresent(host -> keys.computeIfAbsent(node, name -> key(inventory, name, List.of(host)))));
         return new PolicyBlocks(
                 keys,
                 inventory.overrides().isEmpty()
                         && inventory.hosts().stream().map(Host::name).allMatch(keys::containsKey));
+    }
+
+    /** A host that was not read may only share its short name with a member, and belong to another cluster. */
+    private static List<Host> certain(ClusterHosts cluster) {
+        return cluster.hosts().stream()
+                .filter(host -> cluster.read().containsKey(host.name())
+                        || cluster.hosts().stream().anyMatch(witness -> cluster.confirms(witness, host)))
+                .toList();
     }
 
     /** Prefers an override that exists for exactly these hosts, and then the group with the cluster's name. */
@@ -97,7 +110,10 @@ public final class PolicyBlocks {
             return step;
         }
         Set<String> wanted = new TreeSet<>();
-        places.forEach(place -> Optional.ofNullable(keys.get(place)).ifPresent(wanted::add));
+        // The name of a plan's target can end with a member, as in "cluster lab on pve1".
+        places.forEach(place -> Optional.ofNullable(
+                        keys.getOrDefault(place, keys.get(place.substring(place.lastIndexOf(' ') + 1))))
+                .ifPresent(wanted::add));
         if (wanted.isEmpty() || (isUniform && wanted.containsAll(keys.values()))) {
             return step;
         }

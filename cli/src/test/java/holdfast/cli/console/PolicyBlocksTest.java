@@ -1,0 +1,71 @@
+package holdfast.cli.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.inventory.ClusterHosts;
+import holdfast.inventory.Inventory;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.probe.Reading;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class PolicyBlocksTest {
+
+    private static final String STEP = "add: access: { administrators: [ci@pve] }";
+
+    /** Only pve1.ams was read. Its cluster also has the member pve2. */
+    private static PolicyBlocks blocks(String source) {
+        Inventory inventory = Inventory.load(List.of(source));
+        Membership.Members members = new Membership.Members(
+                "pve1",
+                Optional.of("ams"),
+                true,
+                new TreeMap<>(Map.of(
+                        "pve1",
+                        new Membership.MemberNode(1, true, Optional.of("192.0.2.1")),
+                        "pve2",
+                        new Membership.MemberNode(2, true, Optional.of("192.0.2.2")))));
+        Membership view = new Membership("pve1", Optional.empty(), Optional.empty(), Reading.known(members));
+        return PolicyBlocks.of(
+                inventory,
+                List.of("ams"),
+                List.of(ClusterHosts.of(Map.of("pve1.ams", view), Set.of("pve1.ams"), inventory)),
+                List.of("pve1.ams"));
+    }
+
+    @Test
+    void onlyClusterNeedsNoOverride() {
+        assertThat(blocks("pve1.ams,pve2.ams").placed(STEP, List.of("cluster ams")))
+                .isEqualTo("add:\naccess:\n  administrators: [ci@pve]");
+    }
+
+    @Test
+    void everyNameOfATargetLeadsToItsGroup(@TempDir Path directory) throws IOException {
+        PolicyBlocks blocks = blocks(Files.writeString(directory.resolve("hosts"), "other\n[ams]\npve1.ams\npve2.ams\n")
+                .toString());
+        assertThat(List.of("pve1.ams", "cluster ams", "cluster ams of pve1.ams", "cluster ams on pve2.ams"))
+                .map(place -> blocks.placed(STEP, List.of(place)))
+                .containsOnly("add:\noverrides:\n  ams:\n    access:\n      administrators: [ci@pve]");
+    }
+
+    @Test
+    void namesakeOfAMemberGetsNoApproval() {
+        assertThat(blocks("pve1.ams,pve2.ams,pve2.fra").placed(STEP, List.of("cluster ams")))
+                .contains("overrides:", "pve1.ams")
+                .doesNotContain("pve2.fra");
+    }
+
+    @Test
+    void keyOfTheFleetNeedsNoOverride() {
+        assertThat(blocks("pve1.ams,other").placed("add: access: { create_listed: true }", List.of("cluster ams")))
+                .isEqualTo("add:\naccess:\n  create_listed: true");
+    }
+}
