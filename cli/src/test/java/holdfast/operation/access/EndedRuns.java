@@ -12,6 +12,11 @@ public final class EndedRuns {
 
     /** Returns a history with one confirmed run, which removed a key from an account. */
     public static AccessHistory removal(String command, String account, String fingerprint) {
+        return removal(
+                command, new AccessState().put(AccessState.ACCOUNT + account, AccessState.KEY + fingerprint, ""));
+    }
+
+    static AccessHistory removal(String command, AccessState before) {
         NodeRecord record = new NodeRecord(
                 "20270101T0000-a",
                 "",
@@ -25,8 +30,6 @@ public final class EndedRuns {
                 List.of(),
                 List.of(),
                 List.of());
-        AccessState before = new AccessState();
-        before.put(AccessState.ACCOUNT + account, AccessState.KEY + fingerprint, "");
         return new AccessHistory(
                 List.of(new AccessHistory.Run(record, Optional.of(new AccessRecord(before, new AccessState(), true)))));
     }

@@ -177,8 +177,11 @@ public record AccessHistory(List<Run> runs) {
     /** Returns the last offboarding of a user of Proxmox VE. */
     public Optional<Run> offboardedUser(String user) {
         String subject = AccessState.USER + user;
-        return inEffect(access ->
-                        access.subjects().contains(subject) && !access.after().is(subject, AccessState.ACTIVE))
+        // A user that was already disabled loses only its ACL entries.
+        Predicate<String> isOfUser = changed ->
+                changed.equals(subject) || (changed.startsWith(AccessState.ENTRY) && changed.endsWith(" " + user));
+        return inEffect(access -> access.subjects().stream().anyMatch(isOfUser)
+                        && !access.after().is(subject, AccessState.ACTIVE))
                 .filter(AccessHistory::isOffboarding)
                 .findFirst();
     }
