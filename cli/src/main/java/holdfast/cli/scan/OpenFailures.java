@@ -25,8 +25,6 @@ import java.util.stream.Stream;
 /** The results that keep a scan from passing, and the operator's choice among them. */
 record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
 
-    private static final int MAX_MESSAGES = 5;
-
     /** A finding with its node or cluster. */
     record Found(Finding finding, Place place) {
 
@@ -113,12 +111,8 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
         Map<String, List<Found>> byMessage = same.stream()
                 .collect(
                         Collectors.groupingBy(one -> one.finding().message(), LinkedHashMap::new, Collectors.toList()));
-        byMessage.entrySet().stream()
-                .limit(MAX_MESSAGES)
-                .forEach(entry -> print("     ", where(entry.getValue()) + ": " + entry.getKey()));
-        if (byMessage.size() > MAX_MESSAGES) {
-            print("     ", "and " + Plural.count(byMessage.size() - MAX_MESSAGES, "other result"));
-        }
+        // The number accepts all of these, so none is omitted.
+        byMessage.forEach((message, found) -> print("     ", where(found) + ": " + message));
     }
 
     private static List<List<Found>> selected(String answer, List<List<Found>> offered) {
