@@ -30,7 +30,7 @@ sub realm_lines {
     my ($text) = @_;
     # These two exist without an entry, and are written with the first other realm.
     $text .= "\n\n$_: $_\n" for grep { $text !~ /^$_:\s*$_\s*$/m } qw(pam pve);
-    return section_config($text, qw(server1 server2 port mode secure verify sslversion capath domain base_dn bind_dn user_attr group_dn
+    return section_config($text, qw(server1 server2 port mode secure verify sslversion capath domain base_dn user_attr group_dn
         default case-sensitive issuer-url client-id autocreate username-claim groups-claim groups-autocreate groups-overwrite));
 }
 
