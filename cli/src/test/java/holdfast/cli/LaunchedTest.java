@@ -152,6 +152,10 @@ final class LaunchedTest extends OwnState {
 
     @Test
     void demoShowsTheEntireJobAndStoresNothing() throws IOException, InterruptedException {
+        // The user's Ansible files must not redirect the demo.
+        Files.writeString(directory.resolve("ansible.cfg"), "[defaults]\nvault_password_file = missing\n");
+        Files.writeString(
+                Files.createDirectories(directory.resolve("group_vars")).resolve("all.yml"), "broken: [\n");
         Launched demo = launch("", "demo");
 
         assertThat(demo.code()).as(demo.output()).isZero();
@@ -169,8 +173,11 @@ final class LaunchedTest extends OwnState {
                         "$ holdfast quorum",
                         "GO");
         String readme = Files.readString(Path.of("../README.md")).split("```(console)?\n", 3)[1];
-assertThat(demo.output()).containsSubsequence(readme.lines().map(line -> line.replaceAll("[✓✗]", "").strip()).toList());
-assertThat(launch("", "history").output()).doesNotContainPattern("\\d{8}T\\d{6}Z");
+        assertThat(demo.output())
+                .containsSubsequence(readme.lines()
+                        .map(line -> line.replaceAll("[✓✗]", "").strip())
+                        .toList());
+        assertThat(launch("", "history").output()).doesNotContainPattern("\\d{8}T\\d{6}Z");
     }
 
     @Test

@@ -56,19 +56,24 @@ final class TutorialTest {
             // These options replace the prompts, and the parts that need a real machine.
             Map<String, List<String>> options = Map.of(
                     "init",
-                            List.of(
-                                    "-F",
-                                    cluster.sshConfig().toString(),
-                                    "--known-hosts",
-                                    "known_hosts",
-                                    "--yes",
-                                    "--approve-access",
-                                    "--admin-user",
-                                    "anna",
-                                    "--trust"),
-                    "fix", List.of("--yes"),
-                    "schedule install", List.of("--user-unit", "--program", "/bin/true", "--approve"),
-                    "schedule status", List.of("--user-unit"));
+                    List.of(
+                            "-F",
+                            cluster.sshConfig().toString(),
+                            "--known-hosts",
+                            "known_hosts",
+                            "--yes",
+                            "--approve-access",
+                            "--admin-user",
+                            "anna",
+                            "--trust"),
+                    "fix",
+                    List.of("--yes"),
+                    "waive",
+                    List.of("access.second-factor", "--until", "30d", "--why", "hardware keys are on order"),
+                    "schedule install",
+                    List.of("--user-unit", "--program", "/bin/true", "--approve"),
+                    "schedule status",
+                    List.of("--user-unit"));
 
             Map<String, Launched> runs = new LinkedHashMap<>();
             for (String line : commands()) {

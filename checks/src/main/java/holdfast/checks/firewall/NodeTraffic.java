@@ -130,7 +130,9 @@ record NodeTraffic(
                 .minus(Origins.of(AddressSet.LINK_LOCAL));
         if (lost.isWide()
                 && access.policy().firewall().privateServices().stream()
-                        .anyMatch(listed -> listed.isFor(service.protocol(), service.port()))) {
+                        .anyMatch(listed -> service.port() == 0
+                                ? listed.protocol().equals(service.protocol())
+                                : listed.isFor(service.protocol(), service.port()))) {
             // The policy already says who keeps it.
             return Optional.empty();
         }

@@ -1,10 +1,12 @@
 package holdfast.cli.console;
 
+import holdfast.base.text.Advice;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -130,6 +132,18 @@ public record Terminal(
 
     public Terminal withInput(Input other) {
         return new Terminal(out, err, outIsTerminal, errIsTerminal, colour, unicode, columns, Optional.of(other));
+    }
+
+    /** Prints a sentence. A terminal would break it in the middle of a word. */
+    public void say(String text) {
+        String indent = text.substring(0, text.length() - text.stripLeading().length());
+        (outIsTerminal
+                                && Text.width(text) > columns
+                                && !text.contains("\n")
+                                && Advice.of(text).command().isEmpty()
+                        ? Text.wrap(indent, text.strip(), columns)
+                        : List.of(text))
+                .forEach(out::println);
     }
 
     public boolean canPrompt() {

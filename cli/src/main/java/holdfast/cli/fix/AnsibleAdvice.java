@@ -63,13 +63,12 @@ final class AnsibleAdvice {
     /** Returns the lines for the summary of a plan. */
     List<PlanLine> summary(boolean verbose) {
         return Stream.concat(sentences(statements), verbose ? sentences(caveats) : Stream.empty())
-                .map(text -> new PlanLine(LABEL, text))
                 .toList();
     }
 
     /** Returns what must be changed once the changes are applied. */
     List<String> notices() {
-        return sentences(problems).map(text -> text.replace('\n', ' ')).toList();
+        return sentences(problems).map(line -> line.text().replace('\n', ' ')).toList();
     }
 
     private void examine(AnsibleLogin login, Scan.Seen seen, List<TargetPlan> plans) {
@@ -228,7 +227,9 @@ final class AnsibleAdvice {
                 .add(login.host().name());
     }
 
-    private static Stream<String> sentences(Map<String, List<String>> hosts) {
-        return hosts.entrySet().stream().map(entry -> Plural.list(entry.getValue(), 3) + ": " + entry.getKey());
+    private static Stream<PlanLine> sentences(Map<String, List<String>> hosts) {
+        return hosts.entrySet().stream()
+                .map(entry -> new PlanLine(
+                        LABEL, Plural.list(entry.getValue(), 3) + ": " + entry.getKey(), entry.getValue()));
     }
 }

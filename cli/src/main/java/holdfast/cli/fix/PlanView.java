@@ -53,7 +53,8 @@ public final class PlanView {
     private final TypedCommand typed;
 
     private final LongPlan longPlan = new LongPlan();
-    private final Set<String> nodes = new LinkedHashSet<>();
+    /** The nodes on which each policy entry prevents a loss. */
+    private final Map<String, Set<String>> nodesByEntry = new HashMap<>();
 
     /** Long diffs that were already shown, and for which target. */
     private final Map<List<PlanLine>, String> shown = new HashMap<>();
@@ -88,7 +89,12 @@ public final class PlanView {
 
     /** Prints the plan, with further lines in its summary. */
     void show(Plan plan, List<String> unreachable, List<String> unknown, List<PlanLine> advice) {
-        plan.changing().forEach(target -> nodes.addAll(verifiedOn(target)));
+        plan.changing()
+                .forEach(target -> target.losses().stream()
+                        .flatMap(loss -> loss.text().lines().skip(1))
+                        .forEach(entry -> nodesByEntry
+                                .computeIfAbsent(entry, first -> new LinkedHashSet<>())
+                                .addAll(verifiedOn(target))));
         if (!plan.targets().isEmpty() && !plan.aliases().isEmpty()) {
             plan.aliases().forEach(this::alias);
             out.println();
@@ -345,7 +351,7 @@ public final class PlanView {
                     "the journal of that run does not record who gains or loses access, so review the diff above");
         }
         remains(targets).forEach(text -> line("remains", text));
-        advice.forEach(one -> line(one.label(), one.text()));
+        advice.forEach(one -> line(one.label(), one.text(), one.hosts()));
         names(
                 "skipped",
                 refusals.stream()
@@ -493,13 +499,18 @@ public final class PlanView {
     }
 
     private void line(String label, String text) {
+        line(label, text, List.of());
+    }
+
+    private void line(String label, String text, List<String> places) {
         List<String> lines = new ArrayList<>();
         int width = Math.max(30, terminal.columns() - INDENT);
         boolean canHaveEntry = label.matches("ends|ansible");
         displayable(
                         canHaveEntry
                                 ? PolicyEntry.withBlock(
-                                        text, step -> typed.policy().placed(step, placesIn(text)))
+                                        text,
+                                        step -> typed.policy().placed(step, places.isEmpty() ? placesOf(text) : places))
                                 : text)
                 .lines()
                 .forEach(one ->
@@ -511,13 +522,18 @@ public final class PlanView {
         }
     }
 
-    /** Returns the changed nodes that a line names, or all if it names none. */
-    private List<String> placesIn(String text) {
-        List<String> named = nodes.stream()
-                .filter(node ->
-                        text.contains(node) && MemberLines.word(node, text).find())
+    /** Returns the nodes that need all entries of a loss. */
+    private List<String> placesOf(String loss) {
+        List<Set<String>> each = loss.lines()
+                .skip(1)
+                .map(entry -> nodesByEntry.getOrDefault(entry, Set.of()))
+                .filter(nodes -> !nodes.isEmpty())
                 .toList();
-        return named.isEmpty() ? List.copyOf(nodes) : named;
+        return each.stream()
+                .limit(1)
+                .flatMap(Set::stream)
+                .filter(node -> each.stream().allMatch(nodes -> nodes.contains(node)))
+                .toList();
     }
 
     private String displayable(String text) {

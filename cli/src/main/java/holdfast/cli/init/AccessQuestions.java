@@ -262,6 +262,6 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
     }
 
     private void println(String line) {
-        prompts.terminal().out().println(Clean.line(line, 600));
+        prompts.terminal().say(Clean.line(line, 600));
     }
 }

@@ -207,6 +207,6 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
     }
 
     private void println(String line) {
-        prompts.terminal().out().println(Clean.line(line, 600));
+        prompts.terminal().say(Clean.line(line, 600));
     }
 }

@@ -238,7 +238,7 @@ public final class PolicyOptions {
         for (Survey part : open.map(all -> all.groupedBy(cluster -> prompts.enabled() ? proposal.apply(cluster) : ""))
                 .orElse(List.of())) {
             if (prompts.enabled() && part.nodes().size() < found.nodes().size()) {
-                prompts.terminal().out().println("For %s:".formatted(part.name()));
+                prompts.terminal().say("For %s:".formatted(part.name()));
             }
             decision.accept(part);
         }
@@ -280,7 +280,7 @@ public final class PolicyOptions {
                 && found.publicKeys().isEmpty()
                 && found.ownKeys().isEmpty()
                 && wantsAccount(found, prompts)) {
-            prompts.terminal().out().println("""
+            prompts.terminal().say("""
 
                     holdfast fix replaces the password login with an account that accepts your SSH key. To create a key:
                       ssh-keygen -t ed25519
@@ -297,8 +297,7 @@ public final class PolicyOptions {
             return networks;
         }
         found.clients()
-                .forEach(network ->
-                        prompts.terminal().out().println("  admin network  %s (this machine)".formatted(network)));
+                .forEach(network -> prompts.terminal().say("  admin network  %s (this machine)".formatted(network)));
         warnOfSingleAddress(found.clients(), prompts.terminal().out());
         return found.clients();
     }
@@ -317,8 +316,7 @@ public final class PolicyOptions {
                 .filter(part -> isAdopted);
         open.ifPresent(part -> {
             prompts.terminal()
-                    .out()
-                    .println(
+                    .say(
                             prompts.enabled()
                                     ? "The inventory logs in as root. holdfast fix keeps that login only from the addresses that run Ansible."
                                     : "warning: the inventory logs in as root, and holdfast fix ends that login. To keep it, run init with: --root-login-from "
@@ -387,9 +385,7 @@ public final class PolicyOptions {
             return Optional.ofNullable(channel).flatMap(PolicyOptions::channel);
         }
         prompts.terminal()
-                .out()
-                .println(
-                        "The enterprise repository needs a subscription. The no-subscription repository is less tested.");
+                .say("The enterprise repository needs a subscription. The no-subscription repository is less tested.");
         return prompts.value(
                 "Update channel (enterprise, no-subscription, or none to leave the repositories unchanged)",
                 found.channel().orElse(""),
@@ -462,8 +458,7 @@ public final class PolicyOptions {
                     .ifPresent(name -> warnOfOtherKeys(found, prompts.terminal().out()));
             given.flatMap(name -> ExistingAccounts.passwordLoss(found, name))
                     .ifPresent(loss -> prompts.terminal()
-                            .out()
-                            .println(
+                            .say(
                                     "warning: %s To keep that password, change the name in host.admins to a new one before you run holdfast fix."
                                             .formatted(loss)));
             return given;
@@ -480,15 +475,14 @@ public final class PolicyOptions {
                 .filter(name -> Names.isLinuxUser(name) && !name.equals("root") && !taken.contains(name))
                 .findFirst();
         prompts.terminal()
-                .out()
-                .println(
+                .say(
                         "Before holdfast fix restricts root's SSH login, it sets up an account with your key and sudo without a password.");
         if (taken.isEmpty()) {
             warnOfOtherKeys(found, prompts.terminal().out());
         }
         Optional<String> announced = proposed.flatMap(name -> ExistingAccounts.passwordLoss(found, name));
         if (announced.isPresent()) {
-            prompts.terminal().out().println(announced.get() + " A separate account leaves it unchanged.");
+            prompts.terminal().say(announced.get() + " A separate account leaves it unchanged.");
             proposed = proposed.map(name -> ExistingAccounts.separate(found, name, taken));
         }
         return prompts.optional("Administrator account", proposed, answer -> {
@@ -500,7 +494,7 @@ public final class PolicyOptions {
             String name = administrator("", answer);
             Optional<String> loss = ExistingAccounts.passwordLoss(found, name);
             if (loss.isPresent() && !loss.equals(announced)) {
-                prompts.terminal().out().println(loss.get());
+                prompts.terminal().say(loss.get());
                 if (!prompts.confirm("Let %s use sudo without a password?".formatted(name), false)) {
                     throw new UsageError("type the name of a separate account, such as "
                             + ExistingAccounts.separate(found, name, taken));

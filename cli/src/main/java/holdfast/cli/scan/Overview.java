@@ -453,9 +453,12 @@ final class Overview {
 
     /** Prints results that affect neither the exit code nor the failure counts but are not a full pass. */
     private void notes(Run run) {
+        boolean isAllSkipped = run.findings().allMatch(finding -> finding.status() == Finding.Status.SKIP);
         List<String> lines = Stream.concat(
                         run.clusters().stream().flatMap(cluster -> cluster.findings().stream()),
                         run.nodes().stream().flatMap(node -> node.findings().stream()))
+                // Beside other results, a check that only waits for data needs no attention.
+                .filter(finding -> isAllSkipped || !finding.has(SkipReason.COLLECTING))
                 .<String>mapMulti((finding, next) -> note(finding).ifPresent(next))
                 .distinct()
                 .limit(MAX_UNKNOWN_CAUSES)

@@ -103,7 +103,8 @@ final class AnsibleAdviceTest {
                         "Ansible's login as root with a key",
                         "%s=ops".formatted(name),
                         hosts.toString(),
-                        "add to sshd.root_login_from: \"127.0.0.1\"");
+                        "root_login_from:",
+                        "- \"127.0.0.1\"");
     }
 
     @ParameterizedTest
@@ -112,7 +113,7 @@ final class AnsibleAdviceTest {
         given("ansible_user=deploy " + variables, defaults, "");
 
         assertThat(summaryAsOps())
-                .contains("remove " + name, "password_logins: {user: deploy, from: [\"127.0.0.1\"]}")
+                .contains("remove " + name, "password_logins:", "- {user: deploy, from: [\"127.0.0.1\"]}")
                 .doesNotContain("hunter2");
     }
 
