@@ -125,7 +125,7 @@ public final class PolicyBlocks {
         if (wanted.size() > MAX_OVERRIDES) {
             nested.add("  # and the same for %d more".formatted(wanted.size() - MAX_OVERRIDES));
         }
-        return Advice.block(advice.instruction(), nested);
+        return Advice.block(advice.instruction() + " (merge with the keys that exist)", nested);
     }
 
     private static boolean isOfCluster(List<String> lines) {

@@ -60,12 +60,27 @@ record NextSteps(TypedCommand typed, boolean verbose) {
                 .anyMatch(finding -> finding.refusal().isPresent()
                         && finding.advice().stream().anyMatch(Advice::isSync))) {
             lines.add("next: " + typed.completed(Advice.SYNC));
-        } else if (canWaive(run)) {
+        } else if (!isShard && canWaive(run)) {
             // The result of a fix has no advice for the checks that it did not attempt.
             if (typed.line().matches("\\S+ fix\\b.*")) {
                 lines.add("how to resolve each failure: " + typed.completed("holdfast scan"));
             }
             lines.add(waive());
+        } else if (worst(run).isEmpty()
+                && !typed.lacksProject()
+                && !isShard
+                && run.unread().isEmpty()
+                && typed.line().matches("\\S+ scan\\b.*")) {
+            List<String> unknown = run.findings()
+                    .filter(finding -> finding.status() == Finding.Status.UNKNOWN)
+                    .map(finding -> Shell.word(Clean.line(finding.check(), 80)))
+                    .distinct()
+                    .toList();
+            // Many unknown results have a common cause, such as a slow node, which a waiver would hide.
+            if (unknown.size() == 1) {
+                lines.add("next: resolve the cause, or accept it: "
+                        + typed.completed("holdfast waive " + unknown.getFirst()) + typed.frameworkOptions());
+            }
         } else {
             worst(run)
                     .ifPresent(check ->

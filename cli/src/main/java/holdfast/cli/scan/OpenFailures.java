@@ -133,7 +133,7 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
     List<String> showOthers() {
         List<List<Found>> others = byCheck(finding -> !isOffered(finding));
         if (!others.isEmpty()) {
-            print("", "Still open, and waived only by name:");
+            print("", "Still open, because this list does not offer them:");
         }
         others.forEach(same -> print(
                 "  ",

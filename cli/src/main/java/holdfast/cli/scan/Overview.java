@@ -492,7 +492,7 @@ final class Overview {
     private static Optional<String> note(Finding finding) {
         if (finding.has(SkipReason.COLLECTING)) {
             return Optional.of(finding.check() + ": " + finding.message().replaceFirst(":.*", "")
-                    + "; its result needs the scans of more days");
+                    + "; more days of scans are needed");
         }
         if (finding.undetermined()) {
             return finding.waiver()

@@ -68,6 +68,13 @@ record StatusView(Terminal terminal, Status status) {
                         .map(pin -> Plural.list(pin.getValue(), NAMES) + ": "
                                 + pin.getKey().describe())
                         .toList());
+        List<String> waived = status.run().stream()
+                .flatMap(run -> run.findings())
+                .filter(finding -> finding.status() == Finding.Status.WAIVED)
+                .map(Finding::check)
+                .distinct()
+                .toList();
+        rows("waived", waived.isEmpty() ? List.of() : List.of(Plural.list(waived, ROWS)));
         rows(
                 "waivers",
                 status.endingWaivers().stream()

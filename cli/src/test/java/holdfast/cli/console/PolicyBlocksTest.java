@@ -53,7 +53,8 @@ final class PolicyBlocksTest {
                 .toString());
         assertThat(List.of("pve1.ams", "cluster ams", "cluster ams of pve1.ams", "cluster ams on pve2.ams"))
                 .map(place -> blocks.placed(STEP, List.of(place)))
-                .containsOnly("add:\noverrides:\n  ams:\n    access:\n      administrators: [ci@pve]");
+                .containsOnly(
+                        "add (merge with the keys that exist):\noverrides:\n  ams:\n    access:\n      administrators: [ci@pve]");
     }
 
     @Test

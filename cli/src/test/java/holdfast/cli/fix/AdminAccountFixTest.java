@@ -111,9 +111,7 @@ final class AdminAccountFixTest {
         assertExits(0, undone);
         assertThat(undone.out().replaceAll("\\s+", " "))
                 .contains(
-                        "remove the account admin",
-                        "remove sudo only if the fix installed it",
-                        "undone: pve1 not undone:")
+                        "remove the account admin", "remove sudo only if the fix installed it", "undone: pve1 to redo:")
                 .doesNotContain("undo: ");
         assertThat(inventory()).isEqualTo(before);
         assertThat(FixBench.configuration(node)).isEqualTo(files);

@@ -294,7 +294,7 @@ class FixRealTest {
                 fix.planAs("root", "sshd: { root_login: prohibit-password }", SSHD, node),
                 before,
                 node,
-                "no break-glass login was verified");
+                "needs a second administrator login");
     }
 
     @Test

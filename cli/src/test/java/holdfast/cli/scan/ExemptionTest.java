@@ -34,9 +34,9 @@ final class ExemptionTest {
         Files.writeString(policy, "access: { without_second_factor: [anna.admin@pve, root@pam] }\n");
         Invocation exempted = cluster.run(scan);
         assertThat(exempted.code()).isZero();
-        assertThat(exempted.out())
+        assertThat(exempted.out().replaceAll("\\s+", " "))
                 .contains(
-                        "access.second-factor on cluster recorded: exempted by policy (access.without_second_factor: anna.admin@pve, root@pam)",
+                        "exempted: access.second-factor on cluster recorded (access.without_second_factor: anna.admin@pve, root@pam)",
                         "1 accepted")
                 .doesNotContain("newly fixed");
         assertThat(notices)
@@ -75,10 +75,10 @@ final class ExemptionTest {
         assertThat(summary)
                 .contains("1 of 3 nodes complies with the policy", "5 open failures, up from 0 in the previous scan")
                 .contains(
-                        "The firewall is disabled",
+                        "The firewall service is not running",
                         "fixable by holdfast",
-                        "SSH password authentication does not comply with the policy</a></td><td>pve1")
+                        "SSH accepts passwords</a></td><td>pve1")
                 .doesNotContain("reachable from untrusted networks");
-        assertThat(summary).containsSubsequence("What to do", "firewall", "clock", "State");
+        assertThat(summary).containsSubsequence("What to do", "firewall", "time daemon", "State");
     }
 }

@@ -41,7 +41,7 @@ final class ForeseenRefusalsTest {
 
         assertThat(refused.get("fixable").asBoolean()).isFalse();
         assertThat(refused.get("resolution").asString()).isEqualTo("decision");
-        assertThat(refused.get("refusal").asString()).contains("sshd.break_glass");
+        assertThat(refused.get("refusal").asString()).contains("second administrator login");
     }
 
     @Test
@@ -63,11 +63,12 @@ final class ForeseenRefusalsTest {
 
         assertThat(cluster.run("scan", "--checks=sshd.password-authentication", policy)
                         .out())
-                .contains("host.admins", "-v shows the alternatives")
+                .contains("host.admins", "evidence and alternatives: ")
                 .doesNotContain("[USER]", "manually", "write /etc");
         assertThat(cluster.run("scan", "--checks=sshd.password-authentication", policy, "-v")
                         .out())
-                .contains("sshd:\n  break_glass: [USER]\n", "or manually");
+                .containsPattern("\n( +)sshd:\n\\1  break_glass: \\[USER]\n")
+                .contains("or manually");
     }
 
     @Test

@@ -19,7 +19,7 @@ final class ScanHostsTest {
         Invocation scan = replay.run("scan", "pve1", "-t", "time");
         assertThat(scan.out())
                 .contains("1 node:", "members of cluster recorded that were not scanned: pve2, pve3")
-                .contains("next: holdfast fix -t time -i %s -l pve1 --check".formatted(replay.inventory()));
+                .contains("next: holdfast fix -t time -i %s -l pve1\n".formatted(replay.inventory()));
         assertThat(replay.run("scan", "-t", "time", "pve1", "pve3").out()).contains("2 nodes:", "not scanned: pve2\n");
         assertThat(replay.run("scan", "-t", "time", "pve").out())
                 .contains("3 nodes:")
@@ -40,7 +40,7 @@ final class ScanHostsTest {
     void hostsNeedNoInventory(@TempDir Path directory) {
         Invocation scan =
                 Replay.of(Replay.PVE8_FAULTY, directory).program().run("scan", "ops@pve1", "pve2", "-b", "-t", "time");
-        assertThat(scan.out()).as(scan.err()).contains("2 nodes:", "holdfast fix -b -t time -i ops@pve1,pve2, --check");
+        assertThat(scan.out()).as(scan.err()).contains("2 nodes:", "holdfast fix -b -t time -i ops@pve1,pve2,\n");
     }
 
     @ParameterizedTest

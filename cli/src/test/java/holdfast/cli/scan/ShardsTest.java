@@ -103,7 +103,7 @@ final class ShardsTest extends OwnState {
     void adviceNeverSuggestsRerunningShard() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1).file("/etc/ssh/sshd_config", "Include sshd_config.d/*.conf\nPermitRootLogin yes\n");
-            assertThat(SimulatedScan.run(cluster, "--checks", CHECKS).out()).contains("to see the evidence");
+            assertThat(SimulatedScan.run(cluster, "--checks", CHECKS).out()).contains("evidence and alternatives");
             assertThat(SimulatedScan.run(cluster, "--checks", CHECKS, "--shard", "1/1")
                             .out())
                     .contains("next: holdfast checks")

@@ -51,7 +51,8 @@ final class WaiveCommandTest {
 
         Invocation scan = run("scan --checks time.synchronized");
         assertThat(scan.code()).isZero();
-        assertThat(scan.out()).contains("time.synchronized  waived until 2099-01-31", "for pve2 by");
+        assertThat(scan.out()).contains("waived: time.synchronized on pve2 until 2099-01-31");
+        assertThat(run("scan --checks time.synchronized -v").out()).contains("for pve2 by");
 
         assertThat(run("waive time.synchronized --until 2099-01-31 --why ticket")
                         .out())

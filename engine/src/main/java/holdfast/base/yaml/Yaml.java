@@ -252,8 +252,7 @@ public final class Yaml {
                 repeated.accept(
                         keyWhere,
                         "duplicate key \"" + name + "\": first defined on line "
-                                + earlier.where().line()
-                                + (earlier.value() instanceof Mapping ? "; move these lines under that key" : ""));
+                                + earlier.where().line());
                 value = earlier.value() instanceof Mapping lower && value instanceof Mapping upper
                         ? lower.merge(upper)
                         : value;
