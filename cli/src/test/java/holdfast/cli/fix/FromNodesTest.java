@@ -1,6 +1,5 @@
 package holdfast.cli.fix;
 
-import java.util.function.Supplier;
 import static holdfast.cli.fix.FixBench.ROOT_LOGIN;
 import static holdfast.cli.fix.FixBench.configuration;
 import static holdfast.cli.fix.FixBench.journal;
@@ -26,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -267,20 +267,22 @@ final class FromNodesTest {
         assertThat(node.read(LOCK + "/holder")).startsWith(RUN);
     }
 
-@Test
-@Tag("exhaustive")
-void runIsFinishedOnceANarrowerRunHasMadeItsChanges() throws IOException, JournalException {
-start(1).file("/etc/ssh/sshd_config.d/10-own.conf", "PasswordAuthentication yes\n")
-.fault(new Fault.While("/etc/ssh/sshd_config.d/00-holdfast-*", new Fault.RefuseLogins()));
-Supplier<String> status = () -> Program.in(directory.resolve("ann")).run("status", "-i", cluster.inventory().toString()).out();
-as("ann", 4, "fix --yes --tags sshd");
-assertThat(status.get()).contains("fix --resume");
+    @Test
+    @Tag("exhaustive")
+    void runIsFinishedOnceANarrowerRunHasMadeItsChanges() throws IOException, JournalException {
+        start(1).file("/etc/ssh/sshd_config.d/10-own.conf", "PasswordAuthentication yes\n")
+                .fault(new Fault.While("/etc/ssh/sshd_config.d/00-holdfast-*", new Fault.RefuseLogins()));
+        Supplier<String> status = () -> Program.in(directory.resolve("ann"))
+                .run("status", "-i", cluster.inventory().toString())
+                .out();
+        as("ann", 4, "fix --yes --tags sshd");
+        assertThat(status.get()).contains("fix --resume");
 
-cluster.node(1).withoutFaults();
-as("ann", 0, "fix --yes --checks sshd.password-authentication");
+        cluster.node(1).withoutFaults();
+        as("ann", 0, "fix --yes --checks sshd.password-authentication");
 
-assertThat(status.get()).doesNotContain("fix --resume");
-}
+        assertThat(status.get()).doesNotContain("fix --resume");
+    }
 
     @Test
     void runThatMissedAnUnreachableNodeIsPartlyApplied() throws IOException, JournalException {

@@ -228,8 +228,8 @@ class HtmlReportTest {
         Document page = page(ReportSamples.reported());
         assertThat(page.select("article.check h3").eachText())
                 .filteredOn(heading -> heading.matches("(critical|high|medium|low) .*"))
-                .isNotEmpty()
-                .allMatch(heading -> heading.contains(" Not so: "));
+                // A check with several kinds of fault has its message, because these samples have no subjects.
+                .contains("medium Not so: Every API token expires", "critical the firewall is off: enable is 0");
         assertThat(page.select("table").stream()
                         .filter(table -> !table.select("tbody.check").isEmpty()))
                 .hasSize(1);
