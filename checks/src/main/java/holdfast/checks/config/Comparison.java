@@ -32,7 +32,7 @@ final class Comparison {
     private final List<Difference> unexplained = new ArrayList<>();
     private final List<Difference> routine = new ArrayList<>();
     private final Set<String> routineWork = new LinkedHashSet<>();
-    private final Set<String> upgrades = new LinkedHashSet<>();
+    private final Set<String> inEitherMode = new LinkedHashSet<>();
 
     Comparison(
             ConfigSnapshot.Approved approved,
@@ -78,8 +78,9 @@ final class Comparison {
                 && original != null
                 && !Objects.equals(original, change.before());
         Optional<String> upgrade = wasFixed ? Optional.empty() : packages.upgrade(change);
-        if (upgrade.isPresent() && ConfigSnapshot.isExtended(change.item())) {
-            upgrades.add(upgrade.get());
+        Optional<String> neverDrift = upgrade.or(() -> timers.schedule(change));
+        if (neverDrift.isPresent() && ConfigSnapshot.isExtended(change.item())) {
+            inEitherMode.add(neverDrift.get());
             return;
         }
         Optional<String> ofPackage = upgrade.or(() -> packages.installation(change));
@@ -168,7 +169,7 @@ final class Comparison {
 
     /** The changes that do not fail it. */
     List<String> accepted() {
-        return Stream.concat(acceptsRoutine ? routineWork.stream() : Stream.empty(), upgrades.stream())
+        return Stream.concat(acceptsRoutine ? routineWork.stream() : Stream.empty(), inEitherMode.stream())
                 .distinct()
                 .toList();
     }

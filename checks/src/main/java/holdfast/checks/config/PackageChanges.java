@@ -74,25 +74,19 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
                                 .allMatch(profile -> upgrade(profile).isPresent()));
     }
 
-    /** Explains the files of a package from a repository that was installed or removed. */
+    /** Explains the files of a new package from a repository. A removal can end a protection, so it is not routine. */
     Optional<String> installation(ItemChange change) {
         String path = change.path();
         if (before.versions().isEmpty()
+                || change.after() == null
                 || change.isPam()
                 || TRUSTED.matcher(path).matches()
                 || (change.before() != null && before.packageOf(path).isEmpty() && !before.is(path, State.LEFTOVER))) {
             return Optional.empty();
         }
-        if ((change.after() == null ? before : now).is(path, State.LEFTOVER)
-                && (change.before() == null || change.after() == null)) {
-            return Optional.of("links of a removed package changed on " + node);
-        }
-        return (change.after() == null
-                        ? before.packageOf(path).filter(name -> !now.versions().containsKey(name))
-                        : now.packageOf(path).filter(name -> !before.versions().containsKey(name)))
-                .filter(name -> isOffered(change))
-                .map(name -> "package %s %s on %s"
-                        .formatted(name, now.versions().containsKey(name) ? "installed" : "removed", node));
+        return now.packageOf(path)
+                .filter(name -> !before.versions().containsKey(name) && isOffered(change))
+                .map(name -> "package %s installed on %s".formatted(name, node));
     }
 
     /** A systemd file in {@code /usr} is an item only while it differs from its package, so "added" would mislead. */

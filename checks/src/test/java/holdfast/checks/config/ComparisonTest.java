@@ -233,10 +233,35 @@ final class ComparisonTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"offered,true", "local,false"})
-    void removalIsRoutineOnlyForAPackageFromARepository(String source, boolean isRoutine) {
+    @ValueSource(strings = {"offered", "local"})
+    void removalOfAPackageIsNotRoutine(String source) {
         approved.merge(PACKAGES, source + " agent 1\nshipped agent /etc/cron.d/agent\n", String::concat);
         approved.put("pve1:/etc/cron.d/agent", "text\n");
-        assertThat(verdict()).isInstanceOf(isRoutine ? Verdict.Pass.class : Verdict.Fail.class);
+        assertThat(fails().because()).startsWith("pve1:/etc/cron.d/agent removed");
+    }
+
+    @Test
+    void ownScheduleIsNoDriftUntilItIsEditedOrDisabled() {
+        mode = "report";
+        String service = "pve1:/etc/systemd/system/holdfast-scan.service";
+        String link = "pve1:/etc/systemd/system/timers.target.wants/holdfast-scan.timer";
+        Map<String, String> units = Map.of(
+                service,
+                "unmodified unit of holdfast\nentire file: 1\n",
+                "pve1:/etc/systemd/system/holdfast-scan.timer",
+                "unmodified unit of holdfast\nentire file: 2\n",
+                link,
+                "link to /etc/systemd/system/holdfast-scan.timer\n");
+        now.putAll(units);
+        assertThat(passes()).contains("schedule scan installed on pve1");
+        now.put(service, "entire file: 3\n");
+        assertThat(fails().because()).startsWith(service + " added");
+
+        approved.putAll(units);
+        now.putAll(units);
+        now.remove(link);
+        assertThat(fails().because()).startsWith(link + " removed");
+        now.keySet().removeAll(units.keySet());
+        assertThat(passes()).contains("schedule scan removed on pve1");
     }
 }

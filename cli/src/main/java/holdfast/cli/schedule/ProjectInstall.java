@@ -19,6 +19,7 @@ import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.cli.settings.Trust;
 import holdfast.output.schedule.Schedule;
+import holdfast.output.schedule.UnitFile;
 import holdfast.remote.node.Secret;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -278,7 +279,8 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         systemd.asRoot("", "mkdir", "-p", "-m", "755", directory.toString()).require("cannot create " + directory);
         systemd.write(
                 dropIn,
-                "# Written by holdfast: this machine does not permit a user namespace.\n[Service]\nPrivateUsers=no\n");
+                UnitFile.withDigest(
+                        "# Written by holdfast: this machine does not permit a user namespace.\n[Service]\nPrivateUsers=no\n"));
         systemd.systemctl("daemon-reload");
         started = systemd.systemctl(limit, "start", schedule.service());
         if (lacksUser(systemd, schedule)) {

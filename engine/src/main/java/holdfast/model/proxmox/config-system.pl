@@ -50,6 +50,8 @@ sub content_lines {
     return if $path =~ m{^/etc/apt/apt\.conf\.d/} && $text !~ m{^(?!//).*\S}m;
     return options(qr/prune-backups|storage|dumpdir/, $text =~ s/^([a-z-]+):[ \t]*/$1 /mgr), "" if $path eq "/etc/vzdump.conf";
     my @shown = $path =~ m{^/etc/default/} ? $text =~ m{^((?:ALLOW_FROM|DENY_FROM|POLICY|LISTEN_IP)=[\w"'.,:/-]*)}mg : ();
+    my ($unit, $seal) = $text =~ /\A(# Written by holdfast: .*\n)# holdfast sha256 (\w+)\n\z/s;
+    push @shown, "unmodified unit of holdfast" if $seal && $seal eq Digest::SHA::sha256_hex($unit);
     return @shown, "entire file: " . hidden($text) . (-x $path ? ", executable" : "");
 }
 

@@ -19,7 +19,7 @@ public enum UnitFile {
     private static final Pattern SEAL = Pattern.compile("# holdfast sha256 ([0-9a-f]{64})\n\\z");
 
     /** Appends the digest line. */
-    static String withDigest(String text) {
+    public static String withDigest(String text) {
         return text + "# holdfast sha256 %s\n".formatted(Digests.sha256(text));
     }
 
