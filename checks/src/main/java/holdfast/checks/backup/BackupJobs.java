@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The backup jobs as one member sees them (pve-manager, PVE/VZDump.pm and PVE/Jobs.pm).
@@ -109,21 +110,36 @@ record BackupJobs(
         return storage(job).filter(storage -> storage.type().equals("pbs")).isPresent();
     }
 
-    /** Whether old backups are removed. The job's setting overrides the storage's, which overrides the node's. */
-    boolean prunes(Section job) {
+    /**
+     * Whether old backups are removed. The job's setting overrides the storage's, which overrides the node's.
+     *
+     * @param withMaxfiles whether that former option counts, which Proxmox VE 9 has dropped
+     */
+    boolean prunes(Section job, boolean withMaxfiles) {
         return !job.option("remove")
                         .or(() -> defaults.option("remove"))
                         .orElse("1")
                         .equals("0")
-                && retention(job)
-                        .or(() -> storage(job).flatMap(BackupJobs::retention))
-                        .or(() -> retention(defaults))
+                && settings(job)
+                        .flatMap(section -> retention(section, withMaxfiles).stream())
+                        .findFirst()
                         .orElse(false);
     }
 
-    private static Optional<Boolean> retention(Section section) {
+    Optional<String> maxfiles(Section job) {
+        return settings(job)
+                .flatMap(section -> section.option("maxfiles").stream())
+                .findFirst();
+    }
+
+    private Stream<Section> settings(Section job) {
+        return Stream.of(Optional.of(job), storage(job), Optional.of(defaults)).flatMap(Optional::stream);
+    }
+
+    private static Optional<Boolean> retention(Section section, boolean withMaxfiles) {
         return section.option("prune-backups")
                 .map(keep -> !keep.contains("keep-all=1") && keep.matches(".*=0*[1-9].*"))
-                .or(() -> section.option("maxfiles").map(count -> !count.equals("0")));
+                .or(() ->
+                        section.option("maxfiles").filter(count -> withMaxfiles).map(count -> !count.equals("0")));
     }
 }

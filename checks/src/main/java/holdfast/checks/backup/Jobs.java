@@ -13,6 +13,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Guest;
 import holdfast.model.proxmox.Membership;
+import holdfast.model.proxmox.NodeFacts;
 import holdfast.model.proxmox.SectionConfig.Section;
 import holdfast.remote.probe.Probe;
 import java.util.ArrayList;
@@ -37,18 +38,32 @@ import java.util.function.Predicate;
         })
 public final class Jobs implements Check.OfCluster<Jobs.Facts> {
 
-    record Facts(String node, List<Guest> guests, BackupJobs config, GuestPools pools) {}
+    record Facts(String node, List<Guest> guests, BackupJobs config, GuestPools pools, boolean hasMaxfiles) {
+        boolean prunes(Section job) {
+            return config.prunes(job, hasMaxfiles);
+        }
+    }
 
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 Probe.both(Membership.OF_COROSYNC, ClusterFiles.PROBE, Map::entry),
-                Probe.both(BackupJobs.PROBE, GuestPools.probe(policy.backup().guestsWithout()), Map::entry),
+                Probe.both(
+                        Probe.both(
+                                BackupJobs.PROBE,
+                                GuestPools.probe(policy.backup().guestsWithout()),
+                                Map::entry),
+                        NodeFacts.SOFTWARE,
+                        Map::entry),
                 (cluster, jobs) -> new Facts(
                         cluster.getKey().nodeName(),
                         cluster.getValue().guests().orThrow(),
-                        jobs.getKey(),
-                        jobs.getValue()));
+                        jobs.getKey().getKey(),
+                        jobs.getKey().getValue(),
+                        jobs.getValue()
+                                .pveVersion()
+                                .filter(version -> version.matches("[78]\\..*"))
+                                .isPresent()));
     }
 
     @Override
@@ -88,7 +103,7 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                         "add the guest to a job under Datacenter > Backup, or list its ID under backup.guests_without in the policy");
             }
         }
-        boolean onServer = jobs.stream().anyMatch(job -> !first.config().prunes(job));
+        boolean onServer = jobs.stream().anyMatch(job -> !first.prunes(job));
         return faults.failure("enabled jobs with retention that succeed and include every guest")
                 .or(() -> Member.unread(members))
                 .orElseGet(() -> Verdict.pass(
@@ -126,13 +141,22 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                         "find the failed task on that node: pvenode task list --typefilter vzdump --errors");
             }
         }
-        if (running.stream()
-                .map(Facts::config)
-                .anyMatch(config -> !config.prunes(job) && !config.isOnBackupServer(job))) {
-            faults.add(
-                    FaultId.of("no-retention", job.name()),
-                    "job %s keeps all backups".formatted(job.name()),
-                    "set the retention of the job or of its storage, so that the storage does not fill up");
-        }
+        running.stream()
+                .filter(member -> !member.prunes(job) && !member.config().isOnBackupServer(job))
+                .findFirst()
+                .ifPresent(member -> addUnlimited(job, member.config(), faults));
+    }
+
+    private static void addUnlimited(Section job, BackupJobs config, Faults faults) {
+        Optional<String> dropped = config.maxfiles(job).filter(count -> config.prunes(job, /* withMaxfiles= */ true));
+        faults.add(
+                FaultId.of("no-retention", job.name()),
+                "job %s keeps all backups%s"
+                        .formatted(job.name(), dropped.isPresent() ? ", because Proxmox VE 9 has no maxfiles" : ""),
+                dropped.map(
+                                "replace maxfiles with prune-backups keep-last=%s, in the job, its storage or /etc/vzdump.conf"
+                                        ::formatted)
+                        .orElse(
+                                "set the retention of the job or of its storage, so that the storage does not fill up"));
     }
 }

@@ -16,15 +16,22 @@ final class JobsTest {
     private static final String GUESTS =
             "{\"ids\": {\"100\": {\"node\": \"pve1\", \"type\": \"qemu\"}, \"201\": {\"node\": \"pve1\", \"type\": \"lxc\"}}}";
 
-    private static CheckBench node(String jobs) {
+    private int release = 8;
+
+    private CheckBench node(String jobs) {
         return bench(
                 new Jobs(),
                 RecordedMember.of("quorate", "pve1")
                         .outputs("cluster.files", section("vmlist", GUESTS) + finished())
+                        .outputs(
+                                "node.facts",
+                                section("kernel", "6.8.12-11-pve")
+                                        + section("os-release", "PRETTY_NAME=\"Debian GNU/Linux\"")
+                                        + section("packages", "pve-manager %d.2.1 installed".formatted(release)))
                         .outputs("backup.jobs", jobs));
     }
 
-    private static CheckBench job(String options, String storage, String defaults) {
+    private CheckBench job(String options, String storage, String defaults) {
         return node(section("jobs", "vzdump: j\n" + options)
                 + section("results", "")
                 + section("storages", storage)
@@ -66,6 +73,16 @@ final class JobsTest {
         job("\tall 1\n\tremove 0\n" + keep, "dir: local\n", "").fails("keeps all backups");
         job("\tall 1\n\tprune-backups keep-last=0\n", "dir: local\n", "").fails("keeps all backups");
         job("\tall 1\n\tstorage far\n", "pbs: far\n", "").passes("Proxmox Backup Server is not checked");
+    }
+
+    @Test
+    void maxfilesIsARetentionOnlyBeforeVersion9() {
+        String old = "\tmaxfiles 3\n";
+        job("\tall 1\n", "dir: local\n" + old, "").passes();
+        release = 9;
+        job("\tall 1\n", "dir: local\n" + old, "").fails("has no maxfiles").advising("keep-last=3");
+        job("\tall 1\n", "dir: local\n", old).fails("has no maxfiles");
+        job("\tall 1\n", "dir: local\n" + old, "\tprune-backups keep-last=3\n").passes();
     }
 
     @Test
