@@ -225,10 +225,14 @@ final class Requirement<S> implements Rule {
             List<Violation> violations = violated(item, terms.conditions(), unknown);
             for (Violation violation : violations) {
                 Attribute attribute = violation.condition().attribute();
-                messages.add(fact.describe(item, violation.condition(), violation.value()));
+                Optional<String> quoted = Optional.of(violation.value())
+                        .filter(value -> attribute.type() == ValueType.CONTENT && fact.isPublic(item))
+                        .map(value -> "'%s'".formatted(Clean.line(value.strip(), 200)));
+                messages.add(quoted.map(text -> item.label() + " says " + text)
+                        .orElseGet(() -> fact.describe(item, violation.condition(), violation.value())));
                 String stable = attribute.type().isStable() ? violation.value() : "";
                 ids.add(FaultId.of("deviation", fact.schema().name(), item.name(), attribute.name(), stable));
-                actual = actual.isEmpty() ? Trace.shown(attribute, violation.value()) : actual;
+                actual = actual.isEmpty() ? quoted.orElseGet(() -> Trace.shown(attribute, violation.value())) : actual;
             }
             if (!violations.isEmpty()) {
                 Set<String> attributes = new HashSet<>();

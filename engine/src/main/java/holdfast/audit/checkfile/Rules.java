@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param unset the variables that need a value before the check can be evaluated
  */
 record Rules(
+        String id,
         Optional<Rule.Group> when,
         Rule.Group require,
         Optional<Rule.Group> recognized,
@@ -79,6 +80,7 @@ record Rules(
                     "none of these requirements has an automatic fix: give a list of steps, or remove 'fix'");
         }
         return new Rules(
+                check.get("id").flatMap(value -> fields.literal(value, "id")).orElse(""),
                 when,
                 require,
                 check.get("recognized").map(list -> new RuleReader(facts, fields, false).read(list, "recognized")),
@@ -131,7 +133,8 @@ record Rules(
         if (result.status() == Result.Status.PASS && recognized.isPresent()) {
             Result known = recognized.get().evaluate(observer);
             if (known.status() != Result.Status.PASS) {
-                return Verdict.unknown("not recognized: %s", sentence(known.messages()));
+                return Verdict.unknown(
+                        "not recognized: %s; to accept that: holdfast waive %s", sentence(known.messages()), id);
             }
         }
         if (result.status() != Result.Status.FAIL || exception.isEmpty()) {

@@ -43,6 +43,11 @@ public interface Fact<S> {
         return condition.describe(label, value) + (found.origin().isEmpty() ? "" : " (" + found.origin() + ")");
     }
 
+    /** Whether an item's content cannot hold a secret, so that messages may quote it. */
+    default boolean isPublic(Observation found) {
+        return false;
+    }
+
     /** Describes a query that matches nothing. */
     default String describeMissing(Query query) {
         return "%s %s was not found".formatted(schema().name(), query.subject());

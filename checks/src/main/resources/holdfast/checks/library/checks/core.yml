@@ -13,8 +13,10 @@
     - file: /sys/devices/system/cpu/vulnerabilities/*
       matches: {pattern: "^(Not affected|(KVM: )?Mitigation: )", meaning: the state Not affected or Mitigation}
   advice:
-    - "see what the kernel reports: grep -ri vulnerable /sys/devices/system/cpu/vulnerabilities"
-    - install intel-microcode or amd64-microcode or update the firmware, remove mitigations=off from the kernel command line, and reboot
+    - remove mitigations=off and similar options from the kernel command line
+    - for missing microcode, add the component non-free-firmware to Debian's base and security repositories, unless they have it
+    - "then install it, on AMD as amd64-microcode, or update the firmware: apt-get update && apt-get install intel-microcode"
+    - reboot the node
   tests:
     - given: [{ file: /sys/devices/system/cpu/vulnerabilities/*, content: "Mitigation: PTI" }]
       then: pass

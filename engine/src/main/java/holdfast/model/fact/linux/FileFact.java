@@ -170,6 +170,12 @@ public final class FileFact implements Fact<Rows> {
         return Map.entry(attribute, Reading.known(value));
     }
 
+    /** The kernel writes these states. */
+    @Override
+    public boolean isPublic(Observation found) {
+        return found.name().matches("/sys/devices/system/cpu/vulnerabilities/\\w+");
+    }
+
     @Override
     public String describeMissing(Query query) {
         if (OF_SSHD.contains(query.subject())) {
