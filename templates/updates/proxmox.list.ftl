@@ -1,4 +1,4 @@
-<#-- For Proxmox VE 8 and older. Repositories that another file already lists are left out. -->
+<#-- For Proxmox VE 8 and older. The text is added to sources.list, pve-enterprise.list or ceph.list. -->
 # Written by holdfast for the check updates.possible.
 <#if enterprise>
 <#if pve>

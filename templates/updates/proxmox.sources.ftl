@@ -1,4 +1,4 @@
-<#-- For Proxmox VE 9 and later. Repositories that another file already lists are left out. -->
+<#-- For Proxmox VE 9 and later. The text is added to proxmox.sources, pve-enterprise.sources or ceph.sources. -->
 # Written by holdfast for the check updates.possible.
 <#if enterprise>
 <#if pve>

@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
  * @param withoutUpgrade the time until now that dpkg's log covers without an upgrade; read only if updates are pending
  * @param lacksKeyring whether the keyring that the fix refers to is missing
  * @param lacksCredentials whether apt cannot log in to the enterprise repository
+ * @param installedCeph the major version of Ceph's services, if they are installed
  */
 record Apt(
         List<Repository> repositories,
@@ -39,7 +40,8 @@ record Apt(
         Optional<Instant> historyStart,
         Duration withoutUpgrade,
         boolean lacksKeyring,
-        boolean lacksCredentials) {
+        boolean lacksCredentials,
+        Optional<Integer> installedCeph) {
 
     /**
      * A pending update.
@@ -95,7 +97,13 @@ record Apt(
                                 ? sections.number("without-upgrade")
                                 : 0),
                 sections.section("no-keyring").stream().findAny().isPresent(),
-                sections.section("no-credentials").stream().findAny().isPresent());
+                sections.section("no-credentials").stream().findAny().isPresent(),
+                sections.section("ceph").stream().findAny().map(section -> (int) sections.number("ceph")));
+    }
+
+    /** Whether apt has no list at all, as on a new installation. */
+    boolean wasNeverUpdated() {
+        return repositories.stream().allMatch(one -> one.age().isEmpty());
     }
 
     /** The updates that the first scan found, and which can therefore have any age. */

@@ -75,20 +75,24 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
                         "Proxmox VE %s reached its end of life in %s".formatted(one.major(), one.lastMonth()),
                         Severity.HIGH,
                         "upgrade to the next major release, following its upgrade guide")));
+        Apt apt = facts.apt();
         List<Fault> mixed = release.map(one -> mixed(facts, one)).orElse(List.of());
         faults.addAll(mixed);
-        faults.addAll(repositories(facts.apt(), policy, repository -> true));
-        faults.addAll(securityComponents(facts.apt()));
-        faults.addAll(pins(facts.apt()));
+        faults.addAll(repositories(apt, policy, repository -> true));
+        cephReleases(apt).ifPresent(faults::add);
+        faults.addAll(formerFiles(apt, release, repository -> true));
+        faults.addAll(securityComponents(apt));
+        faults.addAll(pins(apt));
         if (!faults.isEmpty()) {
-            Optional<Remedy> fix = release.flatMap(one -> policy.updates()
-                    .channel()
-                    .flatMap(channel -> RepositoryFix.of(facts.apt(), one, channel, !mixed.isEmpty())));
-            List<FaultId> fixable = fix.filter(Remedy.Steps.class::isInstance).isPresent()
-                    ? ofProxmox(facts, policy).stream().map(Fault::id).toList()
-                    : List.of();
+            Optional<RepositoryFix> fix = release.flatMap(
+                    one -> policy.updates().channel().map(channel -> new RepositoryFix(apt, one, channel)));
+            Optional<Remedy> remedy = fix.flatMap(one -> one.remedy(!mixed.isEmpty()));
+            List<FaultId> fixable =
+                    remedy.filter(Remedy.Steps.class::isInstance).isPresent()
+                            ? fixable(facts, policy, fix.orElseThrow())
+                            : List.of();
             Verdict.Fail failure = failure(faults, fixable);
-            return fix.map(remedy -> failure.remedy(remedy.advising(advice(faults, fixable, remedy))))
+            return remedy.map(one -> failure.remedy(one.advising(advice(faults, fixable, one))))
                     .orElse(failure);
         }
         if (!isSupported && extended.isEmpty()) {
@@ -128,7 +132,78 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
     }
 
     private static List<Fault> ofProxmox(Facts facts, Policy policy) {
-        return repositories(facts.apt(), policy, one -> one.isPve() || one.isOfficial());
+        Apt apt = facts.apt();
+        return Stream.concat(
+                        repositories(apt, policy, one -> one.isPve() || one.isOfficial()).stream(),
+                        formerFiles(apt, Release.of(facts.version()), one -> RepositoryFix.isMoved(apt, one)).stream())
+                .toList();
+    }
+
+    /** The first update fetches the other repositories too. */
+    private static List<FaultId> fixable(Facts facts, Policy policy, RepositoryFix fix) {
+        Apt apt = facts.apt();
+        return Stream.of(
+                        ofProxmox(facts, policy).stream(),
+                        repositories(apt, policy, one -> apt.wasNeverUpdated() && !one.isEnterprise()).stream(),
+                        cephReleases(apt).filter(fault -> fix.leavesOneCeph()).stream())
+                .flatMap(faults -> faults)
+                .map(Fault::id)
+                .toList();
+    }
+
+    private static Optional<Fault> cephReleases(Apt apt) {
+        List<String> paths = CephRelease.of(apt.repositories().stream());
+        List<String> entries = apt.repositories().stream()
+                .filter(Repository::isCeph)
+                .map(one -> one.path() + " in " + one.file())
+                .distinct()
+                .toList();
+        return Optional.of(new Fault(
+                        FaultId.of("several-ceph-releases", paths),
+                        "several Ceph releases are enabled, and apt installs the newest: " + String.join(", ", entries),
+                        Severity.HIGH,
+                        "under the node's Updates > Repositories, disable all Ceph releases but "
+                                + apt.installedCeph()
+                                        .map("the installed version %d"::formatted)
+                                        .orElse("one")))
+                .filter(fault -> paths.size() > 1);
+    }
+
+    private static List<Fault> formerFiles(Apt apt, Optional<Release> release, Predicate<Repository> counts) {
+        return apt.repositories().stream()
+                .filter(one -> one.isInFormerFile() && (one.isPve() || one.isCeph()) && counts.test(one))
+                .map(one -> {
+                    boolean isOutdated = release.filter(present -> isLeftBehind(apt, one, present))
+                            .isPresent();
+                    return new Fault(
+                            isOutdated
+                                    ? FaultId.of(
+                                            "other-release",
+                                            one.name(),
+                                            one.release().orElseThrow())
+                                    : FaultId.of("former-file", one.file()),
+                            "%s, from an earlier holdfast, %s"
+                                    .formatted(
+                                            one.file(),
+                                            isOutdated
+                                                    ? "is still for "
+                                                            + one.release().orElseThrow()
+                                                    : "is not updated by pveceph or by Proxmox's upgrade guide"),
+                            isOutdated ? Severity.HIGH : Severity.LOW,
+                            RepositoryFix.isMoved(apt, one)
+                                    ? "remove %s, and add its repositories under the node's Updates > Repositories; holdfast does that if the policy sets updates.channel"
+                                            .formatted(one.file())
+                                    : "move the entries of %s to Proxmox's own files, such as ceph.sources"
+                                            .formatted(one.file()));
+                })
+                .distinct()
+                .toList();
+    }
+
+    /** Whether a major upgrade has missed holdfast's former file. A later suite in it is the start of an upgrade. */
+    private static boolean isLeftBehind(Apt apt, Repository repository, Release release) {
+        return RepositoryFix.isMoved(apt, repository)
+                && repository.release().filter(release::follows).isPresent();
     }
 
     /** A fix's own steps replace the advice for the faults that it addresses, but do not enable the timer. */
@@ -169,12 +244,16 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
         for (Repository one : facts.apt().repositories()) {
             one.release()
                     .filter(name -> !name.equals(release.codename()) && !isDormant(facts.apt(), one, release))
+                    .filter(name -> facts.node().debianRelease().isEmpty() || !isLeftBehind(facts.apt(), one, release))
                     .ifPresent(name -> faults.add(new Fault(
                             FaultId.of("other-release", one.name(), name),
                             "releases are mixed: %s in %s is for %s, not %s"
                                     .formatted(one.name(), one.file(), name, release.codename()),
                             Severity.HIGH,
-                            advice)));
+                            one.isCeph() && !CephRelease.isOffered(one.path(), release)
+                                    ? "remove the entry of %s from %s, because Proxmox VE %s does not have it"
+                                            .formatted(one.path(), one.file(), release.major())
+                                    : advice)));
         }
         return faults;
     }
@@ -272,25 +351,17 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
         List<Repository> counted = apt.repositories().stream().filter(counts).toList();
         for (Repository one : counted) {
             if (apt.hasFailed(one)) {
-                boolean isEnterprise = one.host().equals("enterprise.proxmox.com");
                 faults.add(new Fault(
                         FaultId.of("repository-failed", one.name()),
-                        "%s %s in %s%s"
-                                .formatted(
-                                        one.isUntrusted()
-                                                ? "apt has no valid key for"
-                                                : one.age().isEmpty()
-                                                        ? "apt has never fetched"
-                                                        : "the last update did not fetch",
-                                        one.name(),
-                                        one.file(),
-                                        isEnterprise && !one.isUntrusted() ? ", which requires a subscription" : ""),
+                        whyFailed(apt, one),
                         isIndispensable(apt, one) ? Severity.HIGH : Severity.MEDIUM,
                         one.isUntrusted()
                                 ? "install the repository's current keyring, then show apt's errors: apt-get update"
-                                : isEnterprise && !(one.isOfficial() && channel.equals(Optional.of("enterprise")))
-                                        ? withoutSubscription(one, choose)
-                                        : UPDATE));
+                                : !one.isEnterprise()
+                                        ? UPDATE
+                                        : !(one.isOfficial() && channel.equals(Optional.of("enterprise")))
+                                                ? withoutSubscription(one, choose)
+                                                : apt.lacksCredentials() ? RepositoryFix.SUBSCRIBE : UPDATE));
             } else if (channel.filter(wanted -> RepositoryFix.isOther(one, wanted))
                     .isPresent()) {
                 faults.add(new Fault(
@@ -322,6 +393,25 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
                     UPDATE));
         }
         return faults;
+    }
+
+    /** The repositories that have the same cause share one sentence. */
+    private static String whyFailed(Apt apt, Repository one) {
+        if (one.isUntrusted()) {
+            return "apt has no valid key for %s in %s".formatted(one.name(), one.file());
+        }
+        if (one.isEnterprise() && one.isOfficial() && apt.lacksCredentials()) {
+            return "the enterprise repository is enabled without a subscription";
+        }
+        if (apt.wasNeverUpdated() && !one.isEnterprise()) {
+            return "apt has never fetched its package lists";
+        }
+        return "%s %s in %s%s"
+                .formatted(
+                        one.age().isEmpty() ? "apt has never fetched" : "the last update did not fetch",
+                        one.name(),
+                        one.file(),
+                        one.isEnterprise() ? ", which requires a subscription" : "");
     }
 
     /** Whether the node is left without a current list of Proxmox VE or security updates. */

@@ -96,6 +96,16 @@ record Repository(
         return host.endsWith(".proxmox.com") && !path.equals("-");
     }
 
+    /** Whether it needs a subscription. */
+    boolean isEnterprise() {
+        return host.equals("enterprise.proxmox.com");
+    }
+
+    /** Whether an earlier version of holdfast has listed it in a file that Proxmox's tools do not edit. */
+    boolean isInFormerFile() {
+        return file.matches("/etc/apt/sources\\.list\\.d/holdfast-proxmox\\.(?:list|sources)");
+    }
+
     /** The Debian release that it is built for. Empty for a third party, which may serve several with one suite. */
     Optional<String> release() {
         boolean isVendor = isPve() || isOfficial() || origin.matches("Debian|Proxmox") || host.endsWith(".debian.org");

@@ -2,19 +2,26 @@ package holdfast.checks.updates;
 
 import holdfast.base.text.Printable;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The fix that switches the repositories of Proxmox VE and Ceph to the policy's channel. */
+/**
+ * The fix that switches the repositories of Proxmox VE and Ceph to the policy's channel. It uses the files of the web
+ * interface, which pveceph and Proxmox's guide for major upgrades also edit.
+ */
 public final class RepositoryFix {
 
-    /** For Proxmox VE 8 and older. */
-    public static final String LIST = "/etc/apt/sources.list.d/holdfast-proxmox.list";
+    /** The file of the no-subscription repository for Proxmox VE 8 and older. */
+    public static final String LIST = "/etc/apt/sources.list";
 
-    public static final String SOURCES = "/etc/apt/sources.list.d/holdfast-proxmox.sources";
+    private static final String DIRECTORY = "/etc/apt/sources.list.d/";
+
+    public static final String SOURCES = DIRECTORY + "proxmox.sources";
 
     private static final String KEYRING = "/usr/share/keyrings/proxmox-archive-keyring.gpg";
 
@@ -22,7 +29,7 @@ public final class RepositoryFix {
     private static final String UPDATE = "apt-get -qq update >/dev/null 2>&1 || [ $? -eq 100 ]";
 
     private static final String NO_CREDENTIALS = "apt has no credentials for the enterprise repository";
-    private static final String SUBSCRIBE = "upload a subscription key: pvesubscription set KEY";
+    static final String SUBSCRIBE = "upload a subscription key: pvesubscription set KEY";
     private static final String NO_KEYRING = KEYRING + " is missing";
     private static final String INSTALL_KEYRING = "install the package proxmox-archive-keyring";
 
@@ -48,19 +55,72 @@ public final class RepositoryFix {
     }
 
     /**
-     * The model of both templates.
+     * The model of both templates, for one file.
      *
      * @param enterprise false for the no-subscription channel
-     * @param pve false if another file already lists the repository of Proxmox VE
-     * @param ceph the Ceph repositories that no other file lists, such as {@code ceph-squid}
+     * @param pve whether the file gets the repository of Proxmox VE
+     * @param ceph the Ceph repository that it gets instead, such as {@code ceph-squid}
      */
-    public record Sources(Name suite, boolean enterprise, boolean pve, List<Name> ceph) {
+    public record Sources(Name suite, boolean enterprise, boolean pve, List<Name> ceph) implements Change.Merging {
         public Sources {
             ceph = List.copyOf(ceph);
         }
+
+        @Override
+        public String merge(String current, String rendered) {
+            return SourceEntry.add(current, rendered, rendered.lines().anyMatch(line -> line.matches("(?i)URIs:.*")));
+        }
+
+        @Override
+        public String manual() {
+            return "under the node's Updates > Repositories, add the %s repository of %s"
+                    .formatted(enterprise ? "enterprise" : "no-subscription", pve ? "Proxmox VE" : ceph.getFirst());
+        }
     }
 
-    private RepositoryFix() {}
+    private record RemoveFormerFile() implements Edit {
+        @Override
+        public String apply(Optional<String> current) {
+            return "";
+        }
+
+        @Override
+        public boolean removesFile() {
+            return true;
+        }
+
+        @Override
+        public String purpose() {
+            return "remove the file";
+        }
+    }
+
+    private final Apt apt;
+    private final Release release;
+    private final String channel;
+    private final Optional<String> ceph;
+
+    /** The Ceph repositories that are disabled in every channel. A single one can be the start of an upgrade. */
+    private final List<String> otherCeph;
+
+    /** The entries that are disabled or moved. */
+    private final List<Repository> replaced;
+
+    RepositoryFix(Apt apt, Release release, String channel) {
+        this.apt = apt;
+        this.release = release;
+        this.channel = channel;
+        this.ceph = CephRelease.toKeep(apt, release);
+        List<String> enabled = CephRelease.of(apt.repositories().stream());
+        this.otherCeph = enabled.stream()
+                .filter(path -> enabled.size() > 1 && ceph.isPresent() && !path.equals(ceph.get()))
+                .toList();
+        this.replaced = apt.repositories().stream()
+                .filter(one -> isOther(one, channel)
+                        || isMoved(apt, one)
+                        || (one.isOfficial() && otherCeph.contains(one.path())))
+                .toList();
+    }
 
     /** A mirror is the operator's decision, and is never disabled. */
     static boolean isOther(Repository repository, String channel) {
@@ -68,74 +128,140 @@ public final class RepositoryFix {
                 && !Repository.channel(repository.component()).equals(channel);
     }
 
+    /** Whether the fix removes its file. A mirror or a third party's entry in that file would be lost. */
+    static boolean isMoved(Apt apt, Repository repository) {
+        return repository.isInFormerFile()
+                && apt.repositories().stream()
+                        .filter(one -> one.file().equals(repository.file()))
+                        .allMatch(Repository::isOfficial);
+    }
+
+    /** Whether at most one release of Ceph is enabled afterward. */
+    boolean leavesOneCeph() {
+        return Stream.concat(CephRelease.of(kept()).stream(), addedCeph().stream())
+                        .distinct()
+                        .count()
+                <= 1;
+    }
+
     /** Returns nothing if the repositories are already right, and another update has just been tried. */
-    static Optional<Remedy> of(Apt apt, Release release, String channel, boolean isMixed) {
-        List<Repository> others =
-                apt.repositories().stream().filter(one -> isOther(one, channel)).toList();
-        boolean switches = !others.isEmpty() || apt.repositories().stream().noneMatch(Repository::isPve);
-        List<Repository> own = apt.repositories().stream()
-                .filter(one -> one.isPve() || one.isOfficial())
-                .toList();
-        if (!switches
-                && (own.stream().allMatch(one -> one.isFresh() || one.lacksInRelease())
-                        || own.stream().anyMatch(apt::hasFailed))) {
+    Optional<Remedy> remedy(boolean isMixed) {
+        boolean switches = !replaced.isEmpty() || kept().noneMatch(Repository::isPve);
+        if (!switches && !isUpdateDue()) {
             return Optional.empty();
         }
+        List<Change> changes = switches ? switchFiles() : new ArrayList<>();
+        List<String> reasons = new ArrayList<>();
+        List<String> steps = new ArrayList<>();
         if (isMixed) {
-            return Optional.of(Remedy.refused("releases are mixed, so an upgrade may be in progress"));
+            reasons.add("releases are mixed, so an upgrade may be in progress");
         }
-        List<Change> changes = switches ? switchTo(apt, release, channel, others) : new ArrayList<>();
+        cephObstacle().ifPresent(why -> {
+            reasons.add(why);
+            steps.add(
+                    "under the node's Updates > Repositories, disable the Ceph repositories that the node must not use");
+        });
         if (apt.lacksCredentials() && changes.contains(HAS_CREDENTIALS)) {
-            return Optional.of(Remedy.refused(NO_CREDENTIALS, SUBSCRIBE));
+            reasons.add(NO_CREDENTIALS);
+            steps.add(SUBSCRIBE);
         }
         if (apt.lacksKeyring() && changes.contains(HAS_KEYRING)) {
-            return Optional.of(Remedy.refused(NO_KEYRING, INSTALL_KEYRING));
+            reasons.add(NO_KEYRING);
+            steps.add(INSTALL_KEYRING);
+        }
+        if (!reasons.isEmpty()) {
+            return Optional.of(Remedy.refused(String.join("; ", reasons), steps.toArray(String[]::new)));
         }
         changes.add(new Change.Run(
                         UPDATE, "update apt's package lists", switches ? UPDATE : "", List.of(), Duration.ofMinutes(3))
                 .manual("apt-get update"));
-        return Optional.of(Remedy.steps(changes.toArray(Change[]::new))
-                .caveat("no package is installed or upgraded, and an end of life remains a finding"));
+        Remedy.Steps fix = Remedy.steps(changes.toArray(Change[]::new))
+                .caveat("no package is installed or upgraded, and an end of life remains a finding");
+        return Optional.of(noteOnCeph().map(note -> fix.noting("%s", note)).orElse(fix));
     }
 
-    private static List<Change> switchTo(Apt apt, Release release, String channel, List<Repository> others) {
+    private boolean isUpdateDue() {
+        List<Repository> own = apt.repositories().stream()
+                .filter(one -> one.isPve() || one.isOfficial())
+                .toList();
+        return apt.wasNeverUpdated()
+                ? !(apt.lacksCredentials() && own.stream().anyMatch(Repository::isEnterprise))
+                : own.stream().anyMatch(one -> !one.isFresh() && !one.lacksInRelease())
+                        && own.stream().noneMatch(apt::hasFailed);
+    }
+
+    private Stream<Repository> kept() {
+        return apt.repositories().stream().filter(one -> !replaced.contains(one));
+    }
+
+    private Optional<String> addedCeph() {
+        return ceph.filter(path -> replaced.stream().anyMatch(Repository::isCeph)
+                && kept().map(Repository::path).noneMatch(path::equals));
+    }
+
+    private Optional<String> cephObstacle() {
+        List<String> lost = CephRelease.of(replaced.stream());
+        if (ceph.isPresent() || lost.isEmpty()) {
+            return Optional.empty();
+        }
+        return apt.installedCeph()
+                .map(version -> "Ceph %d is installed, and holdfast knows no repository of it for Proxmox VE %s"
+                        .formatted(version, release.major()))
+                .or(() -> Optional.of("holdfast cannot choose between the Ceph releases")
+                        .filter(why -> lost.stream().anyMatch(path -> CephRelease.isOffered(path, release))));
+    }
+
+    private Optional<String> noteOnCeph() {
+        List<String> ended = CephRelease.of(replaced.stream()).stream()
+                .filter(path -> !ceph.equals(Optional.of(path)))
+                .toList();
+        return Optional.of("%s is no longer enabled afterward, because %s"
+                        .formatted(
+                                String.join(", ", ended),
+                                apt.installedCeph()
+                                        .map("Ceph %d is installed"::formatted)
+                                        .or(() -> ceph.map("%s is selected"::formatted))
+                                        .orElse("Proxmox VE %s does not have it".formatted(release.major()))))
+                .filter(note -> !ended.isEmpty());
+    }
+
+    /** The entries are disabled first, because a new one can go into the same file. */
+    private List<Change> switchFiles() {
         boolean isList = Integer.parseInt(release.major()) < 9;
         boolean isEnterprise = channel.equals("enterprise");
-        String file = isList ? LIST : SOURCES;
-        List<Repository> kept = apt.repositories().stream()
-                .filter(one -> !one.file().equals(file) && !others.contains(one))
-                .toList();
-        Sources sources = new Sources(
-                new Name(release.codename()),
-                isEnterprise,
-                kept.stream().noneMatch(Repository::isPve),
-                apt.repositories().stream()
-                        .filter(Repository::isCeph)
-                        .map(Repository::path)
-                        .distinct()
-                        .filter(path -> kept.stream().map(Repository::path).noneMatch(path::equals))
-                        .map(Name::new)
-                        .toList());
+        boolean addsPve = kept().noneMatch(Repository::isPve);
+        boolean adds = addsPve || addedCeph().isPresent();
         List<Change> changes = new ArrayList<>();
-        boolean adds = sources.pve() || !sources.ceph().isEmpty();
         if (adds && isEnterprise) {
             changes.add(HAS_CREDENTIALS);
         }
         if (adds && !isList) {
             changes.add(HAS_KEYRING);
         }
-        if (adds || others.stream().map(Repository::file).anyMatch(file::equals)) {
-            changes.add(
-                    new Change.WriteFile(file, isList ? "updates/proxmox.list" : "updates/proxmox.sources", sources));
+        replaced.stream().map(this::disabling).distinct().forEach(changes::add);
+        String format = isList ? ".list" : ".sources";
+        Name suite = new Name(release.codename());
+        if (addsPve) {
+            changes.add(new Change.WriteFile(
+                    isEnterprise ? DIRECTORY + "pve-enterprise" + format : isList ? LIST : SOURCES,
+                    "updates/proxmox" + format,
+                    new Sources(suite, isEnterprise, /* pve= */ true, List.of())));
         }
-        others.stream()
-                .map(Repository::file)
-                .distinct()
-                .filter(other -> !other.equals(file))
-                .forEach(other -> changes.add(new Change.EditFile(
-                        other, new DisableChannels(channel, other.endsWith(".sources")), /* live= */ false)));
+        addedCeph()
+                .ifPresent(path -> changes.add(new Change.WriteFile(
+                        DIRECTORY + "ceph" + format,
+                        "updates/proxmox" + format,
+                        new Sources(suite, isEnterprise, /* pve= */ false, List.of(new Name(path))))));
         changes.add(
                 new Change.Validate("apt-get indextargets --no-release-info >/dev/null", "apt's sources").manual(""));
         return changes;
+    }
+
+    private Change disabling(Repository repository) {
+        String file = repository.file();
+        return isMoved(apt, repository)
+                ? new Change.EditFile(file, new RemoveFormerFile(), /* live= */ false, "remove " + file)
+                : new Change.EditFile(
+                        file, new DisableChannels(channel, otherCeph, file.endsWith(".sources")), /* live= */ false);
     }
 }

@@ -188,6 +188,9 @@ for (@packages) {
 }
 section("no-keyring") if !-s "/usr/share/keyrings/proxmox-archive-keyring.gpg";
 section("no-credentials") if !grep { (slurp($_) // "") =~ /enterprise\.proxmox\.com/ } "/etc/apt/auth.conf", grep { /\.conf\z/ } entries("/etc/apt/auth.conf.d");
+# Every node has Ceph's client, so only the services count.
+my ($ceph) = map { /^ceph(?:-base|-mon|-osd)?:\n +Installed: (?:\d+:)?(\d+)/ } @packages;
+section("ceph", $ceph) if $ceph;
 section("withheld", join "\n", sort @withheld);
 @pending = sort @pending;
 section("pending", scalar @pending);

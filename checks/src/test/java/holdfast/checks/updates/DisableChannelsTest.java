@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.remote.remedy.EditException;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class DisableChannelsTest {
 
     private static String edited(boolean isDeb822, String text) throws EditException {
-        DisableChannels edit = new DisableChannels("no-subscription", isDeb822);
+        DisableChannels edit = new DisableChannels("no-subscription", List.of(), isDeb822);
         String once = edit.apply(Optional.of(text));
         assertThat(edit.apply(Optional.of(once))).isEqualTo(once);
         return once;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 final class PossibleTest {
 
-    private static final String HEALTHY = recorded("pve9-pending");
+    private static final String HEALTHY = recorded("pve9-pending").replace("holdfast-proxmox", "proxmox");
     private static final String PUBLIC = "updates: { channel: no-subscription }";
 
     private static CheckBench check(FakeSource source) {
@@ -73,35 +73,22 @@ final class PossibleTest {
                 .under("updates: { channel: enterprise }")
                 .fails("subscription")
                 .offersNoFix();
-        installed.under(PUBLIC).fails("subscription").offers(RepositoryFix.SOURCES, """
-                # Written by holdfast for the check updates.possible.
-                Types: deb
-                URIs: http://download.proxmox.com/debian/pve
-                Suites: trixie
-                Components: pve-no-subscription
-                Signed-By: /usr/share/keyrings/proxmox-archive-keyring.gpg
-
-                Types: deb
-                URIs: http://download.proxmox.com/debian/ceph-squid
-                Suites: trixie
-                Components: no-subscription
-                Signed-By: /usr/share/keyrings/proxmox-archive-keyring.gpg
-
-                """);
+        installed.under(PUBLIC).fails("subscription").advising("add the no-subscription repository of ceph-squid");
     }
 
     @Test
-    void fixDoesNotDuplicateOperatorsEntry() {
-        String own =
-                "/etc/apt/sources.list mirror.example.com pve bookworm pve-no-subscription Proxmox bookworm other 0 indexed\n";
+    void installationWithoutListsHasTwoFixableFaults() {
         String apt = recorded("pve9-installed")
-                .replace("trixie", "bookworm")
-                .replace(".sources", ".list")
-                .replace("#: sources\n", "#: sources\n" + own);
-        check(pve(8, apt)).under(PUBLIC).advising("next major release").offers(RepositoryFix.LIST, """
-                # Written by holdfast for the check updates.possible.
-                deb http://download.proxmox.com/debian/ceph-squid bookworm no-subscription
-                """);
+                .replaceAll("Debian \\S+ (\\w+) 1 indexed", "- - $1 never empty")
+                .replace("#: sources\n", "#: no-credentials\n#= 0\n#: sources\n");
+        check(pve(9, apt))
+                .under(PUBLIC)
+                .fails(
+                        "apt has never fetched its package lists; the enterprise repository is enabled without a subscription")
+                .notShowing("manual fix");
+        check(pve(9, apt)).under("updates: { channel: enterprise }").advising("pvesubscription set");
+        assertThat(EnabledChannels.of(Apt.parse(apt))).containsExactly("no-subscription");
+        assertThat(EnabledChannels.of(Apt.parse(recorded("pve9-installed")))).containsExactly("enterprise");
     }
 
     @Test
@@ -118,9 +105,7 @@ final class PossibleTest {
         check(pve(9, HEALTHY))
                 .under("updates: { channel: enterprise }")
                 .failsAs(Severity.MEDIUM, "is not the policy's channel")
-                .fixedBy(steps -> assertThat(steps.changes())
-                        .hasAtLeastOneElementOfType(Change.Precondition.class)
-                        .doesNotHaveAnyElementsOfTypes(Change.EditFile.class));
+                .fixedBy(steps -> assertThat(steps.changes()).hasAtLeastOneElementOfType(Change.Precondition.class));
     }
 
     @Test

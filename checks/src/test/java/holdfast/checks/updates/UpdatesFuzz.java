@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.remote.remedy.EditException;
 import holdfast.testkit.Fuzzing;
+import java.util.List;
 import java.util.Optional;
 
 /** Any output is parsed or rejected, and disabling a channel is idempotent. */
@@ -20,7 +21,7 @@ public final class UpdatesFuzz {
                 .ifPresent(
                         all -> require(all.stream().noneMatch(one -> one.name().isEmpty()), "each has a name"));
         for (boolean isDeb822 : new boolean[] {false, true}) {
-            DisableChannels edit = new DisableChannels("no-subscription", isDeb822);
+            DisableChannels edit = new DisableChannels("no-subscription", List.of("ceph-reef"), isDeb822);
             try {
                 String once = edit.apply(Optional.of(text));
                 require(edit.apply(Optional.of(once)).equals(once), "a second edit changes nothing");

@@ -335,9 +335,14 @@ public final class Planner {
         try {
             for (Change change : changes) {
                 if (change instanceof Change.WriteFile write) {
-                    text = Optional.of(render(write));
+                    text = Optional.of(
+                            write.model() instanceof Change.Merging part
+                                    ? part.merge(text.orElse(""), render(write))
+                                    : render(write));
                 } else if (change instanceof Change.EditFile edit && !edit.live()) {
-                    text = Optional.of(edit.edit().apply(text));
+                    text = edit.edit().removesFile()
+                            ? Optional.empty()
+                            : Optional.of(edit.edit().apply(text));
                 }
             }
             Optional<String> staged = text;

@@ -188,6 +188,15 @@ public sealed interface Change {
         List<String> notAdmittedBy(String text);
     }
 
+    /** The model of a {@link WriteFile} whose text is only a part of a file that administrators also edit. */
+    interface Merging {
+        /** Returns the file's content with the rendered text. */
+        String merge(String current, String rendered);
+
+        /** The equivalent manual step. */
+        String manual();
+    }
+
     /**
      * Edits a file that administrators also edit.
      *

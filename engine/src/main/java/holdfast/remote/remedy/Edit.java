@@ -20,6 +20,11 @@ public interface Edit {
     /** Describes the edit in one imperative sentence without a final period. */
     String purpose();
 
+    /** Whether the file is removed instead of edited. */
+    default boolean removesFile() {
+        return false;
+    }
+
     /** The octal mode of the file if the edit creates it. */
     default String mode() {
         return "0644";

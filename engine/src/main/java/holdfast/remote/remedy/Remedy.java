@@ -71,6 +71,11 @@ public sealed interface Remedy {
                 steps.add("make sure that another user can log in with a key and become root");
             }
             edits(false).forEach(steps::add);
+            for (Change change : changes) {
+                if (change instanceof Change.WriteFile write && write.model() instanceof Change.Merging part) {
+                    steps.add(part.manual());
+                }
+            }
             List<String> commands = new ArrayList<>();
             typed(Change.Validate.class).forEach(commands::add);
             List<String> live = edits(true).toList();
@@ -93,6 +98,7 @@ public sealed interface Remedy {
             return changes.stream()
                     .filter(Change.WriteFile.class::isInstance)
                     .map(Change.WriteFile.class::cast)
+                    .filter(write -> !(write.model() instanceof Change.Merging))
                     .toList();
         }
 
