@@ -49,7 +49,7 @@ final class StoredOnNodesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1.1058, 3", "0.1.1218, 4", "0.1.1449, 5"})
+    @CsvSource({"0.1.1058, 3", "0.1.1218, 4", "0.1.1449, 5", "0.1.1586, 1"})
     void everyRecordIsListed(String release, int runs) throws IOException, InterruptedException {
         try (SimulatedCluster cluster = start(release)) {
             assertThat(run(cluster, 0, "history --from-nodes").lines())

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
+import holdfast.cli.Launched;
 import holdfast.cli.Program;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.operation.journal.Entry;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,7 +41,7 @@ final class StoredRunsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1.309, 4", "0.1.636, 4", "0.1.1058, 5", "0.1.1218, 5", "0.1.1449, 4"})
+    @CsvSource({"0.1.309, 4", "0.1.636, 4", "0.1.1058, 5", "0.1.1218, 5", "0.1.1449, 4", "0.1.1586, 2"})
     void everyRunIsIntactAndCanBeShown(String release, int journals) throws IOException {
         StoredState.unpack(release + ".zip", directory);
         assertThat(out("history", "verify")).contains("intact");
@@ -70,7 +73,8 @@ final class StoredRunsTest {
         "0.1.636, 20261225T232201Z-e3de79",
         "0.1.1058, 20261229T053157Z-ac58a1",
         "0.1.1218, 20261230T124332Z-ed2cc3",
-        "0.1.1449, 20270101T000741Z-8911c1"
+        "0.1.1449, 20270101T000741Z-8911c1",
+        "0.1.1586, 20270101T201710Z-23c1bb"
     })
     void undoOrRedoCanBePlanned(String release, String fix) throws IOException, JournalException {
         StoredState.unpack(release + ".zip", directory);
@@ -114,6 +118,41 @@ final class StoredRunsTest {
                             .flatMap(planned -> planned.files().stream())
                             .map(file -> file.path())
                             .toList());
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void projectAndItsSavedPlanOpen() throws IOException, InterruptedException {
+        StoredState.unpack("0.1.1586.zip", directory.resolve("state"));
+        Launched status = Launched.in(directory, "cd state; ", "status", "--format", "json");
+        assertThat(status.output()).contains("holdfast-compat-90b691d1", "20270101T201806Z-82a320", "\"prod\"");
+
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            Path inventory = directory.resolve("state/fleet.yml");
+            Files.writeString(
+                    inventory,
+                    Files.readString(inventory)
+                            .replaceAll("127.0.0.1, ansible_port: 222", "pve")
+                            .replace(", ansible_ssh_private_key_file: /tmp/bars/id", ""));
+            Invocation fix = Program.in(directory.resolve("state"))
+                    .run(
+                            "fix",
+                            "--plan",
+                            directory.resolve("state/plan.json").toString(),
+                            "--checks=sshd.root-login,sshd.password-authentication,firewall.enabled",
+                            "--yes",
+                            "-i",
+                            inventory.toString(),
+                            "--policy",
+                            directory.resolve("state/policy.yml").toString(),
+                            "-F",
+                            cluster.sshConfig().toString());
+            // It was saved for other machines, so only the file without their addresses is the same.
+            assertThat(fix.code()).as(fix.out() + fix.err()).isEqualTo(1);
+            assertThat(fix.out())
+                    .contains("machine pve1", "00-holdfast-root-login.conf")
+                    .doesNotContain("00-holdfast-password-authentication.conf");
         }
     }
 }
