@@ -59,7 +59,11 @@ nav:
       - reference/changes.md
   - Internals:
       - internals/architecture.md
+      - internals/collection.md
+      - internals/results.md
+      - internals/operations.md
       - internals/fixes.md
+      - internals/models.md
       - internals/algorithms.md
       - internals/releasing.md
       - internals/adr/0001-key-exchange.md

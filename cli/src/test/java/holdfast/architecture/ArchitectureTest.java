@@ -327,7 +327,7 @@ final class ArchitectureTest {
     static void layers_depend_only_on_the_layers_below(JavaClasses all) throws IOException {
         String page = Files.readString(Path.of("../docs/internals/architecture.md"));
         // The table in the documentation is the rule.
-        List<String> layers = page.substring(page.indexOf("## Layers"), page.indexOf("## Scan"))
+        List<String> layers = page.substring(page.indexOf("## Layers"), page.indexOf("## One scan"))
                 .lines()
                 .filter(line -> line.startsWith("| `"))
                 .map(line -> line.split("`", -1)[1])
