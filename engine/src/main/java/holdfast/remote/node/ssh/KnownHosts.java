@@ -136,21 +136,20 @@ final class KnownHosts {
                 Files.createFile(
                         file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             }
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            boolean open = false;
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
                 long size = channel.size();
-                boolean open = false;
                 if (size > 0) {
                     ByteBuffer last = ByteBuffer.allocate(1);
                     channel.read(last, size - 1);
                     open = last.get(0) != '\n';
                 }
-                // Append in a single write, so that another program's line cannot be interleaved.
-                ByteBuffer bytes = StandardCharsets.ISO_8859_1.encode((open ? "\n" : "") + line + "\n");
-                channel.position(size);
-                while (bytes.hasRemaining()) {
-                    channel.write(bytes);
-                }
             }
+            // Append in a single write, so that another program's line is neither interleaved nor overwritten.
+            Files.write(
+                    file,
+                    ((open ? "\n" : "") + line + "\n").getBytes(StandardCharsets.ISO_8859_1),
+                    StandardOpenOption.APPEND);
             index(line, ++lines);
         } finally {
             lock.unlock();
