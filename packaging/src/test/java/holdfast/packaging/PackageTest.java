@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -108,6 +109,16 @@ final class PackageTest {
         assertThat(run(List.of("tar", "-tzf", packages.resolve(archive).toString())))
                 .contains("/share/doc/holdfast/docs/")
                 .doesNotContain("/docs/internals");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"holdfast.tar.gz,true", "nojre.tar.gz,false"})
+    void sbomListsTheRuntimeOnlyIfItIsBundled(String archive, boolean isBundled)
+            throws IOException, InterruptedException {
+        String sbom = run(
+                List.of("tar", "-xzOf", packages.resolve(archive).toString(), "--wildcards", "*/holdfast.cdx.json"));
+        assertThat(sbom).contains("sshd-core");
+        assertThat(sbom.contains("pkg:generic/openjdk@")).isEqualTo(isBundled);
     }
 
     @Test
