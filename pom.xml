@@ -21,12 +21,12 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <commonmark.version>0.29.0</commonmark.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <commons-net.version>3.13.0</commons-net.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <diffutils.version>4.18</diffutils.version>
     <errorprone.version>2.50.0</errorprone.version>
     <freemarker.version>2.3.35</freemarker.version>
@@ -35,17 +35,17 @@
     <kubernetes.version>24.0.0</kubernetes.version>
     <liboscal.version>3.0.3</liboscal.version>
     <jsoup.version>1.16.1</jsoup.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.1</junit.version>
     <nullaway.version>0.14.3</nullaway.version>
     <java-sarif.version>2.0</java-sarif.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <sqlite.version>3.53.4.0</sqlite.version>
-    <sshd.version>2.20.0</sshd.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <sshd.version>2.21.0</sshd.version>
     <surefire-report-parser.version>3.5.4</surefire-report-parser.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <!-- ./mvnw verify runs only untagged tests. ./verify installs the dependencies of the others and overrides this.
@@ -145,6 +145,27 @@
         <artifactId>commons-net</artifactId>
         <version>${commons-net.version}</version>
       </dependency>
+      <!-- Shipped with other libraries, which ask for older versions. -->
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>1.23.0</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>2.22.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>3.22.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>jcl-over-slf4j</artifactId>
+        <version>${slf4j.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
@@ -163,7 +184,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>${errorprone.version}</version>
+        <version>2.54.0</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>

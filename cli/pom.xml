@@ -44,7 +44,7 @@
       <!-- For src/build. -->
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
-      <version>9.9.1</version>
+      <version>9.11.1</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>
