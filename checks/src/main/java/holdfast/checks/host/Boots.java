@@ -88,6 +88,28 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     /** Precedes the path of a file that corosync lacks. */
     private static final String MISSING = "missing ";
 
+    private static final String NO_LOADER_FIX = "holdfast does not install boot loaders";
+
+    /** By the reason that the probe reports. The maintenance recognizes these faults by the prefix of their keys. */
+    private static final Map<String, BootFault> STALE_LOADER = Map.of(
+            "package",
+            new BootFault(
+                    FaultId.of("boot-loader-not-updated", "grub-efi-amd64"),
+                    "GRUB on the EFI system partition gets no updates, because grub-efi-amd64 is not installed",
+                    Severity.LOW,
+                    refused(
+                            NO_LOADER_FIX,
+                            "with /boot/efi mounted, install GRUB for UEFI: apt install grub-efi-amd64")),
+            "fallback",
+            new BootFault(
+                    FaultId.of("boot-loader-not-updated", "BOOTX64.efi"),
+                    "the fallback boot loader /boot/efi/EFI/BOOT/BOOTX64.efi gets no updates",
+                    Severity.LOW,
+                    refused(
+                            NO_LOADER_FIX,
+                            "make the GRUB package update the fallback: echo 'grub-efi-amd64 grub2/force_efi_extra_removable boolean true' | debconf-set-selections",
+                            "then install GRUB again: apt install --reinstall grub-efi-amd64")));
+
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(Startup.PROBE, ServiceState.PROBE, Facts::new);
@@ -96,6 +118,36 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         Startup startup = facts.startup();
+        Reading<List<String>> updates = startup.isContainer() ? Reading.known(List.of()) : startup.grubUpdates();
+        List<BootFault> stale = updates.stream()
+                .flatMap(List::stream)
+                .flatMap(reason -> Stream.ofNullable(STALE_LOADER.get(reason)))
+                .toList();
+        Verdict verdict = evaluate(facts, stale);
+        if (verdict instanceof Verdict.Fail || verdict instanceof Verdict.Unknown) {
+            return verdict;
+        }
+        if (updates instanceof Reading.Unknown<List<String>>(var why)) {
+            return unknown("could not determine whether GRUB gets updates: %s", why);
+        }
+        if (stale.isEmpty()) {
+            return verdict;
+        }
+        // A maintenance only warns of this failure, so it must not hide an unknown result.
+        List<String> unrecognized = Stream.concat(startup.unrecognized().stream(), facts.unrecognized().stream())
+                .toList();
+        return unrecognized.isEmpty() ? failure(List.of(), stale) : Verdict.unrecognized(unrecognized);
+    }
+
+    @Override
+    public Verdict evaluateFixed(Facts facts, Policy policy) {
+        return evaluate(facts, List.of());
+    }
+
+    /** Evaluates everything but the boot loader's updates, whose faults are only added to a failure. */
+    private static Verdict evaluate(Facts facts, List<BootFault> stale) {
+        Startup startup = facts.startup();
+        Reading<String> sshd = usesSshd(facts.services()) ? startup.sshd() : Reading.known("starts");
         KernelBoot kernel = startup.isContainer()
                 ? new KernelBoot(List.of(), List.of(), "a container uses its host's kernel")
                 : KernelBoot.of(startup);
@@ -115,19 +167,16 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                         Stream.ofNullable(facts.services().get("proxmox-firewall.service"))
                                 .filter(unit -> startup.needsNftables().matches(needed -> needed))
                                 .flatMap(unit -> service(unit.id(), unit).stream()),
-                        services(facts.services()))
+                        services(facts.services()),
+                        sshd.stream().flatMap(state -> sshd(state, facts.services()).stream()))
                 .flatMap(all -> all)
                 .sorted(Comparator.comparing(BootFault::severity).reversed())
                 .toList();
         if (!obstacles.isEmpty()) {
-            BootFault worst = obstacles.get(0);
-            return Faults.of(
-                            obstacles.stream().map(fault -> new FaultMessage(fault.id(), fault.message())),
-                            id -> obstacles.stream()
-                                    .anyMatch(fault -> fault.id().equals(id) && fault.remedy() instanceof Remedy.Steps))
-                    .severity(worst.severity())
-                    .expected("no fault in the configuration for the next boot")
-                    .remedy(remedy(obstacles));
+            return failure(obstacles, stale);
+        }
+        if (sshd instanceof Reading.Unknown<String>(var why)) {
+            return unknown("could not determine whether sshd would start: %s", why);
         }
         if (startup.needsNftables() instanceof Reading.Unknown<Boolean>(var why)) {
             return unknown("proxmox-firewall.service is not enabled, and host.fw could not be read: %s", why);
@@ -154,6 +203,69 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                                 : "")
                 .evidence(kernel.summary(), "ls /boot; proxmox-boot-tool kernel list")
                 .evidence("no required mount or interface is missing", "/etc/fstab; /etc/network/interfaces");
+    }
+
+    private static Verdict failure(List<BootFault> obstacles, List<BootFault> stale) {
+        List<BootFault> all = Stream.concat(obstacles.stream(), stale.stream()).toList();
+        Remedy remedy = remedy(obstacles.isEmpty() ? stale : obstacles);
+        return Faults.of(
+                        all.stream().map(fault -> new FaultMessage(fault.id(), fault.message())),
+                        id -> all.stream()
+                                .anyMatch(fault -> fault.id().equals(id) && fault.remedy() instanceof Remedy.Steps))
+                .severity(all.getFirst().severity())
+                .expected("no fault in the configuration for the next boot")
+                .remedy(
+                        stale.isEmpty()
+                                ? remedy
+                                : remedy.advising(
+                                        Stream.concat(remedy.advice().stream(), remedy(stale).advice().stream())
+                                                .distinct()
+                                                .toList()));
+    }
+
+    /** A node can have another SSH server. */
+    private static boolean usesSshd(Map<String, ServiceState> services) {
+        return Stream.of("ssh.service", "ssh.socket")
+                .flatMap(name -> Stream.ofNullable(services.get(name)))
+                .anyMatch(unit -> unit.isActive() || unit.unitFile().equals("enabled"));
+    }
+
+    private static boolean hasSshSocket(Map<String, ServiceState> services) {
+        ServiceState socket = services.get("ssh.socket");
+        return socket != null && socket.unitFile().equals("enabled");
+    }
+
+    private static Optional<BootFault> sshd(String state, Map<String, ServiceState> services) {
+        String detail = state.substring(state.indexOf(' ') + 1);
+        if (state.equals("disabled")) {
+            return sshd(
+                    FaultId.of("sshd-not-to-be-run"),
+                    "/etc/ssh/sshd_not_to_be_run exists",
+                    "remove the file: rm /etc/ssh/sshd_not_to_be_run");
+        }
+        if (state.startsWith("invalid ")) {
+            return sshd(
+                    FaultId.of("sshd-config-invalid"),
+                    Clean.line(detail, 350),
+                    detail.contains("SSHD_OPTS")
+                            ? "correct SSHD_OPTS in /etc/default/ssh before sshd is restarted"
+                            : "correct the error before sshd is restarted, then test the configuration: sshd -t");
+        }
+        // With socket activation, systemd binds the addresses.
+        return state.startsWith("unbound ") && !hasSshSocket(services)
+                ? sshd(
+                        FaultId.of("sshd-address-missing", List.of(detail.split(" "))),
+                        "no ListenAddress is an address of this node (%s)".formatted(Clean.line(detail, 200)),
+                        "correct ListenAddress before sshd is restarted; to find it: grep -ri ListenAddress /etc/ssh /etc/default/ssh")
+                : Optional.empty();
+    }
+
+    private static Optional<BootFault> sshd(FaultId id, String cause, String advice) {
+        return Optional.of(new BootFault(
+                id,
+                "sshd will not start at the next boot: " + cause,
+                Severity.HIGH,
+                refused("holdfast cannot determine which sshd settings were intended", advice)));
     }
 
     /** pmxcfs resolves the node's name, and does not start without a non-loopback address. */
@@ -268,10 +380,8 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     "or discard the changes: rm /etc/network/interfaces.new"));
 
     private static Stream<BootFault> services(Map<String, ServiceState> services) {
-        ServiceState socket = services.get("ssh.socket");
-        boolean socketStarts = socket != null && socket.unitFile().equals("enabled");
         return SERVICES.stream()
-                .filter(name -> !(name.equals("ssh.service") && socketStarts))
+                .filter(name -> !(name.equals("ssh.service") && hasSshSocket(services)))
                 .flatMap(name -> Optional.ofNullable(services.get(name)).stream()
                         .flatMap(service -> service(name, service).stream()));
     }

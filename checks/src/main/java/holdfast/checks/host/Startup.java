@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,6 +36,8 @@ import java.util.stream.Stream;
  * @param kernels the sizes of the kernels and initramfs images in {@code /boot}, by file name
  * @param pinned the pinned kernel
  * @param loader the boot loader
+ * @param grubUpdates {@code updated}, or the reasons why GRUB on the EFI system partition gets no updates
+ * @param sshd {@code starts}, or why sshd would not: {@code disabled}, {@code invalid ERROR}, {@code unbound ADDRESSES}
  */
 record Startup(
         boolean isContainer,
@@ -50,7 +53,9 @@ record Startup(
         boolean isNetworkPending,
         Map<String, Long> kernels,
         Optional<String> pinned,
-        Loader loader)
+        Loader loader,
+        Reading<List<String>> grubUpdates,
+        Reading<String> sshd)
         implements Partial {
 
     /**
@@ -212,7 +217,23 @@ record Startup(
                 is(sections, "network") && needed(sections, "network").equals("other"),
                 sizes(needed(sections, "boot")),
                 Optional.of(needed(sections, "pinned").strip()).filter(version -> !version.isEmpty()),
-                loader(sections));
+                loader(sections),
+                state(sections, "grub-updates", "updated", "updated|package|(?:package\n)?fallback")
+                        .map(text -> text.lines().toList()),
+                state(sections, "sshd", "starts", "starts|disabled|(?:invalid|unbound) .+"));
+    }
+
+    /** Reads a section that only some nodes report. */
+    private static Reading<String> state(Sections sections, String name, String otherwise, String expected) {
+        return sections.section(name).isEmpty()
+                ? Reading.known(otherwise)
+                : sections.text(name)
+                        .map(String::strip)
+                        .then(text -> Pattern.compile(expected, Pattern.UNIX_LINES)
+                                        .matcher(text)
+                                        .matches()
+                                ? Reading.known(text)
+                                : Reading.unknown("the output of the probe was not recognized"));
     }
 
     private static Mount mount(String[] fields) {

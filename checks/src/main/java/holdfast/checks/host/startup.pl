@@ -108,6 +108,44 @@ sub rings {
     return $rows;
 }
 
+# Returns why ssh.service would not start, and a status: the test that the unit runs first, then that of the daemon with
+# its options.
+sub sshd_obstacle {
+    return "disabled" if -e "/etc/ssh/sshd_not_to_be_run";
+    my $options = (needed("/etc/default/ssh") =~ /^[ \t]*SSHD_OPTS=(.*)/mg)[-1] // "";
+    my @options = map { s/["']//gr } $options =~ s/^(["'])(.*)\1\s*$/$2/r =~ /(?:"[^"]*"|'[^']*'|\S)+/g;
+    my ($text, $status);
+    for my $test (["-t"], ["-T", @options]) {
+        ($text, $status) = output("sshd", @$test);
+        return ("sshd timed out", 124) if $status == 124;
+        # systemd creates this directory when it starts the unit. sshd looks for it last.
+        next if !$status || $text =~ /^Missing privilege separation directory/m;
+        my ($error) = grep { /\S/ && !/(?:Deprecated|Unsupported) option|^@/ } split /[\r\n]+/, $text;
+        return "invalid " . substr($error // "exit status $status", 0, 300) . ($test->[1] ? " (with SSHD_OPTS of /etc/default/ssh)" : "");
+    }
+    # sshd starts if it can bind one of its addresses.
+    my %own = map { $_ => 1 } "0.0.0.0", "::", own_addresses();
+    my %listen = map { $_ => 1 } $text =~ /^listenaddress \[?([0-9a-f.:]+)(?:%[^\]]+)?\]?:\d+(?: |$)/mg;
+    my $binds = grep { $own{$_} || /^127\./ || first_line("/proc/sys/net/ipv" . (/:/ ? 6 : 4) . "/ip_nonlocal_bind") } keys %listen;
+    return %listen && !$binds ? join(" ", "unbound", sort keys %listen) : "starts";
+}
+
+# Returns which copies of GRUB on the EFI system partition get no updates, and a status. The conditions are those of
+# check_bootloader in pve8to9.
+sub grub_updates {
+    # The running boot loader can name itself in this variable, in UTF-16.
+    return "updated" if first_line("/sys/firmware/efi/efivars/LoaderInfo-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f") =~ tr/\0//dr =~ /systemd-boot/;
+    # dpkg can be configured to omit the documentation.
+    my $has_package = grep { -f "/usr/share/doc/$_/changelog.Debian.gz" || -f "/var/lib/dpkg/info/$_.postinst" } "grub-efi-amd64", "grub-efi-arm64";
+    my @stale = $has_package ? () : "package";
+    if (-f "/boot/efi/EFI/BOOT/BOOTX64.efi") {
+        my ($text, $status) = output("debconf-show", "--db", "configdb", "grub-efi-amd64", "grub-pc");
+        return ("debconf-show failed", $status) if $status;
+        push @stale, "fallback" if $text !~ m{grub2/force_efi_extra_removable: +true$}m;
+    }
+    return join("\n", @stale) || "updated";
+}
+
 contents("container", "/run/systemd/container");
 section("proxmox", "", -e "/usr/bin/pmxcfs" ? 0 : 1);
 my ($me) = first_line("/proc/sys/kernel/hostname") =~ /^([^.\s]+)/ or give_up("the node has no host name");
@@ -183,7 +221,9 @@ if (-e "/etc/kernel/proxmox-boot-uuids") {
     }
 } elsif (-d "/boot/grub") {
     contents("grub", "/boot/grub/grub.cfg", sub { grub_menu($_[0] . needed("/boot/grub/custom.cfg"), needed("/boot/grub/grubenv")) });
+    section("grub-updates", grub_updates()) if -d "/sys/firmware/efi" && -e "/usr/bin/pmxcfs";
 }
+section("sshd", sshd_obstacle());
 # /etc/pve may hang, so the firewall's back end is read only if the nftables daemon may not start.
 my $unit = "proxmox-firewall.service";
 if (-x "/usr/libexec/proxmox/proxmox-firewall" && (-l "/etc/systemd/system/$unit" || !-l "/etc/systemd/system/multi-user.target.wants/$unit")) {

@@ -2,6 +2,10 @@ package holdfast.checks.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.model.policy.Policies;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.ScriptNode;
 import java.io.IOException;
@@ -40,8 +44,74 @@ final class StartupScriptTest {
                 .file("/etc/corosync/authkey", "secret".repeat(43))
                 .file("/boot/vmlinuz-6.8.12-11-pve", "kernel")
                 .file("/boot/initrd.img-6.8.12-11-pve", "initrd")
-                .file("/boot/vmlinuz-6.8.12-9-pve", "kernel");
+                .file("/boot/vmlinuz-6.8.12-9-pve", "kernel")
+                .program("sshd", "echo listenaddress 0.0.0.0:22");
         grubDefault("0");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            echo 'line 3: Deprecated option X'; echo 'line 9: Bad configuration option: Y'; exit 255 | next boot: line 9: Bad
+            echo 'sshd: no hostkeys available -- exiting.'; exit 1                                  | no hostkeys
+            echo listenaddress 192.0.2.99:22; echo 'listenaddress [2001:db8::1]:22'                 | (192.0.2.99 2001:db8::1)
+            echo listenaddress 192.0.2.99:22; echo listenaddress 192.0.2.11:22                      |
+            echo 'line 3: Deprecated option X'                                                      |
+            echo 'Missing privilege separation directory: /run/sshd'; exit 255                      |
+            """)
+    void sshdThatWouldNotStartFails(String sshd, String fault) {
+        node().program("sshd", sshd);
+        if (fault == null) {
+            check().passes();
+        } else {
+            check().failsAs(Severity.HIGH, fault).refusesToFix("sshd settings");
+        }
+    }
+
+    @Test
+    void settingsOfTheSshUnitAreChecked() {
+        node().program("sshd", "[ \"$3\" != 'Bad yes' ] || exit 1").file("/etc/default/ssh", "SSHD_OPTS=\"-4\"\n");
+        check().passes();
+        node().file("/etc/default/ssh", "SSHD_OPTS=\"-o 'Bad yes'\"\n");
+        check().fails("SSHD_OPTS");
+        node().file("/etc/ssh/sshd_not_to_be_run", "");
+        check().fails("sshd_not_to_be_run exists");
+    }
+
+    @Test
+    void grubWithoutUpdatesFailsOnlyWhereItIsInUse() {
+        check().passes();
+        node().file("/sys/firmware/efi/fw_platform_size", "64");
+        check().failsAs(Severity.LOW, "grub-efi-amd64 is not installed").refusesToFix("boot loaders");
+        node().file("/usr/share/doc/grub-efi-amd64/changelog.Debian.gz", "");
+        check().passes();
+        node().file("/boot/efi/EFI/BOOT/BOOTX64.efi", "grub").program("debconf-show", "exit 1");
+        check().isUnknown("debconf-show");
+        node().program("debconf-show", "echo '* grub2/force_efi_extra_removable: true'");
+        check().passes();
+        node().program("debconf-show", "echo '  grub2/force_efi_extra_removable: false'");
+        check().failsAs(Severity.LOW, "BOOTX64.efi gets no updates").advising("debconf-set-selections");
+        node().file(
+                        "/sys/firmware/efi/efivars/LoaderInfo-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f",
+                        String.join("\0", "systemd-boot 257".split("")));
+        check().passes();
+    }
+
+    @Test
+    void grubWithoutUpdatesBlocksNoRepairAndHidesNoUnknownResult() {
+        StartupNode stale = new StartupNode().with("grub-updates", "package\nfallback");
+        assertThat(Evaluator.fixed(
+                        new Boots(), stale.source(), Policies.builtIn().base()))
+                .isInstanceOf(Verdict.Pass.class);
+        CheckBench.bench(
+                        new Boots(),
+                        stale.service("pveproxy", "active", "disabled").source())
+                .failsAs(Severity.HIGH, "gets no updates [manual fix]")
+                .advising("apt install grub-efi-amd64")
+                .fixedBy(steps -> assertThat(steps.changes()).hasSize(1));
+        stale.service("pveproxy", "active", "enabled").grub("${mine}", "6.8.12-11-pve");
+        CheckBench.bench(new Boots(), stale.source()).doesNotRecognize("${mine}");
+        stale.grub("0", "6.8.12-11-pve").broken("sshd", "sshd timed out");
+        CheckBench.bench(new Boots(), stale.source()).isUnknown("whether sshd would start");
     }
 
     private void grubDefault(String choice) throws IOException {

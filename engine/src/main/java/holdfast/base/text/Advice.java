@@ -32,8 +32,8 @@ public record Advice(String instruction, String command) {
     private static final Set<String> PROGRAMS = Set.of("""
             ProxyCommand ansible-inventory ansible-vault apt apt-cache apt-get apt-mark augenrules awk bash
             bridge btrfs cat ceph chage chmod chown chronyc chronyd corosync-cfgtool corosync-cmapctl
-            corosync-keygen corosync-qdevice-tool corosync-qnetd-tool corosync-quorumtool cp curl cut df diff
-            dpkg du echo fail2ban-client false findmnt fuser getent git grep ha-manager holdfast hostnamectl
+            corosync-keygen corosync-qdevice-tool corosync-qnetd-tool corosync-quorumtool cp curl cut
+            debconf-set-selections df diff dpkg du echo fail2ban-client false findmnt fuser getent git grep ha-manager holdfast hostnamectl
             ifreload install ip ip6tables ip6tables-legacy ip6tables-nft iptables iptables-legacy iptables-nft
             iptables-save journalctl loginctl ls lsblk lvconvert lvextend lvs mdadm mount multipath mv nft
             openssl pam-auth-update passwd pct postqueue printf proxmox-backup-client proxmox-boot-tool
