@@ -157,7 +157,7 @@ newline='
 # sha256sum cannot verify a file whose name ends with a carriage return.
 return=$(printf '\r')
 set --
-for path in etc root/.ssh var/spool/cron/crontabs; do
+for path in etc root/.ssh var/spool/cron/crontabs usr/local/lib/systemd/network; do
     if [ -e "/$path" ]; then set -- "$@" "$path"; fi
 done
 mkdir host

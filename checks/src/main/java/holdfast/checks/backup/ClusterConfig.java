@@ -68,6 +68,32 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
+        Verdict verdict = evaluateFixed(facts, policy);
+        return facts.source()
+                .script()
+                .filter(script -> script.omitsPins() && !script.withdrawn())
+                .map(script -> withoutPins(script, facts, policy))
+                .map(fault -> verdict instanceof Verdict.Pass ? fault : FaultId.withFurther(verdict, fault))
+                .orElse(verdict);
+    }
+
+    /** The script keeps its own settings if the policy has none. */
+    private static Verdict withoutPins(Script.Installed script, Facts facts, Policy policy) {
+        Verdict.Fail fault = failed(
+                FaultId.of("interface-names-omitted"),
+                "the backup script omits the pinned interface names in /usr/local/lib/systemd/network",
+                "a backup without the interface names",
+                facts,
+                policy);
+        return script.settings()
+                .filter(any -> policy.backup().to().isEmpty())
+                .map(settings -> fault.remedy(DailyBackup.installation(settings)))
+                .orElse(fault);
+    }
+
+    /** A custom template may omit the interface names. That is no reason to roll back a working backup. */
+    @Override
+    public Verdict evaluateFixed(Facts facts, Policy policy) {
         List<Verdict> faults = new ArrayList<>();
         if (facts.source().script().filter(Script.Installed::withdrawn).isPresent()) {
             faults.add(fail("backups are made by a withdrawn version of the backup script and may lack recent changes")

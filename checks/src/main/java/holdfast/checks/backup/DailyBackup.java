@@ -93,10 +93,14 @@ public final class DailyBackup {
                     "backup.recipients contains both age and GPG keys, which cannot be combined",
                     "use either age keys or GPG keys");
         }
-        BackupTarget target = backup.to().get();
+        return installation(new Script(backup.to().get(), backup.keep(), backup.recipients()));
+    }
+
+    /** Installs the current script with these settings, and makes a backup. */
+    static Remedy installation(Script settings) {
+        BackupTarget target = settings.target();
         Remedy.Steps steps = Remedy.steps(
-                        new Change.WriteFile(
-                                SCRIPT, "backup/copy.sh", new Script(target, backup.keep(), backup.recipients())),
+                        new Change.WriteFile(SCRIPT, "backup/copy.sh", settings),
                         new Change.WriteFile(SERVICE, "backup/holdfast-backup.service", new Service(target)),
                         new Change.WriteFile(TIMER, "backup/holdfast-backup.timer", new Timer()),
                         new Change.Validate("sh -n " + SCRIPT, "the backup script"),
@@ -113,7 +117,7 @@ public final class DailyBackup {
                     "root on each node must trust the destination's host key and log in there without a password: ssh-copy-id %s",
                     target.text().substring(0, target.text().indexOf(':')));
         }
-        return backup.recipients().isEmpty()
+        return settings.recipients().isEmpty()
                 ? steps.noting(
                         "backups contain private keys and passwords, and are not encrypted because backup.recipients is empty")
                 : steps;

@@ -38,9 +38,10 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
     /**
      * The installed script.
      *
+     * @param omitsPins whether the node has pinned interface names that the script does not back up
      * @param settings the values that the script was rendered with; empty if they are not valid
      */
-    record Installed(boolean withdrawn, Optional<DailyBackup.Script> settings) {}
+    record Installed(boolean withdrawn, boolean omitsPins, Optional<DailyBackup.Script> settings) {}
 
     /** Empty if no script is installed. */
     static final Probe<Optional<Installed>> PROBE = Probe.any(
@@ -69,6 +70,7 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
                 .toList();
         return new Installed(
                 withdrawn.equals("yes"),
+                values.containsKey("pins"),
                 BackupTarget.parse(values.getOrDefault("to", ""))
                         .filter(target -> keep.matches("[1-9]\\d{0,5}")
                                 && recipients.stream().allMatch(Optional::isPresent))

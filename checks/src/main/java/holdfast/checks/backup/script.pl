@@ -1,7 +1,12 @@
-# Reads the settings of the installed backup script, and whether it is the withdrawn version. The argument is the text
-# that identifies that version. Requires sections.pl.
+# Reads the settings of the installed backup script, whether it omits pinned interface names, and whether it is the
+# withdrawn version. The argument is the text that identifies that version. Requires sections.pl.
 my ($marker) = @ARGV;
+# Proxmox VE pins the names of network interfaces in this directory.
+my $pins = "usr/local/lib/systemd/network";
+my $has_pins = opendir(my $links, "/usr/local/lib/systemd/network");
+$has_pins &&= grep { /\.link$/ } readdir $links;
 contents("script", "/etc/holdfast/backup.sh", sub {
-    join "", (index($_[0], $marker) < 0 ? "withdrawn=no\n" : "withdrawn=yes\n"), map { s/'//gr } $_[0] =~ /^(?:to|keep|recipients)=.*\n/mg;
+    join "", (index($_[0], $marker) < 0 ? "withdrawn=no\n" : "withdrawn=yes\n"), ($has_pins && $_[0] !~ /^[^#\n]*\Q$pins\E/m ? "pins=omitted\n" : ()),
+        map { s/'//gr } $_[0] =~ /^(?:to|keep|recipients)=.*\n/mg;
 });
 section("finished");

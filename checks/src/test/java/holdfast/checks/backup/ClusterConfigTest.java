@@ -3,11 +3,13 @@ package holdfast.checks.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +94,31 @@ final class ClusterConfigTest {
                 .passes()
                 .neverPassesUnread();
         Node.copied(REMOTE, Duration.ofHours(3)).bench().under(NAMED).passes();
+    }
+
+    @Test
+    void scriptThatOmitsPinnedNamesIsReplacedWithItsSettings(@TempDir Path root) {
+        String settings = "to='%s'\nkeep=3\nrecipients=''\n".formatted(REMOTE);
+        ScriptNode node = new ScriptNode(root).moving("usr").file(DailyBackup.SCRIPT, settings);
+        Supplier<CheckBench> check = () -> CheckBench.bench(
+                new ClusterConfig(),
+                Node.copied(REMOTE, Duration.ofHours(3))
+                        .source()
+                        .gives(
+                                "backup.script",
+                                node.run(Script.PROBE.commands().findFirst().orElseThrow())));
+        check.get().passes();
+        node.file("/usr/local/lib/systemd/network/50-pmx-nic0.link", "[Link]\nName=nic0\n");
+        check.get()
+                .fails("omits the pinned interface names")
+                .fixedBy(steps -> assertThat(keep(steps)).isEqualTo(3));
+        check.get().under(NAMED).fixedBy(steps -> assertThat(keep(steps)).isEqualTo(14));
+        node.file(DailyBackup.SCRIPT, settings + "for path in etc usr/local/lib/systemd/network; do :; done\n");
+        check.get().passes();
+    }
+
+    private static int keep(Remedy.Steps steps) {
+        return ((DailyBackup.Script) steps.written().getFirst().model()).keep();
     }
 
     @Test
