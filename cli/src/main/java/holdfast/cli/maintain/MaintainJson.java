@@ -73,6 +73,7 @@ final class MaintainJson {
             case NEW_FILES -> "newFiles";
             case REBOOT_NEEDED -> "rebootNeeded";
             case WARNINGS -> "warnings";
+            case LOGS -> "logs";
         };
     }
 

@@ -106,6 +106,7 @@ final class MaintainView {
                     all.forEach(file -> line("new file", file + ", to compare with your modified version"));
                 case REBOOT_NEEDED -> all.forEach(reason -> line("reboot", "needed: " + reason));
                 case WARNINGS -> all.forEach(text -> line("warning", text));
+                case LOGS -> all.forEach(file -> line("log", file + " on the node"));
             }
         });
     }

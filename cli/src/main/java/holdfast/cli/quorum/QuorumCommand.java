@@ -18,6 +18,7 @@ import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.model.quorum.QuorumDecision;
+import holdfast.operation.maintenance.TaskWarnings;
 import holdfast.output.report.QuorumReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -129,9 +130,18 @@ public final class QuorumCommand implements Callable<Integer> {
         QuorumRun run = ssh.urgentlyOn(hosts, notices, (sessions, nodes, progress) -> {
             QuorumPoll poll = new QuorumPoll(sessions, forks.reads(), ssh.askPassword, progress);
             outside = inventory.limit == null ? inventory.outside(ssh.login()) : List.of();
-            CephPoll ceph = new CephPoll(
-                    sessions, Stream.concat(nodes.stream(), outside.stream()).toList());
-            return maxWait.isPresent() ? untilGo(poll, ceph, nodes, maxWait.get(), notices) : query(poll, ceph, nodes);
+            List<Assignment> all =
+                    Stream.concat(nodes.stream(), outside.stream()).toList();
+            CephPoll ceph = new CephPoll(sessions, all);
+            QuorumRun last =
+                    maxWait.isPresent() ? untilGo(poll, ceph, nodes, maxWait.get(), notices) : query(poll, ceph, nodes);
+            TaskWarnings tasks = new TaskWarnings(sessions, all);
+            // The result has no notes for a standalone node.
+            last.standalone().stream()
+                    .filter(without::contains)
+                    .flatMap(node -> tasks.on(node).stream())
+                    .forEach(notices);
+            return tasks.addTo(last);
         });
         if (format.json()) {
             screen.out().print(QuorumReport.render(run));

@@ -68,6 +68,20 @@ final class LossTest {
                 : List.of();
     }
 
+    @Test
+    void runningBackupOrMigrationIsOnlyAWarning() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            cluster.node(2).file("/state/tasks.json", """
+                    [{"type":"vzdump","id":"100"},{"type":"qmigrate","id":"101"},{"type":"vncproxy","id":"102"}]""");
+            assertThat(decided(cluster, 0, "--without", "pve2").get("notes").toString())
+                    .contains("vzdump 100", "qmigrate 101")
+                    .doesNotContain("vncproxy");
+            assertThat(output(cluster, 0, "--without", "pve1")).doesNotContain("vzdump");
+            cluster.node(2).file("/state/tasks.json", "no JSON");
+            assertThat(output(cluster, 0, "--without", "pve2")).contains("whether a backup or migration is running");
+        }
+    }
+
     // ------------------------------------------------------------------ Ceph
 
     @Test

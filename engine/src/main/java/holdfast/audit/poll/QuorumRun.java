@@ -90,6 +90,11 @@ public record QuorumRun(
                     Optional.of(loss));
         }
 
+        /** Returns a copy with further notes, and the same decision. */
+        public ClusterQuorum noting(List<String> notes) {
+            return new ClusterQuorum(cluster, answer.noting(notes), lost, order, headroom, ceph);
+        }
+
         /** Returns a copy with Ceph's overall state. */
         ClusterQuorum with(CephCondition condition) {
             return new ClusterQuorum(cluster, condition.addTo(answer), lost, order, headroom, ceph);
@@ -134,7 +139,7 @@ public record QuorumRun(
     }
 
     /** Returns a copy with updated results and duration. */
-    QuorumRun with(List<ClusterQuorum> results, long taken) {
+    public QuorumRun with(List<ClusterQuorum> results, long taken) {
         return new QuorumRun(queriedAt, taken, request, results, standalone, unplaced, complete, unknown);
     }
 

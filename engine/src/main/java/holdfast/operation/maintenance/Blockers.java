@@ -40,7 +40,7 @@ record Blockers(
                         haDisarmed(),
                         haErrors(),
                         memberLogins(),
-                        request.mayReboot() ? failing(Gate.BOOTS) : List.<String>of(),
+                        request.mayReboot() ? Gate.bootObstacles(findings) : List.<String>of(),
                         simulation.refusals())
                 .flatMap(List::stream)
                 .toList();

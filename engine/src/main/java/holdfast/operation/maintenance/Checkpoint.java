@@ -91,7 +91,8 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         KEPT_BACK,
         NEW_FILES,
         REBOOT_NEEDED,
-        WARNINGS
+        WARNINGS,
+        LOGS
     }
 
     Checkpoint {

@@ -104,7 +104,7 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
                 // Journals of older versions have the digests with ports.
                 .filter(fault ->
                         !known.contains(digest(finding, withoutPort(fault))) && !known.contains(digest(finding, fault)))
-                .filter(fault -> !isKeyMigration(finding, fault))
+                .filter(fault -> !isKeyMigration(finding, fault) && !OpenFinding.isStaleLoader(fault))
                 .toList();
         if (before.contains(finding.check() + " fail")) {
             return added.isEmpty() || !known.contains(digest(finding, ""))

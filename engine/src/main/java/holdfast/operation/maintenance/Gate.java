@@ -18,6 +18,9 @@ record Gate(Operations operations, MaintenanceRequest request) {
     static final String RUNNING = "updates.running";
     private static final String REPOSITORIES = "updates.possible";
 
+    /** Begins the warnings that are repeated before a reboot. */
+    static final String BOOT_LOADER = "boot loader: ";
+
     /** Returns the plan to show before a run. Tasks are not considered, because the run waits for them. */
     NodePlan preview(MaintainedNode node) throws InterruptedException {
         try {
@@ -66,6 +69,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
             warnings.add("no Proxmox VE repository is enabled, so Proxmox VE gets no updates; see the check "
                     + REPOSITORIES);
         }
+        warnings.addAll(bootWarnings(findings));
         if (!hasWork(simulation, reboot)) {
             remarks.put(Remark.REBOOT_NEEDED, request.inPlace() ? pendingReboot(status, findings) : List.of());
             return new NodePlan(
@@ -117,6 +121,22 @@ record Gate(Operations operations, MaintenanceRequest request) {
                 node,
                 check -> Set.of(BOOTS, MEMBER_LOGIN, RUNNING).contains(check)
                         || (request.upgrade() && check.equals(REPOSITORIES)));
+    }
+
+    /** Returns the reasons against a reboot. A boot loader that gets no updates still boots. */
+    static List<String> bootObstacles(List<OpenFinding> findings) {
+        return findings.stream()
+                .filter(finding -> finding.check().equals(BOOTS))
+                .filter(finding ->
+                        finding.faults().isEmpty() || !finding.faults().stream().allMatch(OpenFinding::isStaleLoader))
+                .map(OpenFinding::describe)
+                .toList();
+    }
+
+    static List<String> bootWarnings(List<OpenFinding> findings) {
+        return findings.stream().flatMap(finding -> finding.faults().stream()).anyMatch(OpenFinding::isStaleLoader)
+                ? List.of(BOOT_LOADER + "GRUB on the EFI system partition gets no updates; see the check " + BOOTS)
+                : List.of();
     }
 
     Optional<String> rebootReason(NodeStatus status, List<OpenFinding> findings) {

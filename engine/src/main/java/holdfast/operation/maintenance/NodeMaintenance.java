@@ -270,10 +270,13 @@ final class NodeMaintenance {
             return;
         }
         // The upgrade may have damaged the boot configuration.
-        StopException.throwIfAny(readiness.stream()
-                .filter(finding -> finding.check().equals(Gate.BOOTS))
-                .map(OpenFinding::describe)
-                .toList());
+        StopException.throwIfAny(Gate.bootObstacles(readiness));
+        tracker.add(Checkpoint.Key.WARNINGS, Gate.bootWarnings(readiness));
+        for (String warning : tracker.state().get(Checkpoint.Key.WARNINGS)) {
+            if (warning.startsWith(Gate.BOOT_LOADER)) {
+                tracker.report("warning: " + warning);
+            }
+        }
         Kernels kernels = tracker.retry(() -> operations.kernels(node.name()));
         // Saving may have to wait for the lock, so it comes before the last look at the cluster.
         tracker.save(tracker.state()

@@ -61,7 +61,8 @@ public record NodeOutcome(
                         Remark.KEPT_BACK, state.get(Checkpoint.Key.KEPT_BACK),
                         Remark.NEW_FILES, state.get(Checkpoint.Key.NEW_FILES),
                         Remark.REBOOT_NEEDED, state.get(Checkpoint.Key.REBOOT_NEEDED),
-                        Remark.WARNINGS, state.get(Checkpoint.Key.WARNINGS)),
+                        Remark.WARNINGS, state.get(Checkpoint.Key.WARNINGS),
+                        Remark.LOGS, state.get(Checkpoint.Key.LOGS)),
                 state.has(Checkpoint.Key.BOOT_ID) && state.step().compareTo(Step.REBOOT) > 0,
                 state.has(Checkpoint.Key.LOCK_LOST));
     }

@@ -53,8 +53,13 @@ record NodeShell(ClusterReader clusters, String origin) {
 
     RootSession.ScriptResult execute(String node, Duration limit, String command) throws NodeException {
         try (RootSession session = clusters.open(node)) {
-            return session.query("RUN=%s\n%s\n%s".formatted(Shell.quote(origin), SCRIPT, command), limit, 4 << 20);
+            return execute(session, origin, limit, command);
         }
+    }
+
+    static RootSession.ScriptResult execute(RootSession session, String origin, Duration limit, String command)
+            throws NodeException {
+        return session.query("RUN=%s\n%s\n%s".formatted(Shell.quote(origin), SCRIPT, command), limit, 4 << 20);
     }
 
     static String output(String node, RootSession.ScriptResult result) throws NodeException {

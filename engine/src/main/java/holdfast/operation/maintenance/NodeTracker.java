@@ -119,8 +119,13 @@ final class NodeTracker {
             lock.require(node);
             return List.of();
         });
-        record(new Entry.Step(now(), node.name(), state.step().label(), action));
-        listener.progress(node.name(), state.step(), action);
+        report(action);
+    }
+
+    /** Records and shows a line of progress. */
+    void report(String text) throws StopException {
+        record(new Entry.Step(now(), node.name(), state.step().label(), text));
+        listener.progress(node.name(), state.step(), text);
     }
 
     private void record(Entry entry) throws StopException {

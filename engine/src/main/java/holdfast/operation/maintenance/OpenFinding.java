@@ -18,12 +18,18 @@ public record OpenFinding(String check, boolean failed, boolean severe, String m
     static Optional<OpenFinding> of(Finding finding) {
         boolean failed = finding.status() == Finding.Status.FAIL;
         if (failed || finding.status() == Finding.Status.UNKNOWN) {
+            List<String> open = finding.basis().open();
+            // If the other faults are waived, the boot loader's updates must not bring them back.
+            boolean isWarning = !open.isEmpty() && open.stream().allMatch(OpenFinding::isStaleLoader);
+            boolean isLoaderOpen = open.stream().anyMatch(OpenFinding::isStaleLoader);
             return Optional.of(new OpenFinding(
                     finding.check(),
                     failed,
-                    finding.severity().compareTo(Severity.HIGH) >= 0,
+                    !isWarning && finding.severity().compareTo(Severity.HIGH) >= 0,
                     finding.message(),
-                    finding.triage().map(Finding.Triage::faults).orElse(List.of())));
+                    finding.triage().map(Finding.Triage::faults).orElse(List.of()).stream()
+                            .filter(fault -> isStaleLoader(fault) ? isLoaderOpen : !isWarning)
+                            .toList()));
         }
         boolean isHidden = finding.status() == Finding.Status.WAIVED
                 || finding.has(SkipReason.NEW_FAILURE)
@@ -31,6 +37,11 @@ public record OpenFinding(String check, boolean failed, boolean severe, String m
         return isHidden && finding.check().equals(Gate.RUNNING)
                 ? Optional.of(new OpenFinding(finding.check(), true, false, finding.message(), List.of()))
                 : Optional.empty();
+    }
+
+    /** Whether a fault or subject is that of {@code host.boots} for a boot loader that gets no updates. */
+    static boolean isStaleLoader(String fault) {
+        return fault.startsWith("boot-loader-not-updated");
     }
 
     String key() {

@@ -77,6 +77,11 @@ public interface Operations {
     /** Returns the new {@code .dpkg-dist} and {@code .ucf-dist} files since then. */
     List<String> newFiles(String node) throws NodeException;
 
+    /** The files on the node that have the output of this maintenance's upgrade, and their boot loader warnings. */
+    record UpgradeLog(List<String> files, List<String> bootMessages) {}
+
+    UpgradeLog upgradeLog(String node) throws NodeException;
+
     /** Returns the other run that holds the cluster's lock, if any. */
     Optional<String> lockHolder(MaintainedNode node) throws NodeException;
 

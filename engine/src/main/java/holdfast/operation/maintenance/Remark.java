@@ -14,5 +14,7 @@ public enum Remark {
     NEW_FILES,
     /** Why the node needs a reboot after an upgrade in place. */
     REBOOT_NEEDED,
-    WARNINGS
+    WARNINGS,
+    /** A file on the node that has the upgrade's output. */
+    LOGS
 }

@@ -304,6 +304,19 @@ public final class SshOperations implements Operations {
     }
 
     @Override
+    public UpgradeLog upgradeLog(String node) throws NodeException {
+        String output = shell.call(node, "upgrade_log");
+        return new UpgradeLog(after("log ", output), after("message ", output));
+    }
+
+    private static List<String> after(String prefix, String output) {
+        return output.lines()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> Clean.line(line.substring(prefix.length()), 300))
+                .toList();
+    }
+
+    @Override
     public Optional<String> lockHolder(MaintainedNode node) throws NodeException {
         return otherRun(shell.onAnyMember(node, "lock_holder"));
     }

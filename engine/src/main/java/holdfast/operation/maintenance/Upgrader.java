@@ -95,7 +95,14 @@ record Upgrader(MaintainedNode node, MaintenanceRequest request, Operations oper
 
     /** Records what has changed, and describes the packages that are not fully installed. */
     private List<String> recordResult() throws NodeException, StopException, InterruptedException {
+        Operations.UpgradeLog log = operations.upgradeLog(node.name());
         tracker.save(tracker.state()
+                .with(Checkpoint.Key.LOGS, log.files())
+                .adding(
+                        Checkpoint.Key.WARNINGS,
+                        log.bootMessages().stream()
+                                .map(Gate.BOOT_LOADER::concat)
+                                .toList())
                 .with(
                         Checkpoint.Key.PACKAGES,
                         operations.upgraded(node.name()).stream()

@@ -115,8 +115,10 @@ test_write() {
 # Prints the node's active tasks as JSON, preceded by the run of a fix that holds the node's lock.
 tasks() {
     if [ -e "$BASE/lock" ]; then printf 'fix %s\n' "$(sed -n 's/^run=//p' "$BASE/lock")"; fi
-    list /nodes/localhost/tasks --source active --limit 1000
+    active_tasks
 }
+
+active_tasks() { list /nodes/localhost/tasks --source active --limit 1000; }
 
 # Prints the running tasks of a Proxmox Backup Server as JSON. The command needs its proxy, and so do the tasks.
 backup_server_tasks() {
@@ -240,6 +242,21 @@ unfinished() {
 
 # Prints the packages' versions of modified configuration files that have appeared since the upgrade began.
 new_files() { find /etc -path /etc/pve -prune -o \( -name '*.dpkg-dist' -o -name '*.ucf-dist' \) -cnewer "$S/packages" -print; }
+
+# Prints the upgrade's logs, and once each of their warnings about the boot loader: those of zz-proxmox-boot,
+# proxmox-boot-tool and the grub-install wrapper (proxmox-kernel-helper), and of GRUB's packages. None of them fails the upgrade.
+upgrade_log() {
+    for log in "$S/upgrade.earlier.log" "$S/upgrade.log"; do
+        [ -e "$log" ] || continue
+        printf 'log %s\n' "$log"
+        tr -d '\000' <"$log" | tr '\r' '\n' | grep -aE \
+            -e '(/dev/disk/by-uuid/|/espmounts/|/proxmox-boot-uuids|/boot/).*- (skipping|failure)$' \
+            -e "^[[:space:]]*(No .*/etc/kernel/cmdline found|E: ('/dev/|bootctl |systemd-boot ))" \
+            -e "meta-package not installed|Removable bootloader found|(Install|echo|install --reinstall) '?grub-efi-" \
+            -e 'grub-install(\.real)?(: error| is disabled)|Bootloader is not properly installed' |
+            cut -c 1-300 | sed 's/^[[:space:]]*/message /'
+    done | awk '!seen[$0]++ && ($1 == "log" || ++count <= 30)'
+}
 
 packages() {
     # shellcheck disable=SC2016 # dpkg's variables

@@ -48,6 +48,26 @@ class NodeFunctionsTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            true  | System booted in EFI-mode but 'grub-efi-amd64' meta-package not installed!
+            true  | Then reinstall GRUB with 'apt install --reinstall grub-efi-amd64'
+            true  | WARN: /dev/disk/by-uuid/AB12-CD34 does not exist - clean '/etc/kernel/proxmox-boot-uuids'! - skipping
+            true  | creation of mountpoint /var/tmp/espmounts/AB12-CD34 failed - skipping
+            true  | umount of /dev/disk/by-uuid/AB12-CD34 failed - failure
+            true  | No initrd-image /boot/initrd.img-6.8.12-9-pve found - skipping
+            true  | No root= parameter in /etc/kernel/cmdline found!
+            true  | E: bootctl is not available - make sure systemd-boot-tools is installed
+            false | No /etc/kernel/proxmox-boot-uuids found, skipping ESP sync.
+            false | Copying and configuring kernels on /dev/disk/by-uuid/AB12-CD34
+            false | Setting up grub-efi-amd64 (2.12-9) ...
+            """)
+    void upgradeLogRepeatsEachBootLoaderWarningOnce(boolean isWarning, String line) throws IOException {
+        Path log = Files.writeString(root.resolve("upgrade.log"), (line + "\r\n").repeat(2));
+        assertThat(call("S=%s; upgrade_log".formatted(root), "none"))
+                .isEqualTo("log %s\n%s".formatted(log, isWarning ? "message " + line + "\n" : ""));
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ovs-vswitchd | ovs-vsctl | echo vmbr0                          | openvswitch-switch
             ovs-vswitchd | ovs-vsctl | exit 1                              | openvswitch-switch

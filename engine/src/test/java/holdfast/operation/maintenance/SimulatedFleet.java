@@ -57,6 +57,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         int boots;
         String system = "running";
         boolean upgraded;
+        List<String> bootMessages = List.of();
         boolean haMaintenance;
         boolean noout;
         boolean neverReturns;
@@ -539,6 +540,11 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     @Override
     public List<String> newFiles(String node) throws NodeException {
         return operation(() -> reach(node).upgraded ? List.of("/etc/example.conf.dpkg-dist") : List.of());
+    }
+
+    @Override
+    public UpgradeLog upgradeLog(String node) throws NodeException {
+        return operation(() -> new UpgradeLog(List.of("/upgrade.log"), reach(node).bootMessages));
     }
 
     @Override

@@ -37,6 +37,33 @@ class UpgraderTest extends SimulatedRuns {
     }
 
     @Test
+    void bootLoaderWarningsAreShownBeforeRebootAndInSummary() throws InterruptedException {
+        SimulatedFleet.Node first = fleet.nodes.get("a1");
+        first.bootMessages = List.of("Removable bootloader found");
+        first.findings.add(
+                new OpenFinding("host.boots", true, false, "stale", List.of("boot-loader-not-updated=BOOTX64.efi")));
+        assertThat(plan(plain()).getFirst().remarks().get(Remark.WARNINGS))
+                .singleElement()
+                .asString()
+                .contains("host.boots");
+        NodeOutcome outcome = start(plain()).getFirst();
+        assertThat(outcome.rebooted()).isTrue();
+        assertThat(outcome.remarks().get(Remark.WARNINGS))
+                .hasSize(2)
+                .contains("boot loader: Removable bootloader found");
+        assertThat(outcome.remarks().get(Remark.LOGS)).containsExactly("/upgrade.log");
+        assertThat(messages.stream().takeWhile(message -> !message.startsWith("reboot")))
+                .contains("warning: boot loader: Removable bootloader found");
+    }
+
+    @Test
+    void otherBootFaultBesideStaleLoaderIsRefused() throws InterruptedException {
+        List<String> faults = List.of("boot-loader-not-updated=BOOTX64.efi", "not-mounted=/data");
+        fleet.nodes.get("a1").findings.add(new OpenFinding("host.boots", true, false, "both", faults));
+        assertThat(plan(plain()).getFirst().refusals()).containsExactly("host.boots fails: both");
+    }
+
+    @Test
     void halfUpgradedNodeStopsRunAndIsFirstInNextOne() throws InterruptedException {
         SimulatedFleet.Node second = fleet.nodes.get("a2");
         second.afterUpgrade = () -> second.unfinished.add("labtool");
