@@ -88,13 +88,16 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     /** Precedes the path of a file that corosync lacks. */
     private static final String MISSING = "missing ";
 
+    /** The maintenance only warns of the faults with this key. */
+    private static final String NOT_UPDATED = "boot-loader-not-updated";
+
     private static final String NO_LOADER_FIX = "holdfast does not install boot loaders";
 
-    /** By the reason that the probe reports. The maintenance recognizes these faults by the prefix of their keys. */
+    /** By the reason that the probe reports. */
     private static final Map<String, BootFault> STALE_LOADER = Map.of(
             "package",
             new BootFault(
-                    FaultId.of("boot-loader-not-updated", "grub-efi-amd64"),
+                    FaultId.of(NOT_UPDATED, "grub-efi-amd64"),
                     "GRUB on the EFI system partition gets no updates, because grub-efi-amd64 is not installed",
                     Severity.LOW,
                     refused(
@@ -102,7 +105,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                             "with /boot/efi mounted, install GRUB for UEFI: apt install grub-efi-amd64")),
             "fallback",
             new BootFault(
-                    FaultId.of("boot-loader-not-updated", "BOOTX64.efi"),
+                    FaultId.of(NOT_UPDATED, "BOOTX64.efi"),
                     "the fallback boot loader /boot/efi/EFI/BOOT/BOOTX64.efi gets no updates",
                     Severity.LOW,
                     refused(
@@ -137,6 +140,11 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         List<String> unrecognized = Stream.concat(startup.unrecognized().stream(), facts.unrecognized().stream())
                 .toList();
         return unrecognized.isEmpty() ? failure(List.of(), stale) : Verdict.unrecognized(unrecognized);
+    }
+
+    @Override
+    public boolean fixMayChange(String subject) {
+        return !subject.startsWith(NOT_UPDATED);
     }
 
     @Override

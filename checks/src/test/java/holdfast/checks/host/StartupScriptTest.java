@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.audit.result.Subjects;
 import holdfast.model.policy.Policies;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.ScriptNode;
@@ -108,6 +109,16 @@ final class StartupScriptTest {
                 .failsAs(Severity.HIGH, "gets no updates [manual fix]")
                 .advising("apt install grub-efi-amd64")
                 .fixedBy(steps -> assertThat(steps.changes()).hasSize(1));
+        assertThat(Subjects.of(
+                                "host.boots",
+                                ((Verdict.Fail) Evaluator.node(
+                                                new Boots(),
+                                                stale.source(),
+                                                Policies.builtIn().base()))
+                                        .identity())
+                        .faults())
+                .filteredOn(new Boots()::fixMayChange)
+                .containsExactly("service-disabled pveproxy.service");
         stale.service("pveproxy", "active", "enabled").grub("${mine}", "6.8.12-11-pve");
         CheckBench.bench(new Boots(), stale.source()).doesNotRecognize("${mine}");
         stale.grub("0", "6.8.12-11-pve").broken("sshd", "sshd timed out");

@@ -22,6 +22,11 @@ public sealed interface Check<F> {
         return true;
     }
 
+    /** False for the subject of a fault that no fix touches, so that its waiver does not block the fix of the others. */
+    default boolean fixMayChange(String subject) {
+        return true;
+    }
+
     /** False if it runs only when its exact id is selected. */
     default boolean runsByDefault() {
         return true;
