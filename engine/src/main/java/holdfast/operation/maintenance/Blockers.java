@@ -143,11 +143,4 @@ record Blockers(
                                 .filter(move -> move.action() != GuestMove.Action.SHUTDOWN)
                                 .anyMatch(move -> move.managed() || words.contains(move.detail())));
     }
-
-    private List<String> failing(String check) {
-        return findings.stream()
-                .filter(finding -> finding.check().equals(check))
-                .map(OpenFinding::describe)
-                .toList();
-    }
 }
