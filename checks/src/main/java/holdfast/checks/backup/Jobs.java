@@ -141,6 +141,15 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                         "find the failed task on that node: pvenode task list --typefilter vzdump --errors");
             }
         }
+        if (job.name().startsWith("vzdump.cron/")
+                && job.option("maxfiles").isPresent()
+                && running.stream().anyMatch(member -> !member.hasMaxfiles())) {
+            faults.add(
+                    FaultId.of("rejected-option", job.name(), "maxfiles"),
+                    "job %s cannot start, because vzdump 9 rejects --maxfiles".formatted(job.name()),
+                    "in /etc/pve/vzdump.cron, replace --maxfiles N with --prune-backups keep-last=N");
+            return;
+        }
         running.stream()
                 .filter(member -> !member.prunes(job) && !member.config().isOnBackupServer(job))
                 .findFirst()

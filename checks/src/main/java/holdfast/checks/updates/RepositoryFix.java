@@ -215,7 +215,7 @@ public final class RepositoryFix {
         List<String> ended = CephRelease.of(replaced.stream()).stream()
                 .filter(path -> !ceph.equals(Optional.of(path)))
                 .toList();
-        return Optional.of("%s is no longer enabled afterward, because %s"
+        return Optional.of("the fix disables %s, because %s"
                         .formatted(
                                 String.join(", ", ended),
                                 apt.installedCeph()

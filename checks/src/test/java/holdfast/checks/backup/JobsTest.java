@@ -86,6 +86,15 @@ final class JobsTest {
     }
 
     @Test
+    void cronJobWithMaxfilesCannotStartOnVersion9() {
+        String jobs = Transcripts.read("guests-pve9/jobs.txt")
+                .replace("#: jobs\n", "#: jobs\nvzdump: vzdump.cron/1\n\tall 1\n\tmaxfiles 2\n\n");
+        node(jobs).passes();
+        release = 9;
+        node(jobs).fails("rejects --maxfiles");
+    }
+
+    @Test
     void poolsNodesAndExemptionsDecideWhichGuestsAreInAJob() {
         String keep = "\tmaxfiles 3\n";
         job("\tpool p\n" + keep, "", "").fails("ct:201 is in no backup job").notShowing("vm:100");
