@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import holdfast.base.text.Plural;
 import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ScriptFile;
@@ -9,6 +10,7 @@ import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,6 +60,7 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
     /** Completes the edits with the steps that validate, load and reverse them. */
     Remedy.Steps activated(List<Change> edits, Traffic traffic) throws Refusal {
         refuseRejectedFiles();
+        refuseInvalidLines(edits);
         List<Change> changes = new ArrayList<>(edits);
         List<Change> starts = new ArrayList<>();
         services(starts);
@@ -106,6 +109,29 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
                             + (facts.proxmoxFirewall().equals("active") ? "" : "systemctl start proxmox-firewall; ")
                             + "journalctl -u proxmox-firewall -f");
         }
+    }
+
+    /** {@link #COMPILES} would fail after the edits, and the prediction of access may rely on a rule that has no effect. */
+    private void refuseInvalidLines(List<Change> edits) throws Refusal {
+        List<String> lines = facts.ignored().orElse(List.of()).stream()
+                .filter(line -> edits.stream().noneMatch(change -> mayCorrect(change, line)))
+                .map(IgnoredLine::describe)
+                .toList();
+        if (!edits.isEmpty() && !lines.isEmpty()) {
+            throw new Refusal("Proxmox VE ignores " + Plural.list(lines, 10), IgnoredLine.ADVICE);
+        }
+    }
+
+    private static boolean mayCorrect(Change change, IgnoredLine line) {
+        return change instanceof Change.EditFile file
+                && switch (file.edit()) {
+                    case FirewallEdit.SetOption option ->
+                        option.kind().file.equals(line.file())
+                                && line.text().toLowerCase(Locale.ROOT).startsWith(option.key());
+                    case FirewallEdit.AddManagement added -> line.why().contains("'" + FirewallEdit.MANAGEMENT + "'");
+                    case FirewallEdit.AddAlias alias -> line.why().contains(alias.name());
+                    default -> false;
+                };
     }
 
     /** If the rules break quorum, the files in /etc/pve cannot be restored. The rules must then be unloaded instead. */

@@ -17,6 +17,7 @@ import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.KernelRules;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.Reachability;
+import holdfast.model.netfilter.TcpWrappers;
 import holdfast.model.netfilter.Transport;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.MemberAddresses;
@@ -37,18 +38,34 @@ import java.util.stream.Stream;
         severity = Severity.MEDIUM,
         tags = {"network", "availability"},
         references = {"Proxmox VE Administration Guide, Firewall, Standard IP set management"})
-public final class AdminNetworks implements Check.OfNode<Exposure.Facts> {
+public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
+
+    record Facts(Enabled.Facts firewall, Reading<PacketFilter> filter, TcpWrappers wrappers) {}
 
     @Override
-    public Probe<Exposure.Facts> probe(Policy policy) {
+    public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 new Enabled().probe(policy),
                 KernelRules.PROBE,
-                (firewall, rules) -> new Exposure.Facts(firewall, rules.packetFilter()));
+                (firewall, rules) -> new Facts(firewall, rules.packetFilter(), TcpWrappers.of(rules.sections())));
     }
 
     @Override
-    public Verdict evaluate(Exposure.Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
+        Verdict verdict = evaluateFixed(facts, policy);
+        if (!(verdict instanceof Verdict.Pass || verdict instanceof Verdict.Fail)) {
+            return verdict;
+        }
+        return ServiceLists.evaluate(
+                        RequiredAccess.of(facts.firewall(), policy).orThrow(),
+                        facts.filter().orThrow(),
+                        facts.wrappers())
+                .map(lists -> verdict instanceof Verdict.Fail ? FaultId.withFurther(verdict, lists) : lists)
+                .orElse(verdict);
+    }
+
+    @Override
+    public Verdict evaluateFixed(Facts facts, Policy policy) {
         if (!policy.firewall().enabled()
                 || (policy.firewall().adminNetworks().isEmpty()
                         && policy.sshd().exceptions().sources().isEmpty()

@@ -36,12 +36,15 @@ final class DisableOpenRules {
     private DisableOpenRules() {}
 
     static Remedy remedy(Enabled.Facts facts, RequiredAccess present, PacketFilter filter, List<OpenPort> openPorts) {
-        if (new Enabled().evaluate(facts, present.policy()) instanceof Verdict.Fail fail) {
+        if (new Enabled().evaluateFixed(facts, present.policy()) instanceof Verdict.Fail fail) {
             return refused(
                     "firewall.enabled must pass first: " + fail.because(),
                     "fix the firewall first: holdfast fix --checks firewall.enabled");
         }
-        if (present.policy().firewall().adminNetworks().isEmpty() && !openPorts.isEmpty()) {
+        if (present.policy().firewall().adminNetworks().isEmpty()
+                && !openPorts.isEmpty()
+                && (!openPorts.stream().allMatch(port -> port.isPrivate(present.policy()))
+                        || new OpenRules(facts, present, filter, openPorts).mayAdmitAdministrators())) {
             return refused(
                     "the policy sets no firewall.admin_networks, so other administrators would be locked out",
                     "list the administrators' networks in firewall.admin_networks, then scan again");

@@ -19,6 +19,7 @@ import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.MemberAddresses;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.ServiceState;
+import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -68,6 +69,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
      * @param hasProxmoxFirewall whether proxmox-firewall is installed: without it, pve-firewall ignores {@code nftables: 1}
      * @param nftables the table inet proxmox-firewall
      * @param rejection the error of proxmox-firewall for the present files, which then do not describe the kernel
+     * @param ignored the lines that the parser of pve-firewall rejects
      * @param now the node's time, which determines when a trial ends
      * @param environment needed only for the fix, so the check can fail without it
      * @param traffic likewise
@@ -84,6 +86,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             boolean hasProxmoxFirewall,
             Reading<ProxmoxChains> nftables,
             Optional<String> rejection,
+            Reading<List<IgnoredLine>> ignored,
             Instant now,
             Reading<NetworkEnvironment> environment,
             Reading<Traffic> traffic,
@@ -91,11 +94,19 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             MemberAddresses members) {
 
         Optional<FirewallFile> cluster() {
-            return clusterText.map(text -> FirewallFile.parse(FirewallLines.Kind.CLUSTER, text));
+            return clusterText.map(text -> parsed(FirewallLines.Kind.CLUSTER, text));
         }
 
         Optional<FirewallFile> host() {
-            return hostText.map(text -> FirewallFile.parse(FirewallLines.Kind.HOST, text));
+            return hostText.map(text -> parsed(FirewallLines.Kind.HOST, text));
+        }
+
+        /** An ignored ACCEPT rule admits no client, even if holdfast can read it. */
+        private FirewallFile parsed(FirewallLines.Kind kind, String text) {
+            return FirewallFile.parse(kind, text)
+                    .without(rule -> rule.action().equals("ACCEPT")
+                            && ignored.orElse(List.of()).stream()
+                                    .anyMatch(line -> line.file().equals(rule.file()) && line.number() == rule.line()));
         }
 
         Facts with(Reading<Membership> read, MemberAddresses addresses) {
@@ -109,6 +120,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     hasProxmoxFirewall,
                     nftables,
                     rejection,
+                    ignored,
                     now,
                     environment,
                     traffic,
@@ -164,16 +176,23 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
     private static final Probe<Facts> STATE = Probe.both(
             Probe.both(
-                    Probe.any(
-                            "firewall.state",
-                            Perl.command(ClusterFiles.COMMON
-                                    + SourceReader.code(SourceReader.DATACENTER)
-                                    + DAEMON
-                                    + ScriptFile.beside(Enabled.class, "state.pl")),
-                            Duration.ofSeconds(20),
-                            output -> output.ok()
-                                    ? Reading.known(Sections.withClocks(output))
-                                    : Reading.unknown("%s", output.errorMessage())),
+                    Probe.recalling(
+                            Probe.any(
+                                    "firewall.state",
+                                    Perl.command(ClusterFiles.COMMON
+                                            + SourceReader.code(SourceReader.DATACENTER)
+                                            + DAEMON
+                                            + ScriptFile.beside(Enabled.class, "ignored.pl")
+                                            + ScriptFile.beside(Enabled.class, "state.pl")),
+                                    Duration.ofSeconds(35),
+                                    output -> output.ok()
+                                            ? Reading.known(Sections.withClocks(output))
+                                            : Reading.unknown("%s", output.errorMessage())),
+                            new CacheMode.Continued(
+                                    earlier -> Sections.parse(earlier)
+                                            .text(IgnoredLine.SECTION)
+                                            .orElse(""),
+                                    (earlier, later) -> later)),
                     ServiceState.PROBE,
                     Read::new),
             KernelRules.PROBE,
@@ -230,6 +249,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 nftables(sections, rules),
                 sections.section("rejection")
                         .map(error -> Clean.line(error.text().strip(), 300)),
+                IgnoredLine.parse(sections, file(sections, "cluster.fw"), file(sections, "host.fw")),
                 Instant.ofEpochSecond(sections.section("now")
                         .map(section -> Long.parseLong(section.text().strip()))
                         .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"))),
@@ -258,6 +278,57 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
+        Verdict verdict = evaluateFixed(facts, policy);
+        return policy.firewall().enabled() ? withIgnored(verdict, facts) : verdict;
+    }
+
+    private static Verdict withIgnored(Verdict verdict, Facts facts) {
+        if (facts.ignored() instanceof Reading.Unknown<List<IgnoredLine>>(var why)) {
+            return verdict instanceof Verdict.Pass
+                    ? unknown(
+                            "the firewall is enabled, but the parser of its files could not be queried: %s; check that 'pve-firewall compile' works on the node",
+                            why)
+                    : verdict;
+        }
+        List<IgnoredLine> lines = Stream.concat(
+                        facts.ignored().orThrow().stream(),
+                        facts.usesNftables()
+                                ? Stream.empty()
+                                : IgnoredLine.withoutGroup(
+                                        facts.cluster().orElse(FirewallFile.empty(FirewallLines.Kind.CLUSTER)),
+                                        facts.host().orElse(FirewallFile.empty(FirewallLines.Kind.HOST))))
+                .toList();
+        List<String> all = lines.stream().map(IgnoredLine::describe).toList();
+        List<String> evidence = all.stream().limit(50).map("ignored: "::concat).toList();
+        List<IgnoredLine> blocking = lines.stream().filter(IgnoredLine::blocks).toList();
+        if (blocking.isEmpty()) {
+            return switch (verdict) {
+                case Verdict.Pass pass
+                when !all.isEmpty() ->
+                    pass.and("; Proxmox VE ignores " + Plural.list(all, 3))
+                            .evidence("ignored lines", all, "pve-firewall compile");
+                case Verdict.Fail fail -> fail.alsoEvidence(evidence);
+                default -> verdict;
+            };
+        }
+        Verdict.Fail ignored = FaultId.addTo(
+                fail(
+                        "Proxmox VE ignores %s that should block traffic: %s",
+                        blocking.size() == 1 ? "a line" : "lines",
+                        Plural.list(blocking.stream().map(IgnoredLine::describe).toList(), 3)),
+                blocking.stream().map(IgnoredLine::id));
+        return verdict instanceof Verdict.Fail fail
+                ? FaultId.withFurther(fail.alsoEvidence(evidence), ignored)
+                : ignored.severity(Severity.MEDIUM)
+                        .expected("every DROP and REJECT rule is loaded")
+                        .actual(Plural.count(blocking.size(), "ignored line"))
+                        .evidence(evidence)
+                        .advice(IgnoredLine.ADVICE);
+    }
+
+    /** Only the operator knows what an ignored line was meant to be. */
+    @Override
+    public Verdict evaluateFixed(Facts facts, Policy policy) {
         if (!policy.firewall().enabled()) {
             return pass("the policy does not require the firewall")
                     .evidence("firewall.enabled false", "the policy")

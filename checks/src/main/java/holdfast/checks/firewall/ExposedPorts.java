@@ -49,6 +49,9 @@ final class ExposedPorts {
     private final PacketFilter outsideLargeSets;
     private final List<Cidr> approved;
     private final List<Opening> openings;
+    private final Policy.Firewall policy;
+    private final List<Cidr> management;
+    private final List<Integer> sshPorts;
     private final boolean hasAdminNetworks;
     private final Set<AddressSet> admitted = new HashSet<>();
     private boolean internalDns;
@@ -56,7 +59,16 @@ final class ExposedPorts {
     private final List<OpenPort> uncertain = new ArrayList<>();
     private final SortedSet<String> evidence = new TreeSet<>();
 
-    ExposedPorts(MemberAccess members, List<Cidr> approved, Policy policy, List<Integer> sshPorts) {
+    /**
+     * Examines the node's services.
+     *
+     * @param management the IP set 'management', which represents the administrators if the policy does not list them
+     */
+    ExposedPorts(
+            MemberAccess members, List<Cidr> approved, List<Cidr> management, Policy policy, List<Integer> sshPorts) {
+        this.policy = policy.firewall();
+        this.management = management;
+        this.sshPorts = sshPorts;
         this.openings = Opening.of(policy, sshPorts);
         this.filter = members.filter();
         this.outsideLargeSets = filter.outsideLargeSets();
@@ -65,7 +77,7 @@ final class ExposedPorts {
         List<Integer> publicPorts = policy.firewall().publicPorts();
         for (ListeningSocket socket : filter.allSockets()) {
             if (!publicPorts.contains(socket.port())
-                    && examines(socket.transport().word(), socket.port())) {
+                    && examines(policy.firewall(), socket.transport().word(), socket.port())) {
                 Service service = new Service(
                         socket.transport(), socket.port(), Clean.line(socket.program(), 20), true, socket.isLocal());
                 for (boolean ipv6 : List.of(false, true)) {
@@ -83,8 +95,14 @@ final class ExposedPorts {
         }
     }
 
-    static boolean examines(String protocol, int port) {
-        return protocol.equals("tcp") || (protocol.equals("udp") && UNPROTECTED.contains(port));
+    static boolean examines(Policy.Firewall policy, String protocol, int port) {
+        return protocol.equals("tcp")
+                || (protocol.equals("udp") && (UNPROTECTED.contains(port) || isPrivate(policy, protocol, port)));
+    }
+
+    /** Whether the policy lists the sources of this port. */
+    static boolean isPrivate(Policy.Firewall policy, String protocol, int port) {
+        return policy.privateServices().stream().anyMatch(service -> service.isFor(protocol, port));
     }
 
     /** The kernel drops a packet from outside that has one of the node's own addresses as its source. */
@@ -123,7 +141,14 @@ final class ExposedPorts {
     private void examine(
             Service service, boolean ipv6, Function<PacketFilter, SortedMap<Integer, Reachability>> query) {
         SortedMap<Integer, Reachability> accessByPort = query.apply(filter);
+        boolean isStrict =
+                hasAdminNetworks || isPrivate(policy, service.transport().word(), service.port());
+        boolean isForManagement = isStrict
+                && !hasAdminNetworks
+                && service.transport() == Transport.TCP
+                && (ReachModel.managed(service.port(), false) || sshPorts.contains(service.port()));
         AddressSet named = AddressSet.of(ipv6, approved)
+                .or(AddressSet.of(ipv6, isForManagement ? management : List.of()))
                 .or(AddressSet.of(
                         ipv6,
                         openings.stream()
@@ -164,16 +189,16 @@ final class ExposedPorts {
                                 describe(access.in())));
             }
             AddressSet possible = access.possible().minus(covered);
-            if (counts(sure.untrusted(), 0)) {
+            if (counts(sure.untrusted(), 0, isStrict)) {
                 open.add(sure);
-            } else if (counts(possible, 0)) {
+            } else if (counts(possible, 0, isStrict)) {
                 // The members of large sets are not known, but their number limits their effect.
                 double listed = filter.largeSetShare(ipv6) * (ipv6 ? 8 : 1);
                 Reachability unlisted =
                         listed == 0 ? access : query.apply(outsideLargeSets).getOrDefault(port, access);
                 if (share(unlisted.in().minus(covered)) - listed > largeShare(ipv6)) {
                     open.add(certain.apply(unlisted));
-                } else if (hasAdminNetworks || counts(unlisted.possible().minus(covered), listed)) {
+                } else if (isStrict || counts(unlisted.possible().minus(covered), listed, false)) {
                     uncertain.add(found(
                             service,
                             through,
@@ -224,9 +249,10 @@ final class ExposedPorts {
      * Whether these addresses are a finding under the policy.
      *
      * @param more a share of the internet that is added to these addresses
+     * @param isStrict whether the policy lists all clients of the port
      */
-    private boolean counts(AddressSet untrusted, double more) {
-        return hasAdminNetworks
+    private boolean counts(AddressSet untrusted, double more, boolean isStrict) {
+        return isStrict
                 ? !untrusted.isEmpty() && !withoutOwn(untrusted, filter).isEmpty()
                 : share(untrusted) + more > largeShare(untrusted.isIpv6());
     }

@@ -83,6 +83,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                                 .map(members -> new ExposedPorts(
                                         members,
                                         expected,
+                                        management(facts.firewall()),
                                         policy,
                                         facts.firewall().environment().orThrow().sshPorts())))) {
                     case Reading.Unknown<ExposedPorts>(var why) ->
@@ -90,6 +91,15 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                     case Reading.Known<ExposedPorts>(var ports) -> evaluate(facts, filter, ports, policy);
                 };
         };
+    }
+
+    private static List<Cidr> management(Enabled.Facts facts) {
+        return facts.cluster().stream()
+                .flatMap(file -> file.sets().getOrDefault(FirewallEdit.MANAGEMENT, List.of()).stream())
+                .filter(entry -> !entry.excluded())
+                .flatMap(entry -> entry.network().stream())
+                .filter(network -> !ExposedPorts.isLargeShare(AddressSet.of(network)))
+                .toList();
     }
 
     /** The networks that the policy approves or that the cluster needs. */
@@ -147,7 +157,9 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                     .expected(
                             hasAdminNetworks
                                     ? "access only for administrators, cluster members and storage servers"
-                                    : "not open to the internet; list the approved networks in firewall.admin_networks in the policy")
+                                    : open.stream().allMatch(port -> port.isPrivate(policy))
+                                            ? "access only for the sources in firewall.private_services"
+                                            : "not open to the internet; list the approved networks in firewall.admin_networks in the policy")
                     .actual(open.stream()
                             .map(port -> port.service() + " from " + port.sources())
                             .distinct()
@@ -201,7 +213,13 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                                                 10))
                 .evidence(
                         "no listening port is accepted from "
-                                + (hasAdminNetworks ? "an unapproved address" : "a public address"),
+                                + (hasAdminNetworks ? "an unapproved address" : "a public address")
+                                + (hasAdminNetworks
+                                                || policy.firewall()
+                                                        .privateServices()
+                                                        .isEmpty()
+                                        ? ""
+                                        : ", and no private service from an unapproved one"),
                         "ss -tulnp; iptables-save; nft list ruleset")
                 .exempting("firewall.public_ports", policy.firewall().publicPorts());
     }

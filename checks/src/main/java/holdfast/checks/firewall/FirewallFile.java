@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -280,6 +281,19 @@ record FirewallFile(
                 first ? 0 : all.size(),
                 parse(kind, "[RULES]\n" + String.join("\n", lines)).rules());
         return new FirewallFile(kind, options, ignored, aliases, sets, all, groups);
+    }
+
+    FirewallFile without(Predicate<Rule> removed) {
+        Map<String, List<Rule>> kept = new HashMap<>(groups);
+        kept.replaceAll((name, inner) -> inner.stream().filter(removed.negate()).toList());
+        return new FirewallFile(
+                kind,
+                options,
+                ignored,
+                aliases,
+                sets,
+                rules.stream().filter(removed.negate()).toList(),
+                kept);
     }
 
     FirewallFile withAlias(String name, Cidr network) {

@@ -40,7 +40,7 @@ final class Obstacles {
     }
 
     /** One reason, with what resolves it. */
-    static final class Reason {
+    final class Reason {
         private final Harm harm;
         private final String why;
         private final List<Opening> approvals = new ArrayList<>();
@@ -88,7 +88,7 @@ final class Obstacles {
 
         /** Proposes to open a port to any address. */
         Reason publishing(String protocol, int port) {
-            if (ExposedPorts.examines(protocol, port)) {
+            if (ExposedPorts.examines(policy, protocol, port)) {
                 publicPorts.add(port);
             }
             return allowing("IN ACCEPT -p %s%s".formatted(protocol, port == 0 ? "" : " -dport " + port));

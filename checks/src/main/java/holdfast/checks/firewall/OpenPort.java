@@ -4,6 +4,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.base.text.Cidr;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Transport;
+import holdfast.model.policy.Policy;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -32,6 +33,10 @@ record OpenPort(
                         port,
                         owner.isEmpty() ? "" : " (" + owner + ")",
                         through.map(other -> " through port " + other).orElse(""));
+    }
+
+    boolean isPrivate(Policy policy) {
+        return ExposedPorts.isPrivate(policy.firewall(), transport.word(), port);
     }
 
     String sources() {

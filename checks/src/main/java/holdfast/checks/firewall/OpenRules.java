@@ -132,6 +132,16 @@ final class OpenRules {
                         "holdfast cannot determine which clients need the ports that the IP set 'management' does not cover");
     }
 
+    /** Whether a line that no fix wrote for the policy opens SSH or the API. */
+    boolean mayAdmitAdministrators() {
+        return !entries.isEmpty()
+                || rules.stream()
+                        .filter(rule -> Opening.writtenAs(rule).isEmpty())
+                        .anyMatch(rule -> Stream.concat(
+                                        access.environment().sshPorts().stream(), Stream.of(RequiredAccess.API))
+                                .anyMatch(port -> ReachModel.matchesPort(rule, port)));
+    }
+
     boolean needsOperator() {
         return !entries.isEmpty()
                 || rules.stream().anyMatch(rule -> obstacle(rule).isPresent());
@@ -248,7 +258,8 @@ final class OpenRules {
                     .formatted(conditions(rule, "iface", "source"), listener.protocol(), listener.port());
             if (access.policy().firewall().publicPorts().contains(listener.port())) {
                 reason.allowing(kept, isShared(rule));
-            } else if (!listener.isStandard() && !ExposedPorts.examines(listener.protocol(), listener.port())) {
+            } else if (!listener.isStandard()
+                    && !ExposedPorts.examines(access.policy().firewall(), listener.protocol(), listener.port())) {
                 reason.advising("if a VPN uses %s, first keep that port: %s"
                         .formatted(listener, Obstacles.command(access.apiNode(), kept)));
             }

@@ -150,7 +150,7 @@ public final class OwnerServices {
         for (KnownClient client : clients) {
             for (Cidr network : client.network().filter(one -> reaches(one, callers)).stream()
                     .toList()) {
-                if (client.allowed() && !needsApproval(opening(listener, network))) {
+                if (client.allowed() && !access.needsApproval(opening(listener, network))) {
                     kept.add(network);
                 } else if (ends(opening(listener, network))) {
                     from.add(new Source(network, client.allowed() ? "allowed by " + client.origin() : "recent client"));
@@ -236,16 +236,10 @@ public final class OwnerServices {
     private boolean ends(Opening opening) throws Refusal {
         return access.openings().stream().noneMatch(approved -> approved.covers(opening))
                 && switch (reach.decide(opening)) {
-                    case Decision.Allowed() -> needsApproval(opening);
+                    case Decision.Allowed() -> access.needsApproval(opening);
                     case Decision.Blocked block -> !block.definite() || !(block.namesPort() || block.namesSource());
                     case Decision.NoMatch() -> true;
                 };
-    }
-
-    private boolean needsApproval(Opening opening) throws Refusal {
-        return ExposedPorts.examines(opening.protocol(), opening.first())
-                && !access.isApproved(opening.source())
-                && !policy.firewall().publicPorts().contains(opening.first());
     }
 
     private static Opening opening(Listener listener, Cidr source) {

@@ -87,6 +87,10 @@ record ReachModel(
 
     /** Whether the set 'management' opens this port to its members. */
     boolean managed(int port) {
+        return managed(port, nftables);
+    }
+
+    static boolean managed(int port, boolean nftables) {
         return port == 22
                 || port == 8006
                 || port == 3128

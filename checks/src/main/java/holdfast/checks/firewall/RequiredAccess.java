@@ -35,7 +35,7 @@ record RequiredAccess(
         FirewallFile host,
         boolean nftables) {
 
-    private static final int API = 8006;
+    static final int API = 8006;
     private static final int SSH = 22;
 
     /** The first and last port for migration outside the SSH tunnel. */
@@ -211,15 +211,28 @@ record RequiredAccess(
 
     /** Whether firewall.exposure accepts this source for any port. */
     boolean isApproved(Cidr source) throws Refusal {
-        return policy.firewall().adminNetworks().isEmpty()
-                || Stream.of(
-                                policy.firewall().adminNetworks(),
-                                memberList(),
-                                environment.clusterNetworks(),
-                                environment.storageNetworks(),
-                                environment.ownAddresses(),
-                                approvedSubnet().stream().toList())
-                        .anyMatch(source::isWithin);
+        return policy.firewall().adminNetworks().isEmpty() || isTrusted(source);
+    }
+
+    /** Whether firewall.exposure would fail on a rule for this opening, unless the policy lists it. */
+    boolean needsApproval(Opening opening) throws Refusal {
+        Policy.Firewall firewall = policy.firewall();
+        return ExposedPorts.examines(firewall, opening.protocol(), opening.first())
+                && !firewall.publicPorts().contains(opening.first())
+                && !(ExposedPorts.isPrivate(firewall, opening.protocol(), opening.first())
+                        ? isTrusted(opening.source())
+                        : isApproved(opening.source()));
+    }
+
+    private boolean isTrusted(Cidr source) throws Refusal {
+        return Stream.of(
+                        policy.firewall().adminNetworks(),
+                        memberList(),
+                        environment.clusterNetworks(),
+                        environment.storageNetworks(),
+                        environment.ownAddresses(),
+                        approvedSubnet().stream().toList())
+                .anyMatch(source::isWithin);
     }
 
     /** Returns the private networks in the routing table, as a proposal for clients that are unknown. */

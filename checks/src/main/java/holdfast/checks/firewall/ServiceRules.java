@@ -193,9 +193,7 @@ final class ServiceRules {
     }
 
     private boolean needsApproval(Opening opening) throws Refusal {
-        return ExposedPorts.examines(opening.protocol(), opening.first())
-                && !callers.isApproved(opening.source())
-                && !callers.policy().firewall().publicPorts().contains(opening.first())
+        return callers.needsApproval(opening)
                 && callers.environment().guestServices().stream()
                         .noneMatch(path -> path.connection().port() == opening.first()
                                 && path.sources().covers(opening.source()));

@@ -1,9 +1,10 @@
-# Reads the firewall's files and the data that its fix needs. Uses only files and C programs. Requires sections.pl,
-# etc-pve.pl and daemon.pl.
+# Reads the firewall's files and the data that its fix needs. Requires sections.pl, etc-pve.pl, daemon.pl and
+# ignored.pl.
 mounted();
 contents("cluster.fw", "/etc/pve/firewall/cluster.fw");
 contents("host.fw", "/etc/pve/local/host.fw");
 if (uses_nftables() && (my $error = rejection())) { section("rejection", $error) }
+ignored_lines();
 # Query nftables only if it is in use: listing a missing table would load its kernel module.
 if (needed("/etc/pve/local/host.fw") =~ /^[ \t]*nftables:[ \t]*1/mi && installed("nft")) { command_section("nft", "nft", "-t", "list", "table", "inet", "proxmox-firewall") }
 section("back-end", "", -x "/usr/libexec/proxmox/proxmox-firewall" ? 0 : 1);

@@ -88,6 +88,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
 
     private static final int MAX_LISTED = 8;
 
+    private static final String EXEMPT = "weak, but exempt as a node's own key";
+
     private static final String FORMER_MEMBER = "former-member-key";
     private static final String DUPLICATE = "duplicate-member-key";
     private static final String WEAK = "weak-key";
@@ -166,6 +168,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         Map<String, List<FailingKey>> failingKeys = new LinkedHashMap<>();
         Set<String> unread = new LinkedHashSet<>();
         Set<String> known = new LinkedHashSet<>();
+        Set<String> exempt = new LinkedHashSet<>();
         for (String user : users(facts.accounts())) {
             keys.commands(user)
                     .forEach(
@@ -187,6 +190,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                                     policy.host().allAdminKeys(),
                                     facts.sshd().login()));
                     file.keys().forEach(key -> known.add(key.describe()));
+                    exempt.addAll(exemptKeys(file, failingKeys.getOrDefault(file.path(), List.of())));
                 }
             }
         }
@@ -198,6 +202,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         if (!all.isEmpty()) {
             Verdict.Fail failure = Faults.of(all.stream().map(key -> new FaultMessage(key.id(), key.describe())))
                     .severity(all.getFirst().severity())
+                    .alsoEvidence(exempt.stream().map((EXEMPT + ": ")::concat).toList())
                     .expected("only the keys of cluster members, and strong keys listed in sshd.authorized_keys")
                     .actual(all.size() == 1 ? "1 other key" : "%d other keys".formatted(all.size()));
             // Only the member itself knows its current key. A refusal here would block the removal that it proposes.
@@ -228,17 +233,30 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         if (!keys.isComplete() || !facts.accounts().isComplete()) {
             unread.add("whether the list of accounts is complete");
         }
-        return unread.isEmpty()
-                ? pass(
-                                "keys with root access: %s%s",
-                                known.isEmpty()
-                                        ? "none"
-                                        : String.join(
-                                                ", ",
-                                                known.stream().limit(MAX_LISTED).toList()),
-                                Plural.more(known.size(), MAX_LISTED))
-                        .evidence("keys", known, "ssh-keygen -lf on each authorized keys file")
-                : unknown("the following could not be determined: %s", String.join("; ", unread));
+        if (!unread.isEmpty()) {
+            return unknown("the following could not be determined: %s", String.join("; ", unread));
+        }
+        Verdict.Pass pass = pass(
+                        "keys with root access: %s%s",
+                        known.isEmpty()
+                                ? "none"
+                                : String.join(
+                                        ", ", known.stream().limit(MAX_LISTED).toList()),
+                        Plural.more(known.size(), MAX_LISTED))
+                .evidence("keys", known, "ssh-keygen -lf on each authorized keys file");
+        return exempt.isEmpty()
+                ? pass
+                : pass.and("; %s: %s".formatted(EXEMPT, Plural.list(List.copyOf(exempt), MAX_LISTED)))
+                        .evidence(EXEMPT, exempt, "ssh-keygen -lf");
+    }
+
+    /** Returns the weak keys that do not fail: those of members, which the cluster needs. */
+    private static List<String> exemptKeys(KeyFile file, List<FailingKey> failing) {
+        return file.keys().stream()
+                .filter(key -> !key.marks().contains("expired")
+                        && failing.stream().noneMatch(one -> one.key().equals(key)))
+                .flatMap(key -> key.weakness().map(why -> key.describe() + ", " + why).stream())
+                .toList();
     }
 
     /** Returns the keys that a policy must list to keep them. */

@@ -61,6 +61,11 @@ public final class PasswordAuthentication implements Check.OfNode<PasswordSource
 
     @Override
     public Verdict evaluate(PasswordSources facts, Policy policy) {
+        return facts.sshd().admitting(evaluateFixed(facts, policy), facts.sources());
+    }
+
+    @Override
+    public Verdict evaluateFixed(PasswordSources facts, Policy policy) {
         Verdict written = evaluateWritten(facts, policy);
         return policy.sshd().passwordAuthentication() && facts.sources().isEmpty()
                 ? written

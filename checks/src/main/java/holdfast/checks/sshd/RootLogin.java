@@ -107,7 +107,8 @@ public final class RootLogin implements Check.OfNode<RootLogin.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         RootSources sources = new RootSources(facts.sshd(), facts.members(), policy);
-        Verdict verdict = facts.sshd().ifLoaded(written(facts, policy, sources));
+        Verdict verdict = facts.sshd()
+                .admitting(facts.sshd().ifLoaded(written(facts, policy, sources)), required(facts.sshd(), policy));
         if (verdict instanceof Verdict.Pass && sources.unread().isPresent()) {
             return unknown(
                     "the addresses of %s could not be read%s: scan all members while they are reachable",
@@ -127,6 +128,17 @@ public final class RootLogin implements Check.OfNode<RootLogin.Facts> {
                                 "sshd cannot distinguish the tunnel's users from cluster members",
                                 RootLoginFix.TUNNEL_ADVICE))
                 : facts.sshd().withoutAgents(verdict);
+    }
+
+    /** The addresses from which root must be able to log in. */
+    private static List<Cidr> required(Sshd sshd, Policy policy) {
+        Stream<Cidr> members = sshd.callers().stream()
+                .filter(caller -> caller.kind() == Sshd.Kind.PEER
+                        && policy.sshd().rootLoginFromPeers() != holdfast.model.policy.RootLogin.NO)
+                .flatMap(caller -> caller.source().stream());
+        return Stream.concat(policy.sshd().exceptions().rootSources().stream(), members)
+                .distinct()
+                .toList();
     }
 
     @Override

@@ -1,8 +1,11 @@
 package holdfast.checks.sshd;
 
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
+import holdfast.model.netfilter.RefusedClient;
+import holdfast.model.netfilter.TcpWrappers;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.RootLogin;
 import holdfast.remote.probe.LoginUsed;
@@ -40,7 +43,8 @@ import java.util.stream.Stream;
  * @param keys the keys of root, the break-glass users and every account with a shell
  * @param otherServer a message about a second SSH server, which has its own configuration and was not queried
  * @param agents the agents that accept logins without sshd, such as Tailscale SSH
- * @param staleReason a message on why the running daemon may differ from its files
+ * @param wrappers the rules that sshd applies before its own
+ * @param stale why the running daemon may differ from its files
  * @param socketActivated whether ssh.socket is active
  */
 record Sshd(
@@ -51,7 +55,8 @@ record Sshd(
         List<Cidr> peerNetworks,
         Optional<String> otherServer,
         List<String> agents,
-        Optional<String> staleReason,
+        TcpWrappers wrappers,
+        Optional<ReloadState.Stale> stale,
         boolean socketActivated,
         LoginUsed login,
         LoginKeys keys)
@@ -293,11 +298,11 @@ record Sshd(
      * connection that those blocks distinguish. Without Match blocks, one query covers all. Finally, it reads the keys
      * that sshd accepts.
      */
-    private static final String SCRIPT =
-            SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER, SourceReader.LOGIN_AGENTS)
-                    + Stream.of("key-files.pl", "effective.pl", "keys.pl")
-                            .map(name -> ScriptFile.beside(Sshd.class, name))
-                            .collect(Collectors.joining());
+    private static final String SCRIPT = SourceReader.code(
+                    SourceReader.UNITS, SourceReader.DATACENTER, SourceReader.LOGIN_AGENTS, SourceReader.TCP_WRAPPERS)
+            + Stream.of("key-files.pl", "effective.pl", "keys.pl")
+                    .map(name -> ScriptFile.beside(Sshd.class, name))
+                    .collect(Collectors.joining());
 
     /** The settings that the checks need. The probe reads their effective values and their configuration lines. */
     static final List<String> KEYWORDS = List.of(
@@ -379,7 +384,8 @@ record Sshd(
                                 .findFirst())
                         .map("a second SSH server is running and was not checked: %s"::formatted),
                 sections.text("agents").orElse("").lines().toList(),
-                ReloadState.staleReason(sections),
+                TcpWrappers.of(sections),
+                ReloadState.stale(sections),
                 sections.section("socket")
                         .filter(section -> section.text().strip().equals("yes"))
                         .isPresent(),
@@ -441,7 +447,8 @@ record Sshd(
                 peerNetworks,
                 otherServer,
                 agents,
-                staleReason,
+                wrappers,
+                stale,
                 socketActivated,
                 used,
                 keys);
@@ -463,18 +470,54 @@ record Sshd(
                 : verdict;
     }
 
+    /** Adds the required sources that TCP wrappers refuse. No fix edits their files. */
+    Verdict admitting(Verdict verdict, List<Cidr> sources) {
+        Map<Cidr, RefusedClient> refused = new LinkedHashMap<>();
+        sources.forEach(source -> wrappers.refusal("sshd", source).ifPresent(why -> refused.put(source, why)));
+        if (refused.isEmpty() || !(verdict instanceof Verdict.Pass || verdict instanceof Verdict.Fail)) {
+            return verdict;
+        }
+        if (refused.values().stream().noneMatch(RefusedClient::isCertain)) {
+            Map.Entry<Cidr, RefusedClient> first = refused.entrySet().iterator().next();
+            return verdict instanceof Verdict.Fail
+                    ? verdict
+                    : Verdict.unknown(
+                            "SSH from %s may be refused by %s; %s",
+                            first.getKey().shortest(),
+                            first.getValue().by(),
+                            first.getValue().advice());
+        }
+        refused.values().removeIf(why -> !why.isCertain());
+        Verdict.Fail fail = Verdict.fail(
+                        "%s",
+                        refused.entrySet().stream()
+                                .map(one -> "SSH from %s is refused by %s"
+                                        .formatted(
+                                                one.getKey().shortest(),
+                                                one.getValue().by()))
+                                .collect(Collectors.joining("; ")))
+                .comparedOn(
+                        "refused-client",
+                        refused.keySet().stream().map(Cidr::text).toList())
+                .severity(Severity.MEDIUM)
+                .expected("a login from " + Cidr.list(refused.keySet()))
+                .actual("refused by TCP wrappers")
+                .advice(refused.values().stream().map(RefusedClient::advice).toArray(String[]::new));
+        return verdict instanceof Verdict.Fail ? FaultId.withFurther(verdict, fail) : fail;
+    }
+
     /** Turns a result that is based on the files into unknown if the daemon has not loaded them. */
     Verdict ifLoaded(Verdict written) {
-        if (staleReason.isEmpty() || written instanceof Verdict.Unknown) {
+        if (stale.isEmpty() || written instanceof Verdict.Unknown) {
             return written;
         }
         return written instanceof Verdict.Fail fail
                 ? Verdict.unknown(
                         "the effective settings are unknown: %s; after a reload: %s; run '%s' and scan again",
-                        staleReason.get(), fail.because(), reloadCommand())
+                        stale.get().why(), fail.because(), stale.get().command(reloadCommand()))
                 : Verdict.unknown(
                         "the sshd configuration files are compliant, but %s: run '%s' and scan again",
-                        staleReason.get(), reloadCommand());
+                        stale.get().why(), stale.get().command(reloadCommand()));
     }
 
     /** A reload terminates a socket-activated sshd, which cannot bind the port that systemd holds. */

@@ -115,8 +115,8 @@ public final class SshdFact implements Fact<SshdFact.State> {
     public Reading<List<Observation>> observe(State state, Query query) {
         Sshd sshd = state.sshd;
         String keyword = SshdKeyword.of(query.subject());
-        Optional<String> doubt = sshd.staleReason()
-                .map(why -> "%s: run '%s' and scan again".formatted(why, sshd.reloadCommand()))
+        Optional<String> doubt = sshd.stale()
+                .map(stale -> "%s: run '%s' and scan again".formatted(stale.why(), stale.command(sshd.reloadCommand())))
                 .or(sshd::otherServer)
                 .or(() -> linesOf(sshd, keyword).unrecognized().stream()
                         .findFirst()

@@ -139,5 +139,6 @@ for my $owner (sort keys %{{ %key_report, map { $_ => 1 } @people, "*", "/" }}) 
     section("keys $owner", ($key_report{$owner} // "") =~ s/^key\t(\d+)\t(.*)\n/defined $prints{$1} ? "key\t$prints{$1}\t$2\n" : ""/gmer);
 }
 login_agents();
+if (my $wrappers = tcp_wrappers()) { section("wrappers", $wrappers) }
 clocks();
 section("finished");

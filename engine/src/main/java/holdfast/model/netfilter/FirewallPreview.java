@@ -94,7 +94,7 @@ public final class FirewallPreview {
                                 .collect(Collectors.joining(" ")),
                         Perl.command(script("paths.pl")),
                         Observation.QUERY,
-                        Perl.command(script("rules.pl")));
+                        Perl.command(KernelRules.SCRIPT));
     }
 
     private static String script(String name) {

@@ -5,6 +5,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -15,6 +16,9 @@ import java.util.regex.Pattern;
 
 /** The kernel's rules for incoming packets, as its own tools list them. */
 public final class KernelRules {
+
+    static final String SCRIPT =
+            SourceReader.code(SourceReader.TCP_WRAPPERS) + ScriptFile.beside(KernelRules.class, "rules.pl");
 
     public static final Probe<KernelRules> PROBE = probe();
 
@@ -43,7 +47,7 @@ public final class KernelRules {
     private static Probe<KernelRules> probe(String... arguments) {
         return Probe.command(
                 "firewall.rules",
-                Perl.command(ScriptFile.beside(KernelRules.class, "rules.pl"), arguments),
+                Perl.command(SCRIPT, arguments),
                 Duration.ofSeconds(10),
                 output -> new KernelRules(Sections.parse(output.stdout()).finished()));
     }

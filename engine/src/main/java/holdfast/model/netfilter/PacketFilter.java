@@ -75,6 +75,21 @@ public final class PacketFilter {
         return proxies.isUnreadable();
     }
 
+    /** Returns the access list of pveproxy, spiceproxy or sshd that refuses a part of a network, or may do so. */
+    public Optional<RefusedClient> refusal(ListeningSocket socket, Cidr network) {
+        AddressSet clients = RefusedClient.hosts(network);
+        Reachability served = logins.restrict(
+                socket,
+                proxies.restrict(socket, new Reachability(clients, AddressSet.none(network.isIpv6()), List.of())));
+        AddressSet refused = clients.minus(served.possible());
+        String advice = socket.program().equals("sshd")
+                ? "if that client needs access, add USER@%s to AllowUsers, and reload sshd: sshd -t && systemctl reload ssh"
+                : "if that client needs access, add %s to ALLOW_FROM in /etc/default/pveproxy (with POLICY=deny, also remove it from DENY_FROM), and load the file: systemctl reload pveproxy spiceproxy";
+        return served.rule(refused)
+                .or(() -> served.cause(served.uncertain()))
+                .map(list -> new RefusedClient(list, !refused.isEmpty(), advice.formatted(network.shortest())));
+    }
+
     /** The sockets that other hosts can address directly. */
     public List<ListeningSocket> sockets() {
         return sockets.stream().filter(socket -> !socket.isLocal()).toList();

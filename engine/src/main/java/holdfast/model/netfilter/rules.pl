@@ -1,5 +1,5 @@
 # The kernel's rules for packets that are addressed to the node or routed by it; guests have thousands of others. Only what is
-# loaded is queried, because listing a missing table would load its module. Given: sections.pl. The optional argument is an
+# loaded is queried, because listing a missing table would load its module. Given: sections.pl, tcp-wrappers.pl. The optional argument is an
 # address to look up in the sets that are too large to transfer.
 my ($caller) = @ARGV;
 # The small sections come first, since the output is limited. bash evaluates pveproxy's file: of any line that is not a plain
@@ -28,6 +28,11 @@ if ((grep { /^\s*AllowUsers[\s=].*\@/mi } @sshd) && !grep { /^\s*Match[\s=].*^\s
 }
 my ($sockets, $unlisted) = output("ss", "-H", "-ltunp");
 section("sockets", $sockets, $unlisted);
+if (my $wrappers = tcp_wrappers()) {
+    section("wrappers", $wrappers);
+    my %programs = reverse $sockets =~ /\(\("([^"]+)",pid=(\d+)/g;
+    section("wrapped", join "\n", sort map { (slurp("/proc/$_/maps") // "") =~ m{/libwrap\.so} ? $programs{$_} : () } keys %programs);
+}
 # Each proxy reads its access list as its own user when it starts or reloads, and has none if that fails.
 sub proxy_state {
     my ($program, $file) = @_;

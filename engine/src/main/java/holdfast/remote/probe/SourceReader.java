@@ -19,6 +19,7 @@ public enum SourceReader {
     ROOT_CAS("root-cas"),
     SUDOERS("sudoers"),
     SYSTEMD_SETTINGS("lines", "systemd-settings"),
+    TCP_WRAPPERS("tcp-wrappers"),
     UNITS("units");
 
     @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ProbeCommand;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.testkit.ScriptNode;
 import java.io.IOException;
@@ -44,7 +43,7 @@ final class ProxyStateTest {
         Path file = root.resolve("etc/default/pveproxy");
         Files.setAttribute(file, "unix:gid", group);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
-        String script = ScriptFile.beside(KernelRules.class, "rules.pl");
+        String script = KernelRules.SCRIPT;
         String command = Perl.command(script.substring(0, script.indexOf("command_section(\"addresses\"")));
 
         String output = node.run(new ProbeCommand("rules", command, Duration.ofSeconds(9)))

@@ -8,8 +8,17 @@ use PVE::Cluster;
 
 require '/usr/sbin/pve-firewall';
 
+my $verbose;
+
+sub set_verbose { ($verbose) = @_; return }
 sub load_clusterfw_conf { my ($file) = @_; return $file }
-sub load_hostfw_conf { my (undef, $file) = @_; return $file }
+
+sub load_hostfw_conf {
+    my ($cluster, $file) = @_;
+    # Prints the invalid lines.
+    HoldfastFirewall::rules(HoldfastFirewall::load_config($cluster, $file)) if $verbose;
+    return $file;
+}
 
 sub compile {
     my $config = HoldfastFirewall::load_config(@_);

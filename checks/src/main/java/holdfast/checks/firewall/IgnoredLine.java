@@ -1,0 +1,99 @@
+package holdfast.checks.firewall;
+
+import holdfast.audit.check.FaultId;
+import holdfast.base.text.Clean;
+import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A line of cluster.fw or host.fw that has no effect.
+ *
+ * @param text without its comment
+ * @param blocks whether it was meant to block traffic
+ */
+record IgnoredLine(String file, int number, String text, String why, boolean blocks) {
+
+    static final String SECTION = "ignored";
+
+    static final String ADVICE =
+            "keep a session open, because a corrected rule takes effect within ten seconds; correct or remove these lines in /etc/pve/firewall/cluster.fw or /etc/pve/local/host.fw, until this prints nothing: pve-firewall compile >/dev/null";
+
+    private static final Pattern ROW = Pattern.compile("(cluster\\.fw|host\\.fw) ([1-9]\\d{0,6}) (.*)", Pattern.DOTALL);
+
+    /** The syntax of an invalid line is unknown, so the action may be anywhere. A leading bar disables a rule. */
+    private static final Pattern BLOCKS =
+            Pattern.compile("(?i)(?!\\||.*\\bACCEPT(?![\\w-])).*(?<![\\w+/-])(?:DROP|REJECT|DENY)(?![\\w-]).*");
+
+    /** Parses what {@code ignored.pl} printed, which is nothing without the files. */
+    static Reading<List<IgnoredLine>> parse(Sections sections, Optional<String> cluster, Optional<String> host) {
+        if (sections.section(SECTION).isEmpty()
+                || sections.section("other-parser").isPresent()) {
+            return Reading.known(List.of());
+        }
+        return sections.text(SECTION).then(text -> {
+            List<String> rows = List.of(text.strip().split("\n", -1));
+            if (!rows.getFirst().matches("\\d+")) {
+                return Reading.unknown("its output is not recognized");
+            }
+            List<IgnoredLine> found = new ArrayList<>();
+            String[] clusterLines = cluster.orElse("").split("\n", -1);
+            String[] hostLines = host.orElse("").split("\n", -1);
+            for (String printed : rows.subList(1, rows.size())) {
+                Matcher row = ROW.matcher(printed);
+                String[] lines = printed.startsWith(Kind.HOST.file) ? hostLines : clusterLines;
+                if (!row.matches() || Integer.parseInt(row.group(2)) > lines.length) {
+                    return Reading.unknown("its output is not recognized: %s", Clean.line(printed, 100));
+                }
+                int number = Integer.parseInt(row.group(2));
+                String line = withoutComment(lines[number - 1]);
+                found.add(new IgnoredLine(
+                        row.group(1),
+                        number,
+                        line,
+                        Clean.line(row.group(3), 120),
+                        BLOCKS.matcher(line).matches()));
+            }
+            return Reading.known(found);
+        });
+    }
+
+    /**
+     * Returns the rules whose security group does not exist, which the parser accepts. It converts a group's name to
+     * lower case only where the group is defined.
+     */
+    static Stream<IgnoredLine> withoutGroup(FirewallFile cluster, FirewallFile host) {
+        return Stream.concat(cluster.rules().stream(), host.rules().stream())
+                .filter(rule -> rule.type().equals("group") && !cluster.groups().containsKey(rule.action()))
+                .map(rule -> {
+                    String name = rule.action().toLowerCase(Locale.ROOT);
+                    return new IgnoredLine(
+                            rule.file(),
+                            rule.line(),
+                            withoutComment(rule.text()),
+                            "no such security group"
+                                    + (cluster.groups().containsKey(name) ? "; write its name in lower case" : ""),
+                            cluster.groups().getOrDefault(name, List.of()).stream()
+                                    .anyMatch(inner -> inner.action().matches("DROP|REJECT")));
+                });
+    }
+
+    private static String withoutComment(String line) {
+        return Clean.line(line.split("#", 2)[0].strip(), 200);
+    }
+
+    FaultId id() {
+        return FaultId.of("ignored-rule", file, text);
+    }
+
+    String describe() {
+        return "line %d of %s (%s): %s".formatted(number, file, text, why);
+    }
+}

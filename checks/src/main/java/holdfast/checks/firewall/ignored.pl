@@ -1,0 +1,31 @@
+# Queries the parser of pve-firewall for the lines that it ignores; the daemon discards most of its warnings. Requires
+# sections.pl and daemon.pl.
+#
+# Loading the parser costs half a second, so a scan passes the previous result in "before". Its first line is a checksum of
+# what the result depends on.
+sub ignored_lines {
+    my @texts = map { needed("/etc/pve/$_") } "firewall/cluster.fw", "local/host.fw";
+    return unless grep { /\S/ } @texts;
+    # SDN defines IP sets for its networks and guests.
+    push @texts, map { needed("/etc/pve/sdn/$_") } ".running-config", "pve-ipam-state.json" if grep { /\+/ } @texts;
+    my $sum = 0;
+    $sum = ($sum * 257 + $_) % 35_184_372_088_777 for unpack "C*", join "\0", @texts, (stat "/usr/share/perl5/PVE/Firewall.pm")[7, 9];
+    my $result = $ENV{before} // "";
+    if ($result !~ /\A$sum$/m) {
+        our $time_limit;
+        local $time_limit = 20;
+        # Of several reasons, the same one must come first on every node.
+        local $ENV{PERL_HASH_SEED} = 0;
+        my ($text, $status) = output("perl", "-mPVE::Firewall", "-e",
+            'PVE::Cluster::cfs_update(1); PVE::Firewall::set_verbose(1); PVE::Firewall::load_hostfw_conf(PVE::Firewall::load_clusterfw_conf())');
+        return section("ignored", $text, $status) if $status;
+        $result = $sum;
+        # If the reason is on a line of its own, the first line only repeats the rule.
+        while ($text =~ m{/(cluster\.fw|host\.fw) \(line (\d+)\)(?: - .*\n  |: )(.*)}g) { $result .= "\n$1 $2 " . substr $3, 0, 120 }
+    }
+    # proxmox-firewall has its own parser, which accepts more. It rejects the files, or logs the rules that it skips.
+    my $applies = $result !~ /\n./ || !uses_nftables() || (logged("proxmox-firewall", time - 15, qr/.*?(skipping rule)/))[0];
+    section("ignored", $result);
+    section("other-parser") unless $applies;
+    return;
+}

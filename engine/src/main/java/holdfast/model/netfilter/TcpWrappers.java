@@ -1,0 +1,158 @@
+package holdfast.model.netfilter;
+
+import holdfast.base.text.Cidr;
+import holdfast.remote.probe.Sections;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The rules in {@code /etc/hosts.allow} and {@code /etc/hosts.deny}, of which the first match decides (hosts_access(5),
+ * hosts_options(5)). Proxmox VE has no tcpdmatch, and a query through libwrap would run the rules' commands.
+ *
+ * @param rules as {@code tcp-wrappers.pl} prints them
+ * @param programs the listening programs that have loaded libwrap
+ */
+public record TcpWrappers(List<String> rules, List<String> programs) {
+
+    private static final Pattern PREFIX = Pattern.compile("((?:\\d{1,3}\\.){1,3})\\*?");
+    private static final Pattern MASK = Pattern.compile("([\\d.]+)/(\\d+\\.[\\d.]+)");
+
+    /** The addresses that a pattern certainly matches, and those that it may match. */
+    private record Match(AddressSet sure, AddressSet possible) {
+        static Match of(AddressSet addresses) {
+            return new Match(addresses, addresses);
+        }
+
+        static Match unknown(boolean ipv6) {
+            return new Match(AddressSet.none(ipv6), AddressSet.all(ipv6));
+        }
+    }
+
+    public static TcpWrappers of(Sections sections) {
+        return new TcpWrappers(
+                sections.text("wrappers").orElse("").lines().toList(),
+                sections.text("wrapped").orElse("").lines().toList());
+    }
+
+    /** Since OpenSSH 9.8, only the process of a session loads libwrap. */
+    public boolean appliesTo(String program) {
+        return program.equals("sshd") || programs.contains(program);
+    }
+
+    /** Returns the rule that refuses a part of a network, or else one that may do so. */
+    public Optional<RefusedClient> refusal(String program, Cidr network) {
+        boolean ipv6 = network.isIpv6();
+        String daemon = program.replaceFirst("^rpc\\.", "");
+        String advice = "if that client needs access, make this the first line of /etc/hosts.allow: %s: %s"
+                .formatted(
+                        daemon,
+                        ipv6
+                                ? "[%s]/%d".formatted(Cidr.of(network.address()).shortest(), network.prefix())
+                                : network.shortest());
+        // The clients that certainly reach the next rule or are refused, and those that no rule has certainly decided
+        // on.
+        AddressSet unadmitted = RefusedClient.hosts(network);
+        AddressSet undecided = unadmitted;
+        Optional<RefusedClient> doubt = Optional.empty();
+        for (String rule : rules) {
+            String[] fields = rule.split("\t", -1);
+            if (fields.length != 5) {
+                return Optional.of(new RefusedClient("an unrecognized rule of TCP wrappers", false, advice));
+            }
+            Match daemons = list(fields[2], ipv6, word -> daemon(word, daemon, ipv6));
+            Match clients = list(fields[3], ipv6, word -> client(word, ipv6));
+            AddressSet sure = daemons.sure.and(clients.sure);
+            AddressSet possible = daemons.possible.and(clients.possible);
+            String where = "line %s of /etc/%s".formatted(fields[1], fields[0]);
+            boolean runsCommand = fields[4].equals("aclexec");
+            boolean allows = fields[4].isEmpty() ? fields[0].equals("hosts.allow") : fields[4].equals("allow");
+            if (allows || runsCommand) {
+                unadmitted = unadmitted.minus(possible);
+            } else if (!unadmitted.and(sure).isEmpty()) {
+                return Optional.of(new RefusedClient(where, true, advice));
+            }
+            if (!allows && doubt.isEmpty() && !undecided.and(possible).isEmpty()) {
+                doubt = Optional.of(
+                        new RefusedClient(where + ", because a rule depends on more than addresses", false, advice));
+            }
+            undecided = undecided.minus(sure);
+        }
+        return doubt;
+    }
+
+    /** {@code a EXCEPT b EXCEPT c} means {@code a EXCEPT (b EXCEPT c)}. */
+    private static Match list(String text, boolean ipv6, Function<String, Match> pattern) {
+        Match result = Match.of(AddressSet.none(ipv6));
+        for (String part : List.of(text.toLowerCase(Locale.ROOT).split("(?<![^ ,])except(?![^ ,])", -1))
+                .reversed()) {
+            Match any = Stream.of(part.split("[ ,]+"))
+                    .filter(word -> !word.isEmpty())
+                    .map(pattern)
+                    .reduce(
+                            Match.of(AddressSet.none(ipv6)),
+                            (one, other) -> new Match(one.sure.or(other.sure), one.possible.or(other.possible)));
+            result = new Match(any.sure.minus(result.possible), any.possible.minus(result.sure));
+        }
+        return result;
+    }
+
+    /** A pattern can also be a port, a wildcard, a file, or a daemon on one of the node's addresses. */
+    private static Match daemon(String word, String name, boolean ipv6) {
+        if (word.equals("all") || word.equals(name)) {
+            return Match.of(AddressSet.all(ipv6));
+        }
+        return word.matches("(?!known$)[a-z][\\w.-]*\\w(@.*)?")
+                        && !word.startsWith(name + "@")
+                        && !word.startsWith("all@")
+                ? Match.of(AddressSet.none(ipv6))
+                : Match.unknown(ipv6);
+    }
+
+    private static Match client(String word, boolean ipv6) {
+        if (word.equals("all")) {
+            return Match.of(AddressSet.all(ipv6));
+        }
+        return networks(word).map(known -> Match.of(AddressSet.of(ipv6, known))).orElseGet(() -> Match.unknown(ipv6));
+    }
+
+    /** Empty for a pattern that depends on a name or a file. */
+    private static Optional<List<Cidr>> networks(String word) {
+        Matcher prefix = PREFIX.matcher(word);
+        Matcher mask = MASK.matcher(word);
+        if (word.equals("localhost")) {
+            return Optional.of(Stream.of("127.0.0.1", "::1")
+                    .flatMap(text -> Cidr.parse(text).stream())
+                    .toList());
+        } else if (word.startsWith("[")) {
+            return Cidr.enclosing(word.replaceAll("[\\[\\]]", ""))
+                    .filter(Cidr::isIpv6)
+                    .map(List::of);
+        } else if (prefix.matches()) {
+            int octets = prefix.group(1).split("\\.").length;
+            return Cidr.parse(prefix.group(1) + "0.".repeat(3 - octets) + "0/" + 8 * octets)
+                    .map(List::of);
+        } else if (mask.matches()) {
+            // libwrap treats the mask of a single host as invalid.
+            return mask.group(2).equals("255.255.255.255")
+                    ? Optional.of(List.of())
+                    : prefixOf(mask.group(2)).flatMap(bits -> networks(mask.group(1) + "/" + bits));
+        }
+        // A network with host bits matches no address.
+        return Cidr.enclosing(word)
+                .filter(network -> network.prefix() > 0)
+                .map(network -> Cidr.parse(word).stream().toList());
+    }
+
+    private static Optional<Integer> prefixOf(String mask) {
+        return Cidr.address(mask).flatMap(address -> {
+            int bits = ByteBuffer.wrap(address.getAddress()).getInt();
+            return Optional.of(Integer.bitCount(bits)).filter(ones -> ones + Integer.numberOfTrailingZeros(bits) == 32);
+        });
+    }
+}
