@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The lines of the firewall's files that open ports to unapproved addresses, and the manual steps that close them. */
@@ -222,7 +223,12 @@ final class OpenRules {
     private void keepClients(Obstacles.Reason reason, Obstacles obstacles) throws Refusal {
         ReachModel after = without().reach(facts.configured());
         for (Cidr client : access.essentialClients()) {
+            // Without admin networks, the controller's address is approved for every port except the private ones.
+            boolean isGuessed = access.isApproved(client) && !access.isTrusted(client);
             List<Opening> closed = access.environment().listeners().stream()
+                    .filter(listener -> !isGuessed
+                            || !ExposedPorts.isPrivate(
+                                    access.policy().firewall(), listener.protocol(), listener.port()))
                     .filter(listener ->
                             listener.port() != 111 || !access.administrators().contains(client))
                     .map(listener -> new Opening(listener.protocol(), listener.port(), client))
@@ -294,7 +300,10 @@ final class OpenRules {
     }
 
     private boolean allows(Rule rule, Opening opening) {
-        return ReachModel.accepts(rule, opening.protocol(), opening.first())
+        // A rule's match can change only at the ends of its own port ranges.
+        return IntStream.concat(IntStream.of(opening.first()), ReachModel.ends(rule))
+                        .anyMatch(port -> opening.isFor(opening.protocol(), port)
+                                && ReachModel.accepts(rule, opening.protocol(), port))
                 && before.sources(rule, opening.source().isIpv6())
                         .filter(named ->
                                 named.and(AddressSet.of(opening.source())).isEmpty())

@@ -224,7 +224,7 @@ record RequiredAccess(
                         : isApproved(opening.source()));
     }
 
-    private boolean isTrusted(Cidr source) throws Refusal {
+    boolean isTrusted(Cidr source) throws Refusal {
         return Stream.of(
                         policy.firewall().adminNetworks(),
                         memberList(),

@@ -55,6 +55,7 @@ final class PlannedNode {
     String units = "";
     String hostFw = "";
     String observations = "";
+    String ignored = "";
     List<String> clients = List.of();
 
     /** The user's and the fix's rules in PVEFW-HOST-IN. */
@@ -139,6 +140,7 @@ final class PlannedNode {
                                 + section("networks", datacenter)
                                 + section("storage", storage)
                                 + section("names", "")
+                                + ignored
                                 + section("back-end", "", hostFw.contains("nftables: 1") ? 0 : 1)
                                 + section("finished", ""))
                 .outputs("firewall.rules", kernel());

@@ -1,6 +1,7 @@
 package holdfast.checks.firewall;
 
 import static holdfast.checks.firewall.PlannedNode.listening;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.text.Cidr;
@@ -98,6 +99,42 @@ final class PrivateServicesTest {
         assertThat(node.refusal().contains("IN DROP")).isEqualTo(proceeds);
         node.hostFw = "[RULES]\nIN DROP -p tcp -dport %d\n".formatted(port);
         assertThat(node.plan() instanceof Remedy.Steps).isEqualTo(proceeds);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"udp, true", "udp, false", "tcp, false"})
+    void listedPortIsExaminedAgainstItsSources(String protocol, boolean hasAdminNetworks) {
+        node.enabled = true;
+        node.sockets = listening(protocol, "0.0.0.0:6001", "server");
+        node.policy = (hasAdminNetworks ? POLICY : "firewall:\n")
+                + "  private_services: [{ protocol: %s, ports: ['6000:6005'], from: [10.9.0.5] }]".formatted(protocol);
+        node.hostFw = "[RULES]\nIN ACCEPT -source 10.9.0.0/16 -p %s -dport 6001\n".formatted(protocol);
+        node.compiled = List.of("-s 10.9.0.0/16 -p %1$s -m %1$s --dport 6001 -j RETURN".formatted(protocol));
+        node.scan(new Exposure())
+                .fails("10.9.0.0/16")
+                .advising("--source 10.9.0.5 --proto %s --dport 6000:6005".formatted(protocol));
+        node.compiled = List.of(node.compiled.getFirst().replace("0.0/16", "0.5"));
+        node.scan(new Exposure()).passes();
+    }
+
+    @Test
+    void clientThatAServiceRefusesIsNoPass() {
+        node.enabled = true;
+        node.policy = POLICY + "  private_services: [{ protocol: tcp, ports: [8006, 9100], from: [10.9.0.5] }]";
+        node.hostFw = "[RULES]\nIN ACCEPT -source 10.9.0.5\n";
+        node.proxies = section("proxies", "ALLOW_FROM=203.0.113.1-203.0.113.254\nDENY_FROM=all");
+        node.scan(new AdminNetworks())
+                .fails("tcp 8006 from 10.9.0.5 is refused")
+                .notAdvising("203.0.113");
+        node.proxies = section("proxies", "ALLOW_FROM=203.0.113.0/24,10.9.0.5\nDENY_FROM=all");
+        node.scan(new AdminNetworks()).passes();
+        node.proxies += section("proxy-states", "stale pveproxy");
+        node.scan(new AdminNetworks()).isUnknown("systemctl reload pveproxy");
+
+        node.proxies = section("proxies", "") + section("wrappers", "hosts.deny\t3\tALL\tALL EXCEPT 203.0.113.\t-");
+        node.scan(new AdminNetworks()).passes();
+        node.proxies += section("wrapped", "node_exporter");
+        node.scan(new AdminNetworks()).fails("tcp 9100 from 10.9.0.5 is refused by line 3 of /etc/hosts.deny");
     }
 
     @Test

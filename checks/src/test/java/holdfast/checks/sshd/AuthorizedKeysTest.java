@@ -57,6 +57,11 @@ final class AuthorizedKeysTest {
     }
 
     @Test
+    void weakMemberKeyIsNamedAsAnException() {
+        on(with()).passes("exempt as a node's own key: SHA256:pve1 (root@pve1), RSA with 2048 bits");
+    }
+
+    @Test
     void adminKeysAreApprovedWithoutEnablingRemoval() {
         String policy = "host: { admin_user: ops, admin_keys: ['%s'] }".formatted(AdminLoginTest.LINE);
         String admin = key("ED25519", 256, AdminLoginTest.FINGERPRINT, "", "");

@@ -560,4 +560,18 @@ final class RootLoginTest {
         bench(new RootLogin(), member.reachedFromAMember().source().tunneled()).fails("through holdfast's tunnel");
         on(member).passes("only cluster members");
     }
+
+    @Test
+    void futureMtimeIsIgnoredAndFutureCtimeHasAWayOut() {
+        on(node().datedInTheFuture(false)).passes();
+        on(node().datedInTheFuture(true)).isUnknown("run 'touch /etc/ssh/sshd_config && systemctl reload ssh'");
+    }
+
+    @Test
+    void sourceThatTcpWrappersRefuseFails() {
+        on(node().wrappers("hosts.deny\t1\tsshd\tALL\t-"))
+                .under("sshd: { root_login: prohibit-password, root_login_from: [10.5.0.40] }")
+                .fails("SSH from 10.5.0.40 is refused by line 1 of /etc/hosts.deny")
+                .advising("sshd: 10.5.0.40");
+    }
 }

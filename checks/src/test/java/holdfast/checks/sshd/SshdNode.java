@@ -66,6 +66,8 @@ final class SshdNode {
     private int hostKeyBits = 3072;
     private boolean match;
     private String missingPeers = "";
+    private long ctime;
+    private String wrappers = "";
     private long changed = STARTED - 1000;
     private long reloaded;
     private long tested;
@@ -252,6 +254,17 @@ final class SshdNode {
     }
 
     /** Makes systemctl fail with this message. */
+    SshdNode datedInTheFuture(boolean alsoCtime) {
+        changed = NOW + 7200;
+        ctime = alsoCtime ? changed : STARTED - 1000;
+        return this;
+    }
+
+    SshdNode wrappers(String rules) {
+        wrappers = section("wrappers", rules);
+        return this;
+    }
+
     SshdNode systemdFails(String message) {
         systemdError = message;
         return this;
@@ -262,11 +275,13 @@ final class SshdNode {
         all.add("OUTSIDE/" + OUTSIDE);
         all.add("OUTSIDE/2001:db8:ffff::77");
         StringBuilder text = new StringBuilder();
-        text.append(section("socket", socket));
+        text.append(section("socket", socket)).append(wrappers);
         text.append(section("options", "-D"));
         text.append(section("written", String.join("\n", written)));
-        text.append(
-                section("changed", changed + " /etc/ssh/sshd_config\n" + (STARTED - 5000) + " /etc/ssh/sshd_config.d"));
+        text.append(section(
+                "changed",
+                changed + " /etc/ssh/sshd_config\n" + (ctime == 0 ? changed : ctime) + " /etc/ssh/sshd_config\n"
+                        + (STARTED - 5000) + " /etc/ssh/sshd_config.d"));
         text.append(
                 systemdError.isEmpty()
                         ? section(

@@ -77,6 +77,12 @@ public final class PacketFilter {
 
     /** Returns the access list of pveproxy, spiceproxy or sshd that refuses a part of a network, or may do so. */
     public Optional<RefusedClient> refusal(ListeningSocket socket, Cidr network) {
+        if (proxies.isStale(socket)) {
+            return Optional.of(new RefusedClient(
+                    "an earlier version of /etc/default/pveproxy",
+                    false,
+                    "load the present file: systemctl reload pveproxy spiceproxy"));
+        }
         AddressSet clients = RefusedClient.hosts(network);
         Reachability served = logins.restrict(
                 socket,

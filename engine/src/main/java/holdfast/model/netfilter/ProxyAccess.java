@@ -109,6 +109,11 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
                 : reachability.refusing(callers(ipv6, false), callers(ipv6, true), "/etc/default/pveproxy");
     }
 
+    /** Whether the socket's program may still use an earlier list, which is not known. */
+    boolean isStale(ListeningSocket socket) {
+        return states.contains("stale " + socket.program().replaceFirst(" .*", ""));
+    }
+
     boolean isUnreadable() {
         return states.stream().anyMatch(state -> state.startsWith("unreadable "));
     }

@@ -71,7 +71,7 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
             AddressSet possible = daemons.possible.and(clients.possible);
             String where = "line %s of /etc/%s".formatted(fields[1], fields[0]);
             boolean runsCommand = fields[4].equals("aclexec");
-            boolean allows = fields[4].isEmpty() ? fields[0].equals("hosts.allow") : fields[4].equals("allow");
+            boolean allows = fields[4].equals("-") ? fields[0].equals("hosts.allow") : fields[4].equals("allow");
             if (allows || runsCommand) {
                 unadmitted = unadmitted.minus(possible);
             } else if (!unadmitted.and(sure).isEmpty()) {

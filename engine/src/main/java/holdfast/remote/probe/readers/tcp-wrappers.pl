@@ -11,11 +11,11 @@ sub tcp_wrappers {
             next if $line =~ /^#/;
             my ($daemons, $clients, @options) = split /:(?![^\[]*\])/, $line =~ s/\\\n//gr =~ s/\s+/ /gr;
             next unless defined $clients;
-            if (length $rules > 50_000) { $rules .= "$file\t$number\tALL\tUNREAD\t\n"; last }
+            if (length $rules > 50_000) { $rules .= "$file\t$number\tALL\tUNREAD\t-\n"; last }
             # There are no comments within a rule: libwrap also matches the addresses after a #.
             $clients =~ s/#(.*)/join " ", "", grep { m{^(?:[\d.\/]+|\[.*|all|except)$}i } split m{[ ,]+}, $1/e;
             my ($option) = map { /^ ?(allow|deny|twist|aclexec)\b/i ? lc $1 : () } @options;
-            $rules .= join("\t", $file, $number, $daemons, $clients, $option // "") . "\n";
+            $rules .= join("\t", $file, $number, $daemons, $clients, $option // "-") . "\n";
         }
     }
     return $rules;

@@ -1,0 +1,83 @@
+package holdfast.checks.firewall;
+
+import static holdfast.testkit.SectionOutput.section;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.testkit.ScriptNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class IgnoredLineTest {
+
+    private final PlannedNode node = new PlannedNode();
+
+    private void ignoring(String line) {
+        node.enabled = true;
+        node.hostFw = "[RULES]\n" + line + "\n";
+        node.ignored = section("ignored", "17\nhost.fw 2 invalid");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"IN DROP -s 10.9.0.5", "in reject", "IN Shh(DROP)", "-A INPUT -j DROP", "IN DENY"})
+    void ignoredBlockFails(String line) {
+        ignoring(line);
+        node.scan(new Enabled()).fails("line 2 of host.fw (%s): invalid".formatted(line));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"IN ACCEPT -source +drop # DROP", "|IN DROP -source gone"})
+    void otherLineIsOnlyNamed(String line) {
+        ignoring(line);
+        node.scan(new Enabled()).passes("ignores line 2 of host.fw");
+    }
+
+    @Test
+    void ignoredAcceptAdmitsNoClientAndTheFixIsRefusedBeforeAnyEdit() {
+        ignoring("IN ACCEPT -source 10.9.0.5 -p tcp -dport 22,nosuch");
+        node.policy += "\nsshd: { root_login_from: [10.9.0.5] }";
+        node.scan(new AdminNetworks()).fails("10.9.0.5").refusesToFix("ignores line 2 of host.fw");
+    }
+
+    @Test
+    void groupInTheWrongCaseFails() {
+        node.enabled = true;
+        node.clusterFw = "[group Block]\nIN DROP -source 10.9.0.5\n[RULES]\nGROUP Block\n";
+        node.scan(new Enabled()).fails("lower case");
+    }
+
+    @Test
+    void failedParserIsUnknown() {
+        node.enabled = true;
+        node.ignored = section("ignored", "Can't locate PVE/Firewall.pm", 2);
+        node.scan(new Enabled()).isUnknown("Can't locate");
+    }
+
+    @Test
+    void parserRunsAgainOnlyAfterAChange(@TempDir Path root) {
+        ScriptNode files = new ScriptNode(root).file("/etc/pve/firewall/cluster.fw", "[RULES]\nIN DROP -dport 22\n");
+        String first = run(files, "", "/x/cluster.fw (line 2) - errors in rule parameters: IN\n  proto: missing\n");
+        assertThat(first).endsWith("\ncluster.fw 2 proto: missing");
+        assertThat(run(files, first, "")).isEqualTo(first);
+        files.file("/etc/pve/firewall/cluster.fw", "[RULES]\nIN DROP\n");
+        assertThat(run(files, first, "")).matches("\\d+");
+    }
+
+    private static String run(ScriptNode files, String before, String warnings) {
+        String script = Enabled.DAEMON + ScriptFile.beside(Enabled.class, "ignored.pl")
+                + "$ENV{before} = $ARGV[0]; *output = sub { ($ARGV[1], 0) }; ignored_lines();";
+        return Sections.parse(files.run(new ProbeCommand(
+                                "ignored", Perl.command(script, before, warnings), Duration.ofSeconds(60)))
+                        .stdout())
+                .text("ignored")
+                .orThrow()
+                .strip();
+    }
+}
