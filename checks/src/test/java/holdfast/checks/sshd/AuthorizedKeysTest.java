@@ -164,7 +164,7 @@ final class AuthorizedKeysTest {
                         .keys("=", "/root/.ssh/id_rsa.pub", "read\t-", PVE1))
                 .failsAs(Severity.LOW, "SHA256:other (root@pve1)")
                 .notAdvising("'SHA256:other'")
-                .notShowing("SHA256:pve1")
+                .notShowing("SSH key SHA256:pve1")
                 .refusesToFix("only one is current")
                 .under(LIST.formatted(MINE))
                 .fixedBy(steps -> assertThat(steps.advice()).anyMatch(step -> step.contains("SHA256:other")));

@@ -569,7 +569,7 @@ final class RootLoginTest {
 
     @Test
     void sourceThatTcpWrappersRefuseFails() {
-        on(node().wrappers("hosts.deny\t1\tsshd\tALL\t-"))
+        on(node().setting("permitrootlogin", "prohibit-password").wrappers("hosts.deny\t1\tsshd\tALL\t-"))
                 .under("sshd: { root_login: prohibit-password, root_login_from: [10.5.0.40] }")
                 .fails("SSH from 10.5.0.40 is refused by line 1 of /etc/hosts.deny")
                 .advising("sshd: 10.5.0.40");
