@@ -12,11 +12,9 @@ sub ignored_lines {
     $sum = ($sum * 257 + $_) % 35_184_372_088_777 for unpack "C*", join "\0", @texts, (stat "/usr/share/perl5/PVE/Firewall.pm")[7, 9];
     my $result = $ENV{before} // "";
     if ($result !~ /\A$sum$/m) {
-        our $time_limit;
-        local $time_limit = 20;
         # Of several reasons, the same one must come first on every node.
         local $ENV{PERL_HASH_SEED} = 0;
-        my ($text, $status) = output("perl", "-mPVE::Firewall", "-e",
+        my ($text, $status) = output("timeout", 20 * ($ENV{HOLDFAST_TIME_FACTOR} // 1), "perl", "-mPVE::Firewall", "-e",
             'PVE::Cluster::cfs_update(1); PVE::Firewall::set_verbose(1); PVE::Firewall::load_hostfw_conf(PVE::Firewall::load_clusterfw_conf())');
         return section("ignored", $text, $status) if $status;
         $result = $sum;
