@@ -114,7 +114,7 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
     /** {@link #COMPILES} would fail after the edits, and the prediction of access may rely on a rule that has no effect. */
     private void refuseInvalidLines(List<Change> edits) throws Refusal {
         List<String> lines = facts.ignored().orElse(List.of()).stream()
-                .filter(line -> edits.stream().noneMatch(change -> mayCorrect(change, line)))
+                .filter(line -> !line.isOfGuest() && edits.stream().noneMatch(change -> mayCorrect(change, line)))
                 .map(IgnoredLine::describe)
                 .toList();
         if (!edits.isEmpty() && !lines.isEmpty()) {

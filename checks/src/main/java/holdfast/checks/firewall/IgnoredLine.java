@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A line of cluster.fw or host.fw that has no effect.
+ * A line of cluster.fw, host.fw or a guest's firewall file that has no effect.
  *
  * @param text without its comment
  * @param blocks whether it was meant to block traffic
@@ -24,9 +24,13 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
     static final String SECTION = "ignored";
 
     static final String ADVICE =
-            "keep a session open, because a corrected rule takes effect within ten seconds; correct or remove these lines in /etc/pve/firewall/cluster.fw or /etc/pve/local/host.fw, until this prints nothing: pve-firewall compile >/dev/null";
+            "keep a session open, because a corrected rule takes effect within ten seconds; correct or remove these lines in /etc/pve/firewall or /etc/pve/local/host.fw, until this prints nothing: pve-firewall compile >/dev/null";
 
     private static final Pattern ROW = Pattern.compile("(cluster\\.fw|host\\.fw) ([1-9]\\d{0,6}) (.*)", Pattern.DOTALL);
+
+    /** A guest's file stays on the node, so its row has the line. */
+    private static final Pattern OF_GUEST =
+            Pattern.compile("(\\d+\\.fw) ([1-9]\\d{0,6}) ([^\t]*)\t(.*)", Pattern.DOTALL);
 
     /** The syntax of an invalid line is unknown, so the action may be anywhere. A leading bar disables a rule. */
     private static final Pattern BLOCKS =
@@ -47,22 +51,33 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
             String[] clusterLines = cluster.orElse("").split("\n", -1);
             String[] hostLines = host.orElse("").split("\n", -1);
             for (String printed : rows.subList(1, rows.size())) {
+                Matcher guest = OF_GUEST.matcher(printed);
                 Matcher row = ROW.matcher(printed);
                 String[] lines = printed.startsWith(Kind.HOST.file) ? hostLines : clusterLines;
-                if (!row.matches() || Integer.parseInt(row.group(2)) > lines.length) {
+                if (guest.matches()) {
+                    found.add(of(guest, guest.group(4)));
+                } else if (row.matches() && Integer.parseInt(row.group(2)) <= lines.length) {
+                    found.add(of(row, lines[Integer.parseInt(row.group(2)) - 1]));
+                } else {
                     return Reading.unknown("its output is not recognized: %s", Clean.line(printed, 100));
                 }
-                int number = Integer.parseInt(row.group(2));
-                String line = withoutComment(lines[number - 1]);
-                found.add(new IgnoredLine(
-                        row.group(1),
-                        number,
-                        line,
-                        Clean.line(row.group(3), 120),
-                        BLOCKS.matcher(line).matches()));
             }
             return Reading.known(found);
         });
+    }
+
+    private static IgnoredLine of(Matcher row, String written) {
+        String line = withoutComment(written);
+        return new IgnoredLine(
+                row.group(1),
+                Integer.parseInt(row.group(2)),
+                line,
+                Clean.line(row.group(3), 120),
+                BLOCKS.matcher(line).matches());
+    }
+
+    boolean isOfGuest() {
+        return Character.isDigit(file.charAt(0));
     }
 
     /**

@@ -1,11 +1,25 @@
 # Queries the parser of pve-firewall for the lines that it ignores; the daemon discards most of its warnings. Requires
 # sections.pl and daemon.pl.
-#
+
+# Returns the type and the rules of each guest of this node that has its firewall enabled.
+sub guest_files {
+    my %files;
+    opendir(my $directory, "/etc/pve/firewall") or return;
+    for my $id (map { /^(\d+)\.fw\z/ } readdir $directory) {
+        my $type = -e "/etc/pve/local/lxc/$id.conf" ? "ct" : -e "/etc/pve/local/qemu-server/$id.conf" ? "vm" : next;
+        my $text = needed("/etc/pve/firewall/$id.fw");
+        $files{$id} = [$type, $text] if $text =~ /^[ \t]*enable:[ \t]*1/mi;
+    }
+    return %files;
+}
+
 # Loading the parser costs half a second, so a scan passes the previous result in "before". Its first line is a checksum of
 # what the result depends on.
 sub ignored_lines {
     my @texts = map { needed("/etc/pve/$_") } "firewall/cluster.fw", "local/host.fw";
     return unless grep { /\S/ } @texts;
+    my %guest = guest_files();
+    push @texts, map { ($_, @{ $guest{$_} }) } sort keys %guest;
     # SDN defines IP sets for its networks and guests.
     push @texts, map { needed("/etc/pve/sdn/$_") } ".running-config", "pve-ipam-state.json" if grep { /\+/ } @texts;
     my $sum = 0;
@@ -15,11 +29,16 @@ sub ignored_lines {
         # Of several reasons, the same one must come first on every node.
         local $ENV{PERL_HASH_SEED} = 0;
         my ($text, $status) = output("timeout", 20 * ($ENV{HOLDFAST_TIME_FACTOR} // 1), "perl", "-mPVE::Firewall", "-e",
-            'PVE::Cluster::cfs_update(1); PVE::Firewall::set_verbose(1); PVE::Firewall::load_hostfw_conf(PVE::Firewall::load_clusterfw_conf())');
+            'package PVE::Firewall; PVE::Cluster::cfs_update(1); set_verbose(1); load_hostfw_conf($c = load_clusterfw_conf()); load_vmfw_conf($c, split) for @ARGV',
+            map { "$guest{$_}[0] $_" } sort keys %guest);
         return section("ignored", $text, $status) if $status;
         $result = $sum;
         # If the reason is on a line of its own, the first line only repeats the rule.
-        while ($text =~ m{/(cluster\.fw|host\.fw) \(line (\d+)\)(?: - .*\n  |: )(.*)}g) { $result .= "\n$1 $2 " . substr $3, 0, 120 }
+        while ($text =~ m{/(cluster|host|\d+)\.fw \(line (\d+)\)(?: - .*\n  |: )(.*)}g) {
+            my ($file, $number, $why) = ($1, $2, $3);
+            $result .= "\n$file.fw $number " . substr $why =~ tr/\t/ /r, 0, 120;
+            $result .= "\t" . substr((split /\n/, $guest{$file}[1])[$number - 1] =~ s/#.*//r, 0, 200) if $guest{$file};
+        }
     }
     # proxmox-firewall has its own parser, which accepts more. It rejects the files, or logs the rules that it skips.
     my $applies = $result !~ /\n./ || !uses_nftables() || (logged("proxmox-firewall", time - 15, qr/.*?(skipping rule)/))[0];

@@ -47,6 +47,13 @@ final class IgnoredLineTest {
     }
 
     @Test
+    void ignoredBlockOfAGuestFails() {
+        node.enabled = true;
+        node.ignored = section("ignored", "17\n100.fw 4 no such alias\tIN DROP -source gone");
+        node.scan(new Enabled()).fails("line 4 of 100.fw (IN DROP -source gone): no such alias");
+    }
+
+    @Test
     void groupInTheWrongCaseFails() {
         node.enabled = true;
         node.clusterFw = "[group Block]\nIN DROP -source 10.9.0.5\n[RULES]\nGROUP Block\n";
