@@ -6,12 +6,9 @@ import holdfast.lab.container.ExecOutcome;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("exhaustive")
 final class ScheduleRealTest {
 
-    private static final String PROGRAM = "/opt/holdfast/holdfast";
+    private static final String PROGRAM = Controller.PROGRAM;
     private static final String SCAN =
             " -- -i /etc/holdfast/fleet.yml -F /etc/holdfast/ssh_config --private-key %d/ssh-key -t sshd";
 
@@ -34,14 +31,8 @@ final class ScheduleRealTest {
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        Path java = Path.of(System.getProperty("java.home")).toRealPath();
-        lab = RealCluster.standaloneBuilder(1, Release.BOOKWORM)
-                .readable(program(java, directory), Path.of("/opt/holdfast"))
-                .readable(java, java)
-                .start();
+        lab = Controller.start(1, Release.BOOKWORM, directory);
         node = lab.nodes().getFirst();
-        // Outside a container, systemd does this at startup. It passes credentials through a mount.
-        node.sh("mount --make-rshared /");
         node.writeFile("/root/key", Files.readString(lab.keys().privateKey()));
         node.writeFile("/etc/holdfast/known_hosts", Files.readString(lab.knownHosts()));
         node.writeFile("/etc/holdfast/ssh_config", "Host *\n  UserKnownHostsFile /etc/holdfast/known_hosts\n");
@@ -56,50 +47,6 @@ final class ScheduleRealTest {
     void stop() {
         if (lab != null) {
             lab.close();
-        }
-    }
-
-    /**
-     * Packages the test class path as one directory with a launcher, because the container has no network for a build.
-     */
-    private static Path program(Path java, Path directory) throws IOException {
-        Path program = Files.createDirectory(
-                directory.resolve("program"),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
-        StringBuilder classPath = new StringBuilder();
-        int number = 0;
-        for (String entry : System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
-                .split(File.pathSeparator)) {
-            Path from = Path.of(entry);
-            if (!Files.exists(from) || entry.contains("/test-classes")) {
-                continue;
-            }
-            Path to = program.resolve("c" + number++ + (Files.isDirectory(from) ? "" : ".jar"));
-            copy(from, to);
-            classPath
-                    .append(classPath.isEmpty() ? "" : ":")
-                    .append("/opt/holdfast/")
-                    .append(to.getFileName());
-        }
-        Path launcher = Files.writeString(program.resolve("holdfast"), """
-                #!/bin/sh
-                exec %s/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED \\
-                    -Dholdfast.program="$0" -cp %s holdfast.cli.Main "$@"
-                """.formatted(java, classPath));
-        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwxr-xr-x"));
-        return program;
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Path target = to.resolve(from.relativize(file).toString());
-                if (Files.isDirectory(file)) {
-                    Files.createDirectories(target);
-                } else {
-                    Files.copy(file, file.equals(from) ? to : target);
-                }
-            }
         }
     }
 

@@ -401,6 +401,11 @@ public final class RealNode {
         sh(ScriptFile.beside(RealNode.class, "repositories.sh") + "installed 2>&1");
     }
 
+    /** Also removes the package lists, sudo and the lab's users, and sets a time zone. A shared cluster cannot undo that. */
+    public void resembleIsoInstallation() {
+        sh(ScriptFile.beside(RealNode.class, "repositories.sh") + "from_iso 2>&1");
+    }
+
     public void stopChrony() {
         sh("systemctl stop chrony");
     }
