@@ -28,7 +28,7 @@ final class CephRelease {
     }
 
     /**
-     * Returns the repository that stays: that of the installed services, or else the only enabled one, or the one that
+     * Returns the repository that stays: that of the installed services, or else the one that works, or the one that
      * pveceph has selected. Empty if there is no such repository, or if the operator must choose.
      */
     static Optional<String> toKeep(Apt apt, Release release) {
@@ -41,14 +41,29 @@ final class CephRelease {
                     .filter(path -> version(path) == apt.installedCeph().get())
                     .findFirst();
         }
-        return Stream.<Predicate<Repository>>of(
-                        one -> true,
-                        one -> one.file().matches(".*/ceph\\.(?:list|sources)"),
-                        one -> !one.isInFormerFile())
-                .map(kind -> of(enabled.stream().filter(kind)))
-                .filter(paths -> paths.size() == 1)
-                .map(List::getFirst)
-                .findFirst();
+        for (Predicate<Repository> preference : List.<Predicate<Repository>>of(
+                one -> !one.isInFormerFile(),
+                one -> !(one.isEnterprise() && apt.hasFailed(one)),
+                one -> one.file().matches(".*/ceph\\.(?:list|sources)"))) {
+            if (enabled.stream().anyMatch(preference)) {
+                enabled = enabled.stream().filter(preference).toList();
+            }
+        }
+        List<String> paths = of(enabled.stream());
+        return paths.size() == 1 ? Optional.of(paths.getFirst()) : Optional.empty();
+    }
+
+    /** Whether the installed services are newer than the repository, and so get no updates from it. */
+    static boolean isOutdated(String path, Apt apt) {
+        return apt.installedCeph()
+                .filter(installed -> version(path) < installed)
+                .isPresent();
+    }
+
+    static String advice(Apt apt) {
+        return "under the node's Updates > Repositories, leave only the Ceph repository of "
+                + apt.installedCeph().map("the installed version %d"::formatted).orElse("one release")
+                + " enabled";
     }
 
     private static int version(String path) {

@@ -145,7 +145,7 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
         return Stream.of(
                         ofProxmox(facts, policy).stream(),
                         repositories(apt, policy, one -> apt.wasNeverUpdated() && !one.isEnterprise()).stream(),
-                        cephReleases(apt).filter(fault -> fix.leavesOneCeph()).stream())
+                        cephReleases(apt).filter(fault -> fix.correctsCeph()).stream())
                 .flatMap(faults -> faults)
                 .map(Fault::id)
                 .toList();
@@ -158,15 +158,22 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
                 .map(one -> one.path() + " in " + one.file())
                 .distinct()
                 .toList();
-        return Optional.of(new Fault(
-                        FaultId.of("several-ceph-releases", paths),
-                        "several Ceph releases are enabled, and apt installs the newest: " + String.join(", ", entries),
+        if (paths.size() > 1) {
+            return Optional.of(new Fault(
+                    FaultId.of("several-ceph-releases", paths),
+                    "several Ceph releases are enabled, and apt installs the newest: " + String.join(", ", entries),
+                    Severity.HIGH,
+                    CephRelease.advice(apt)));
+        }
+        return paths.stream()
+                .filter(path -> CephRelease.isOutdated(path, apt))
+                .findFirst()
+                .map(path -> new Fault(
+                        FaultId.of("older-ceph-release", path),
+                        "the installed Ceph %d gets no updates from %s"
+                                .formatted(apt.installedCeph().orElseThrow(), entries.getFirst()),
                         Severity.HIGH,
-                        "under the node's Updates > Repositories, disable all Ceph releases but "
-                                + apt.installedCeph()
-                                        .map("the installed version %d"::formatted)
-                                        .orElse("one")))
-                .filter(fault -> paths.size() > 1);
+                        CephRelease.advice(apt)));
     }
 
     private static List<Fault> formerFiles(Apt apt, Optional<Release> release, Predicate<Repository> counts) {

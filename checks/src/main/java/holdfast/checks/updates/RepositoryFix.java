@@ -113,7 +113,8 @@ public final class RepositoryFix {
         this.ceph = CephRelease.toKeep(apt, release);
         List<String> enabled = CephRelease.of(apt.repositories().stream());
         this.otherCeph = enabled.stream()
-                .filter(path -> enabled.size() > 1 && ceph.isPresent() && !path.equals(ceph.get()))
+                .filter(path -> enabled.size() > 1 || CephRelease.isOutdated(path, apt))
+                .filter(path -> ceph.isPresent() && !path.equals(ceph.get()))
                 .toList();
         this.replaced = apt.repositories().stream()
                 .filter(one -> isOther(one, channel)
@@ -136,12 +137,12 @@ public final class RepositoryFix {
                         .allMatch(Repository::isOfficial);
     }
 
-    /** Whether at most one release of Ceph is enabled afterward. */
-    boolean leavesOneCeph() {
-        return Stream.concat(CephRelease.of(kept()).stream(), addedCeph().stream())
-                        .distinct()
-                        .count()
-                <= 1;
+    /** Whether at most one release of Ceph is enabled afterward, which is not older than the installed one. */
+    boolean correctsCeph() {
+        List<String> after = Stream.concat(CephRelease.of(kept()).stream(), addedCeph().stream())
+                .distinct()
+                .toList();
+        return after.size() <= 1 && after.stream().noneMatch(path -> CephRelease.isOutdated(path, apt));
     }
 
     /** Returns nothing if the repositories are already right, and another update has just been tried. */
@@ -158,8 +159,7 @@ public final class RepositoryFix {
         }
         cephObstacle().ifPresent(why -> {
             reasons.add(why);
-            steps.add(
-                    "under the node's Updates > Repositories, disable the Ceph repositories that the node must not use");
+            steps.add(CephRelease.advice(apt));
         });
         if (apt.lacksCredentials() && changes.contains(HAS_CREDENTIALS)) {
             reasons.add(NO_CREDENTIALS);

@@ -61,7 +61,10 @@ final class RepositoryFixTest {
     private CheckBench check() {
         String suite = release == 8 ? "bookworm" : "trixie";
         String rows = enabled().stream()
-                .map(row -> row + " Proxmox - other 3 indexed\n")
+                .map(row -> row
+                        + (row.contains(" enterprise.") && channel.equals("no-subscription")
+                                ? " - - other never empty\n"
+                                : " Proxmox - other 3 indexed\n"))
                 .collect(Collectors.joining());
         String apt = AptNode.recorded("pve9-pending")
                 .replaceAll(".*holdfast-proxmox.*\n", "")
@@ -154,6 +157,21 @@ final class RepositoryFixTest {
             assertThat(fixed()).hasSize(2).anyMatch(row -> row.contains(kept));
             installCeph(20);
         }
+    }
+
+    @Test
+    void workingCephReleaseStaysInsteadOfTheInstallersEnterpriseOne() {
+        newInstallation();
+        file("own.list", CEPH.formatted("squid", "trixie"));
+        assertThat(fixed()).containsExactly("own.list ceph-squid trixie", "proxmox.sources pve trixie");
+    }
+
+    @Test
+    void repositoryOlderThanTheInstalledCephFails() {
+        file("own.list", PVE.formatted("trixie") + CEPH.formatted("squid", "trixie"));
+        installCeph(20);
+        check().fails("the installed Ceph 20 gets no updates");
+        assertThat(fixed()).containsExactly("ceph.sources ceph-tentacle trixie", "own.list pve trixie");
     }
 
     @Test
