@@ -290,13 +290,11 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                             why)
                     : verdict;
         }
+        FirewallFile cluster = facts.cluster().orElse(FirewallFile.empty(FirewallLines.Kind.CLUSTER));
+        FirewallFile host = facts.host().orElse(FirewallFile.empty(FirewallLines.Kind.HOST));
         List<IgnoredLine> lines = Stream.concat(
-                        facts.ignored().orThrow().stream(),
-                        facts.usesNftables()
-                                ? Stream.empty()
-                                : IgnoredLine.withoutGroup(
-                                        facts.cluster().orElse(FirewallFile.empty(FirewallLines.Kind.CLUSTER)),
-                                        facts.host().orElse(FirewallFile.empty(FirewallLines.Kind.HOST))))
+                        facts.ignored().orThrow().stream().map(line -> line.inContext(cluster, host)),
+                        facts.usesNftables() ? Stream.empty() : IgnoredLine.withoutGroup(cluster, host))
                 .toList();
         List<String> all = lines.stream().map(IgnoredLine::describe).toList();
         List<String> evidence = all.stream().limit(50).map("ignored: "::concat).toList();

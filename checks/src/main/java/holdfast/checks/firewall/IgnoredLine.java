@@ -76,6 +76,25 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
                 BLOCKS.matcher(line).matches());
     }
 
+    /** An entry of an IP set also blocks, if the set is Proxmox VE's blacklist or is named by a DROP or REJECT rule. */
+    IgnoredLine inContext(FirewallFile cluster, FirewallFile host) {
+        List<String> blocked = Stream.of(
+                        cluster.rules().stream(),
+                        host.rules().stream(),
+                        cluster.groups().values().stream().flatMap(List::stream))
+                .flatMap(rules -> rules)
+                .filter(rule -> rule.action().matches("DROP|REJECT"))
+                .flatMap(rule -> rule.parameters().values().stream())
+                .map(value -> value.toLowerCase(Locale.ROOT).replace("+dc/", "+"))
+                .toList();
+        boolean isListed = file.equals(Kind.CLUSTER.file)
+                && cluster.sets().entrySet().stream()
+                        .filter(set -> set.getKey().equals("blacklist") || blocked.contains("+" + set.getKey()))
+                        .flatMap(set -> set.getValue().stream())
+                        .anyMatch(entry -> entry.line() == number && !entry.excluded());
+        return new IgnoredLine(file, number, text, why, blocks || isListed);
+    }
+
     boolean isOfGuest() {
         return Character.isDigit(file.charAt(0));
     }

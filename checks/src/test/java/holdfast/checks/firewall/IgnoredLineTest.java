@@ -53,6 +53,16 @@ final class IgnoredLineTest {
         node.scan(new Enabled()).fails("line 4 of 100.fw (IN DROP -source gone): no such alias");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"blacklist", "Bad"})
+    void ignoredEntryOfABlockListFails(String set) {
+        node.enabled = true;
+        node.clusterFw = "[IPSET %s]\n203.0.113.0/33\n[RULES]\nIN DROP -source +dc/bad\n".formatted(set);
+        // The node's file starts with its options.
+        node.ignored = section("ignored", "17\ncluster.fw 4 invalid");
+        node.scan(new Enabled()).fails("203.0.113.0/33");
+    }
+
     @Test
     void groupInTheWrongCaseFails() {
         node.enabled = true;
