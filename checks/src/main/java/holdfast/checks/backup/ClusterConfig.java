@@ -80,11 +80,12 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
     /** The script keeps its own settings if the policy has none. */
     private static Verdict withoutPins(Script.Installed script, Facts facts, Policy policy) {
         Verdict.Fail fault = failed(
-                FaultId.of("interface-names-omitted"),
-                "the backup script omits the pinned interface names in /usr/local/lib/systemd/network",
-                "a backup without the interface names",
-                facts,
-                policy);
+                        FaultId.of("interface-names-omitted"),
+                        "the backup script omits the pinned interface names in /usr/local/lib/systemd/network",
+                        "a backup without the interface names",
+                        facts,
+                        policy)
+                .alsoEvidence(List.of("a custom template backup/copy.sh must list that directory too"));
         return script.settings()
                 .filter(any -> policy.backup().to().isEmpty())
                 .map(settings -> fault.remedy(DailyBackup.installation(settings)))

@@ -131,7 +131,9 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
             return verdict;
         }
         if (updates instanceof Reading.Unknown<List<String>>(var why)) {
-            return unknown("could not determine whether GRUB gets updates: %s", why);
+            return unknown(
+                    "could not determine whether GRUB gets updates: %s; check that 'debconf-show grub-efi-amd64' works on the node",
+                    why);
         }
         if (stale.isEmpty()) {
             return verdict;

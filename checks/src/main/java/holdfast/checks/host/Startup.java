@@ -129,7 +129,7 @@ record Startup(
                     "host.startup",
                     Perl.command(SourceReader.code(SourceReader.INTERFACES)
                             + ScriptFile.beside(Startup.class, "startup.pl")),
-                    Duration.ofSeconds(10),
+                    Duration.ofSeconds(20),
                     output -> of(Sections.parse(output.stdout()).finished())),
             "host.startup",
             Map.of(

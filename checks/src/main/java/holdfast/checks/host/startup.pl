@@ -115,6 +115,7 @@ sub sshd_obstacle {
     my $options = (needed("/etc/default/ssh") =~ /^[ \t]*SSHD_OPTS=(.*)/mg)[-1] // "";
     my @options = map { s/["']//gr } $options =~ s/^(["'])(.*)\1\s*$/$2/r =~ /(?:"[^"]*"|'[^']*'|\S)+/g;
     my ($text, $status);
+    local $time_limit = 6;
     for my $test (["-t"], ["-T", @options]) {
         ($text, $status) = output("sshd", @$test);
         return ("sshd timed out", 124) if $status == 124;
@@ -139,6 +140,7 @@ sub grub_updates {
     my $has_package = grep { -f "/usr/share/doc/$_/changelog.Debian.gz" || -f "/var/lib/dpkg/info/$_.postinst" } "grub-efi-amd64", "grub-efi-arm64";
     my @stale = $has_package ? () : "package";
     if (-f "/boot/efi/EFI/BOOT/BOOTX64.efi") {
+        local $time_limit = 8;
         my ($text, $status) = output("debconf-show", "--db", "configdb", "grub-efi-amd64", "grub-pc");
         return ("debconf-show failed", $status) if $status;
         push @stale, "fallback" if $text !~ m{grub2/force_efi_extra_removable: +true$}m;

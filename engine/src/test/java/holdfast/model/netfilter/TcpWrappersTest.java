@@ -34,6 +34,7 @@ final class TcpWrappersTest {
             sshd: .example.com;                            | ALL: ALL;               | 10.99.0.20   | unknown
             sshd: 10.99.0.20 # backup server;              | SSHD: ALL;              | 10.99.0.20   | admitted
             sshd: 10.99.0.20 # backup server;              | SSHD: ALL;              | 10.99.0.21   | refused
+            "" | sshd: 203.0.113.5 # ticket 4711 of 12.03.2024;  # secret: brute force; | 10.99.0.20 | admitted
             sshd: [fd00:7::]/64;                           | ALL: ALL;               | fd00:7::20   | admitted
             sshd: [fd00:7::]/64;                           | ALL: ALL;               | fd00:8::20   | refused
             """)
