@@ -111,6 +111,22 @@ final class Anonymizer {
                 .collect(Collectors.toSet());
     }
 
+    /** Gives the source's members the addresses that the members with the same names have in the target. */
+    static Recording withMembersOf(Recording target, Recording source) {
+        Map<String, String> addresses = new HashMap<>();
+        for (String node : source.nodes().keySet()) {
+            String member = "\"%s\": \\{[^}]*\"ip\": \"([\\d.]+)".formatted(node);
+            addresses.put(
+                    found(member, source.text()).findFirst().orElseThrow(),
+                    found(member, target.text()).findFirst().orElseThrow());
+        }
+        Pattern address = Pattern.compile(IPV4);
+        return source.edited(
+                Map.of(),
+                text -> address.matcher(text)
+                        .replaceAll(match -> addresses.getOrDefault(match.group(), match.group())));
+    }
+
     private String replace(String text) {
         List<UnaryOperator<String>> replacements = List.copyOf(rules.values());
         return pattern.matcher(text).replaceAll(match -> {

@@ -2,7 +2,6 @@ package holdfast.cli.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import holdfast.audit.check.Check;
 import holdfast.checks.Catalogue;
@@ -24,7 +23,7 @@ final class MutationTest {
     @ParameterizedTest
     @ValueSource(strings = {Replay.PVE8, Replay.PVE9})
     void noCheckPassesOnUnrecognizedInput(String name) {
-        Recording recording = genuine(name);
+        Recording recording = Recording.named(name);
         List<Check<?>> checks = Catalogue.ALL.stream()
                 .filter(Check::runsByDefault)
                 .filter(check -> check.id().startsWith(System.getProperty("checks", "")))
@@ -35,7 +34,6 @@ final class MutationTest {
 
     @Test
     void checkThatPassesOnNoRecordingHasOwnMutationTest(@TempDir Path directory) {
-        genuine(Replay.PVE9);
         List<String> passed = Replay.of(Replay.PVE9, directory)
                 .run("scan", "--format", "json")
                 .with("pass");
@@ -49,17 +47,6 @@ final class MutationTest {
                         .matches(
                                 file -> read(file).contains(".detectsMutations()"),
                                 "calls CheckBench.detectsMutations"));
-    }
-
-    /** The declarations describe genuine output, so a recording of the lab's stand-ins skips the test. */
-    private static Recording genuine(String name) {
-        Recording recording = Recording.named(name);
-        boolean isStandIn = recording.origin().startsWith("container lab");
-        assumeFalse(isStandIn && !"true".equals(System.getenv("CI")), "needs a recording of Proxmox VE");
-        assertThat(isStandIn)
-                .as("with CI=true, %s must be a recording of Proxmox VE", name)
-                .isFalse();
-        return recording;
     }
 
     private static String read(Path file) {

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Single probes are recorded or carried over, and the file says so. */
+/** Single probes are recorded, carried over or taken from the container lab, and the file says so. */
 final class PartialRecordingTest {
 
     private static final String PROBE = "time.state";
@@ -53,8 +53,9 @@ final class PartialRecordingTest {
 
     @Test
     void probeWithoutOutputIsRefused() {
-        assertThatThrownBy(() -> merge(healthy, healthy, "time")).hasMessage("no node has output for the probe time");
-        assertThatThrownBy(() -> healthy.carriedOver("new 0")).hasMessage("no node has output for the probe new");
+        assertThatThrownBy(() -> merge(healthy, healthy, "time"))
+                .hasMessageStartingWith("no node has output for the probe time.");
+        assertThatThrownBy(() -> healthy.carriedOver("new 0")).hasMessageEndingWith("lab/record --lab new");
     }
 
     @Test
@@ -69,6 +70,36 @@ final class PartialRecordingTest {
         assertThat(file)
                 .content()
                 .contains("\n  \"time.state\" : \"carried over from an earlier script on pve9-healthy\"");
+    }
+
+    @Test
+    void newProbeFromTheLabIsMarkedAndHasTheMembersAddresses() {
+        Recording old = healthy.edited(Map.of(), text -> text);
+        old.nodes().values().forEach(node -> node.outputs("network.addresses").clear());
+        Path file = directory.resolve("recording.json");
+
+        Recording supplied = RecordTool.supply(old, lab(), List.of("network.addresses"));
+        supplied.write(file);
+
+        assertThat(supplied.nodes()).isEqualTo(healthy.nodes());
+        assertThat(file).content().contains("\n  \"network.addresses\" : \"container lab, at ");
+    }
+
+    @Test
+    void labReplacesOnlyOutdatedOrMarkedOutput() {
+        List<String> probes = List.of(PROBE, "accounts");
+        Recording carried = RecordTool.carryOver(Replay.PVE9, outdated(), directory);
+
+        assertThat(RecordTool.supply(healthy, lab(), probes)).isEqualTo(healthy);
+        for (Recording old : List.of(outdated(), carried)) {
+            assertThat(RecordTool.supply(old, lab(), probes).probeOrigins())
+                    .isEqualTo(Map.of(PROBE, "container lab, at " + healthy.recordedAt()));
+        }
+    }
+
+    private Recording lab() {
+        return new Recording(Recording.LAB, healthy.recordedAt(), healthy.nodes())
+                .edited(Map.of(), text -> text.replace("10.200.0.1", "10.200.7.5"));
     }
 
     private Recording merge(Recording old, Recording source, String probe) {

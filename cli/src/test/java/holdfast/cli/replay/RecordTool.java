@@ -10,6 +10,7 @@ import holdfast.cli.TemporaryDirectory;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.Release;
 import holdfast.model.policy.Policies;
+import holdfast.remote.probe.ProbeCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,15 +41,24 @@ final class RecordTool {
             "firewall can 203.0.113.9 8006");
 
     @Test
-    void record(@TempDir Path directory) throws IOException {
+    void record(@TempDir Path directory) throws IOException, InterruptedException {
         List<String> words =
                 System.getenv().getOrDefault("RECORD_ARGUMENTS", "").lines().toList();
-        if (words.isEmpty()) {
-            recordLab(Release.BOOKWORM, Replay.PVE8, Replay.PVE8_FAULTY, directory);
-            recordLab(Release.TRIXIE, Replay.PVE9, Replay.PVE9_FAULTY, directory);
+        if (words.getFirst().equals("--lab")) {
+            List<String> probes = List.of(words.get(1).split(","));
+            recordLab(Release.BOOKWORM, "pve8", probes, directory);
+            recordLab(Release.TRIXIE, "pve9", probes, directory);
+        } else if (words.getFirst().equals("--facts")) {
+            RecordedFacts facts = RecordedFacts.named(words.get(1));
+            for (ProbeCommand command : RecordedFacts.COMMANDS) {
+                facts.record(command, words.get(2), words.subList(3, words.size()));
+            }
         } else if (words.equals(List.of("--carry-over"))) {
             for (String name : List.of(Replay.PVE8, Replay.PVE8_FAULTY, Replay.PVE9, Replay.PVE9_FAULTY)) {
                 carryOver(name, Recording.named(name), directory).write(file(name));
+            }
+            for (String name : RecordedFacts.NAMES) {
+                RecordedFacts.named(name).carryOver(RecordedFacts.COMMANDS);
             }
         } else if (words.get(2).equals("--probes")) {
             String name = words.get(0);
@@ -56,7 +66,7 @@ final class RecordTool {
             merge(name, Recording.named(name), source, List.of(words.get(3).split(",")), directory)
                     .write(file(name));
         } else {
-            record(words.get(0), words.get(1), words.subList(2, words.size()));
+            read(words.get(0), words.get(1), words.subList(2, words.size())).write(file(words.get(0)));
         }
     }
 
@@ -104,11 +114,28 @@ final class RecordTool {
         return merged;
     }
 
+    /**
+     * Takes probes from the container lab, with the addresses of the recording's members. The lab's nodes differ too much
+     * for the comparisons of {@link #merge}. Current output of Proxmox VE is never replaced.
+     */
+    static Recording supply(Recording old, Recording lab, List<String> probes) {
+        Recording source = Anonymizer.withMembersOf(old, lab);
+        Recording supplied = old;
+        for (String probe : probes) {
+            boolean isMarked = Recording.isMarked(old.probeOrigins().getOrDefault(probe, old.origin()));
+            if (!lab.keys(probe).isEmpty() && (isMarked || !old.keys(probe).containsAll(lab.keys(probe)))) {
+                supplied = supplied.withProbe(probe, source);
+            }
+        }
+        return supplied;
+    }
+
     private static Path file(String name) {
         return Recording.DIRECTORY.resolve(name + ".json");
     }
 
-    private static void recordLab(Release release, String healthy, String faulty, Path directory) throws IOException {
+    private static void recordLab(Release release, String prefix, List<String> probes, Path directory)
+            throws IOException, InterruptedException {
         try (RealCluster cluster = RealCluster.start(3, release)) {
             cluster.harden();
             // The policy of a replay does not approve these accounts.
@@ -118,16 +145,33 @@ final class RecordTool {
                     directory.resolve("ssh_config"),
                     "Host *\n  UserKnownHostsFile %s\n  IdentityAgent none\n".formatted(cluster.knownHosts()));
             List<String> options = List.of("-i", inventory.toString(), "-F", config.toString());
-            String origin = "container lab (%s), with stand-ins for Proxmox VE".formatted(release.codename());
-            record(healthy, origin, options);
+            String origin = "%s (%s), with stand-ins for Proxmox VE".formatted(Recording.LAB, release.codename());
+            String healthy = prefix + "-healthy";
+            Recording lab = read(healthy, origin, options);
+            assertThat(probes)
+                    .as("the probes that a scan of the lab or a framework runs")
+                    .allMatch(probe -> !lab.keys(probe).isEmpty()
+                            || RecordedFacts.COMMANDS.stream()
+                                    .anyMatch(command -> command.name().equals(probe)));
+            supply(Recording.named(healthy), lab, probes).write(file(healthy));
+
+            List<String> shell =
+                    List.of("docker", "exec", "-i", cluster.nodes().getFirst().containerId(), "sh");
+            for (String name : List.of(prefix + "-installed", prefix + "-fixed")) {
+                RecordedFacts facts = RecordedFacts.named(name);
+                for (ProbeCommand command : RecordedFacts.COMMANDS) {
+                    if (probes.contains(command.name()) && !facts.isGenuine(command)) {
+                        facts.record(command, origin, shell);
+                    }
+                }
+            }
+
             String faults = Files.readString(Recording.DIRECTORY.resolve("faults.sh"));
             cluster.nodes().forEach(node -> node.sh(faults));
-            record(faulty, origin, options);
+            String faulty = prefix + "-faulty";
+            supply(Recording.named(faulty), read(faulty, origin, options), probes)
+                    .write(file(faulty));
         }
-    }
-
-    private static void record(String name, String origin, List<String> options) {
-        read(name, origin, options).write(file(name));
     }
 
     /** Always runs every probe, because the anonymizer learns the names from their output. */

@@ -6,10 +6,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -22,9 +24,9 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * The probe output of one cluster.
  *
- * @param origin what the nodes were: genuine Proxmox VE with its version, or the container lab
+ * @param origin what the nodes were: Proxmox VE with its version and any substitutes
  * @param recordedAt where a replay's clock starts, so that certificates and tokens never expire
- * @param probeOrigins by name, for the probes that were recorded later or carried over
+ * @param probeOrigins by name, for the probes that were recorded later, carried over, or taken from the container lab
  */
 public record Recording(
         String origin,
@@ -32,8 +34,11 @@ public record Recording(
         NavigableMap<String, String> probeOrigins,
         NavigableMap<String, Node> nodes) {
 
-    /** Starts the origin of output that an earlier script printed. {@code verify} searches the files for it. */
+    /** Starts the origin of output that an earlier script printed. {@code release/common.sh} searches the files for it. */
     private static final String CARRIED_OVER = "carried over";
+
+    /** Starts the origin of output from the stand-ins, and is searched for in the same way. */
+    static final String LAB = "container lab";
 
     /** Relative to the module, which is the working directory of its tests. */
     static final Path DIRECTORY = Path.of("src/test/resources/recordings");
@@ -111,17 +116,43 @@ public record Recording(
     /** With a probe's old output under its new key, marked as carried over. */
     Recording carriedOver(String key) {
         String probe = key.substring(0, key.indexOf(' '));
-        String from = probeOrigins.getOrDefault(probe, origin);
         return with(
                 probe,
-                from.startsWith(CARRIED_OVER) ? from : CARRIED_OVER + " from an earlier script on " + from,
+                carriedOverFrom(probeOrigins.getOrDefault(probe, origin)),
                 node -> Objects.requireNonNull(nodes.get(node)).outputs(probe).values().stream()
                         .collect(Collectors.toMap(output -> key, output -> output)));
     }
 
+    static String carriedOverFrom(String origin) {
+        return origin.startsWith(CARRIED_OVER) ? origin : CARRIED_OVER + " from an earlier script on " + origin;
+    }
+
+    /** Whether output with this origin prevents a release. */
+    static boolean isMarked(String origin) {
+        return origin.startsWith(CARRIED_OVER) || origin.startsWith(LAB);
+    }
+
+    static AssertionError noOutput(String probe) {
+        return new AssertionError(
+                "no node has output for the probe %s. The container lab supplies a new probe: lab/record --lab %<s"
+                        .formatted(probe));
+    }
+
+    /** @param command records the missing output on Proxmox VE */
+    static AssertionError lacks(String name, Collection<String> keys, String command) {
+        return new AssertionError("""
+                The recording %s has no output for %s.
+                A probe was added or changed. Record again on Proxmox VE, as lab/README.md explains:
+                    %s
+                Without Proxmox VE, take the output of a new probe from the container lab:
+                    lab/record --lab PROBE,…
+                Or reuse the old output of a changed probe:
+                    lab/record --carry-over""".formatted(name, keys, command));
+    }
+
     private Recording with(String probe, String from, Function<String, Map<String, Output>> outputsByNode) {
         if (nodes.keySet().stream().map(outputsByNode).allMatch(Map::isEmpty)) {
-            throw new AssertionError("no node has output for the probe " + probe);
+            throw noOutput(probe);
         }
         NavigableMap<String, Node> copies = edited(Map.of(), text -> text).nodes;
         copies.forEach((name, node) -> {
@@ -131,6 +162,13 @@ public record Recording(
         NavigableMap<String, String> origins = new TreeMap<>(probeOrigins);
         origins.put(probe, from);
         return new Recording(origin, recordedAt, origins, copies);
+    }
+
+    /** The keys under which any node has output of a probe. */
+    Set<String> keys(String probe) {
+        return nodes.values().stream()
+                .flatMap(node -> node.outputs(probe).keySet().stream())
+                .collect(Collectors.toSet());
     }
 
     /** All recorded output. */

@@ -29,7 +29,7 @@ final class RecordingsTest {
         RecordTool.COMMANDS.forEach(command -> replay.run(command.split(" ")));
 
         Recording recording = Recording.named(name);
-        assertThat(recording.origin()).containsAnyOf("Proxmox VE " + name.charAt(3), "container lab");
+        assertThat(recording.origin()).startsWith("Proxmox VE " + name.charAt(3));
         assertThat(recording.nodes().values())
                 .flatExtracting(node -> node.probes().keySet())
                 .as("probes that no command runs any longer: record again with lab/record")

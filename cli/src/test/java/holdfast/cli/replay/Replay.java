@@ -218,12 +218,7 @@ public final class Replay implements Connector {
     @Override
     public void close() {
         if (!missing.isEmpty()) {
-            throw new AssertionError("""
-                    The recording %s has no output for %s.
-                    A probe was added or changed. Record again from a test cluster, as lab/README.md explains:
-                        lab/record NAME ORIGIN --probes PROBE,… -i INVENTORY
-                    Without Proxmox VE, reuse the old output of a changed probe:
-                        lab/record --carry-over""".formatted(name, missing));
+            throw Recording.lacks(name, missing, "lab/record NAME ORIGIN --probes PROBE,… -i INVENTORY");
         }
     }
 
