@@ -16,6 +16,17 @@ require() {
     command -v "$1" >/dev/null || fail "$1 is not installed. On Debian, run: apt install $2"
 }
 
+# Lists the recorded probe output that the current script did not print on Proxmox VE, as "PROBE in RECORDING: MARK".
+marked_output() {
+    marks='carried over|container lab'
+    for file in cli/src/test/resources/recordings/*.json; do
+        sed -En "s/^ {1,2}\"([^\"]+)\" : \"($marks).*/\\1 in $(basename "$file" .json): \\2/p" "$file" || return
+    done
+    for file in cli/src/test/resources/facts/*/origins.txt; do
+        sed -En "s/^([^ ]+) [^ ]+ ($marks).*/\\1 in $(basename "${file%/*}"): \\2/p" "$file" || return
+    done
+}
+
 # Never prompts, so that a key with a passphrase fails here as it does in the workflow.
 sign() {
     gpg --batch --quiet --pinentry-mode error --digest-algo SHA512 --armor "$@"

@@ -65,6 +65,9 @@ final class ReleaseTest {
                 cp "$ROOT/.mvn/version" .mvn
                 echo '  <version>0.1.0</version>' >pom.xml
                 echo 'A license' >LICENSE
+                mkdir -p cli/src/test/resources/recordings cli/src/test/resources/facts/pve9-fixed
+                echo ' "origin" : "Proxmox VE 9"' >cli/src/test/resources/recordings/pve9-healthy.json
+                echo 'fact.unit 0a Proxmox VE 9' >cli/src/test/resources/facts/pve9-fixed/origins.txt
                 git init -q
                 git config user.name test
                 git config user.email test@example.org
@@ -140,6 +143,24 @@ final class ReleaseTest {
         assertThat(result.output()).contains(message, "docs/internals/releasing.md");
         assertThat(ROOT.resolve("docs/internals/releasing.md")).isRegularFile();
         assertThat(checkout.resolve("calls")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            recordings/pve9-healthy.json | '  "accounts" : "carried over from 9"' | accounts in pve9-healthy: carried over
+            recordings/pve9-healthy.json | '  "accounts" : "container lab (13)"'  | accounts in pve9-healthy: container lab
+            facts/pve9-fixed/origins.txt | fact.file 0b carried over from 9       | fact.file in pve9-fixed: carried over
+            facts/pve9-fixed/origins.txt | fact.file 0b container lab (13)        | fact.file in pve9-fixed: container lab
+            """)
+    void markedProbeOutputPreventsRelease(String file, String line, String listed)
+            throws IOException, InterruptedException {
+        succeed("release/check v0.1.1");
+
+        Result result = run("echo '%s' >>cli/src/test/resources/%s; release/check v0.1.1".formatted(line, file));
+
+        assertThat(result.code()).as(result.output()).isEqualTo(1);
+        assertThat(result.output()).contains("lab/README.md").containsOnlyOnce(" in pve9-");
+        assertThat(result.output().lines()).contains(listed);
     }
 
     @Test
