@@ -36,6 +36,17 @@ final class PartialRecordingTest {
     }
 
     @Test
+    void loginKeyFollowsTheOutputThatListsIt() {
+        String key = healthy.nodes().firstEntry().getValue().key();
+        String other = "SHA256:" + "A".repeat(43);
+        Recording source = healthy.edited(Map.of(), text -> text.replace(key, other));
+
+        assertThat(merge(healthy, source, "sshd.effective").nodes().values())
+                .allMatch(node -> node.key().equals(other));
+        assertThat(healthy.withProbe(PROBE, source).nodes()).isEqualTo(healthy.nodes());
+    }
+
+    @Test
     void outputWithOtherAddressesIsRefused() {
         Recording source = healthy.edited(Map.of(), text -> text.replace("10.200.0.", "10.200.7."));
 

@@ -105,12 +105,22 @@ public record Recording(
         return new Recording(origin, recordedAt, probeOrigins, edited);
     }
 
-    /** With one probe's output from another recording of nodes with the same names. The clock stays. */
+    /**
+     * With one probe's output from another recording of nodes with the same names. The clock stays. If the output lists
+     * the key of the source's login, that key becomes the login's, because it would otherwise be an unapproved key.
+     */
     Recording withProbe(String probe, Recording source) {
-        return with(
+        Recording merged = with(
                 probe,
                 "%s, at %s".formatted(source.origin, source.recordedAt),
                 node -> Objects.requireNonNull(source.nodes.get(node), node).outputs(probe));
+        merged.nodes.replaceAll((name, node) -> {
+            String key = Objects.requireNonNull(source.nodes.get(name)).key();
+            boolean isListed = node.outputs(probe).values().stream()
+                    .anyMatch(output -> output.out().contains(key));
+            return isListed ? new Node(node.user(), key, node.offered(), node.probes()) : node;
+        });
+        return merged;
     }
 
     /** With a probe's old output under its new key, marked as carried over. */
