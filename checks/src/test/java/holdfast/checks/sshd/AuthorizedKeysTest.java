@@ -57,6 +57,11 @@ final class AuthorizedKeysTest {
     }
 
     @Test
+    void weakMemberKeyIsNamedAsAnException() {
+        on(with()).passes("exempt as a node's own key: SHA256:pve1 (root@pve1), RSA with 2048 bits");
+    }
+
+    @Test
     void adminKeysAreApprovedWithoutEnablingRemoval() {
         String policy = "host: { admin_user: ops, admin_keys: ['%s'] }".formatted(AdminLoginTest.LINE);
         String admin = key("ED25519", 256, AdminLoginTest.FINGERPRINT, "", "");
@@ -159,7 +164,7 @@ final class AuthorizedKeysTest {
                         .keys("=", "/root/.ssh/id_rsa.pub", "read\t-", PVE1))
                 .failsAs(Severity.LOW, "SHA256:other (root@pve1)")
                 .notAdvising("'SHA256:other'")
-                .notShowing("SHA256:pve1")
+                .notShowing("SSH key SHA256:pve1")
                 .refusesToFix("only one is current")
                 .under(LIST.formatted(MINE))
                 .fixedBy(steps -> assertThat(steps.advice()).anyMatch(step -> step.contains("SHA256:other")));

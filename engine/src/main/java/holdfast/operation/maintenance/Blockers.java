@@ -40,7 +40,7 @@ record Blockers(
                         haDisarmed(),
                         haErrors(),
                         memberLogins(),
-                        request.mayReboot() ? failing(Gate.BOOTS) : List.<String>of(),
+                        request.mayReboot() ? Gate.bootObstacles(findings) : List.<String>of(),
                         simulation.refusals())
                 .flatMap(List::stream)
                 .toList();
@@ -142,12 +142,5 @@ record Blockers(
                         && guests.moves().stream()
                                 .filter(move -> move.action() != GuestMove.Action.SHUTDOWN)
                                 .anyMatch(move -> move.managed() || words.contains(move.detail())));
-    }
-
-    private List<String> failing(String check) {
-        return findings.stream()
-                .filter(finding -> finding.check().equals(check))
-                .map(OpenFinding::describe)
-                .toList();
     }
 }
