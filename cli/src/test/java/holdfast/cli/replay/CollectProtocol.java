@@ -73,7 +73,7 @@ record CollectProtocol(String nonce, Map<String, String> keys) {
                 + Digests.sha256(COMMENT.matcher(command).replaceAll("$1")).substring(0, 12);
     }
 
-    private static String decoded(List<byte[]> parts) {
+    static String decoded(List<byte[]> parts) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (byte[] part : parts) {
             boolean gzip = part.length > 1 && part[0] == 0x1f && part[1] == (byte) 0x8b;

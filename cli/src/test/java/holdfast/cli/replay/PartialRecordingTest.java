@@ -63,6 +63,18 @@ final class PartialRecordingTest {
     }
 
     @Test
+    void outputOfAProbeThatTimedOutIsRefused() {
+        Recording source = healthy.edited(Map.of(), text -> text);
+        source.nodes()
+                .firstEntry()
+                .getValue()
+                .outputs(PROBE)
+                .replaceAll((key, output) -> Recording.Output.of(137, "", ""));
+
+        assertThatThrownBy(() -> merge(healthy, source, PROBE)).hasMessageContainingAll("timed out", PROBE);
+    }
+
+    @Test
     void probeWithoutOutputIsRefused() {
         assertThatThrownBy(() -> merge(healthy, healthy, "time"))
                 .hasMessageStartingWith("no node has output for the probe time.");

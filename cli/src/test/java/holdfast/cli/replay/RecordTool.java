@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -66,7 +67,8 @@ final class RecordTool {
             merge(name, Recording.named(name), source, List.of(words.get(3).split(",")), directory)
                     .write(file(name));
         } else {
-            read(words.get(0), words.get(1), words.subList(2, words.size())).write(file(words.get(0)));
+            finished(read(words.get(0), words.get(1), words.subList(2, words.size())))
+                    .write(file(words.get(0)));
         }
     }
 
@@ -95,6 +97,7 @@ final class RecordTool {
         for (String probe : probes) {
             merged = merged.withProbe(probe, source);
         }
+        finished(merged);
         assertThat(Anonymizer.addresses(merged))
                 .as("the output has addresses that %s lacks; record all probes", name)
                 .isSubsetOf(Anonymizer.addresses(old));
@@ -127,7 +130,19 @@ final class RecordTool {
                 supplied = supplied.withProbe(probe, source);
             }
         }
-        return supplied;
+        return finished(supplied);
+    }
+
+    /** Refuses the partial output of a probe that was killed at its time limit, which a loaded machine causes. */
+    private static Recording finished(Recording recording) {
+        assertThat(recording.nodes().values().stream()
+                        .flatMap(node -> node.probes().entrySet().stream())
+                        .filter(probe ->
+                                List.of(124, 137).contains(probe.getValue().status()))
+                        .map(Map.Entry::getKey))
+                .as("probes that timed out; record again when the nodes are idle")
+                .isEmpty();
+        return recording;
     }
 
     private static Path file(String name) {

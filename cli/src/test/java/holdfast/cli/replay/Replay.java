@@ -50,6 +50,9 @@ public final class Replay implements Connector {
     public static final String PVE9 = "pve9-healthy";
     public static final String PVE9_FAULTY = "pve9-faulty";
 
+    /** The call of the function, not its definition, which every maintenance script has. */
+    private static final Pattern TASK_QUERY = Pattern.compile("(?m)^active_tasks'?$");
+
     private final String name;
     private final Recording recording;
     private final Path directory;
@@ -236,7 +239,12 @@ public final class Replay implements Connector {
         public Execution execute(Command command) throws NodeException {
             Optional<CollectProtocol> script = CollectProtocol.of(command);
             if (script.isEmpty()) {
-                missing.add("a command that is not a probe");
+                // Running tasks are not recorded, so 'quorum --without' notes that it could not determine them.
+                if (!TASK_QUERY
+                        .matcher(CollectProtocol.decoded(command.input()))
+                        .find()) {
+                    missing.add("a command that is not a probe");
+                }
                 throw new NodeException(Phase.PROBE, "only probes can be replayed");
             }
             Map<String, Output> found = new HashMap<>();
