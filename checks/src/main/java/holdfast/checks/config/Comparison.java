@@ -84,7 +84,10 @@ final class Comparison {
             return;
         }
         Optional<String> ofPackage = upgrade.or(() -> packages.installation(change));
-        List<Difference> differences = packages.deviation(change).map(List::of).orElseGet(() -> differences(change));
+        List<Difference> differences = packages.removal(change)
+                .or(() -> packages.deviation(change))
+                .map(List::of)
+                .orElseGet(() -> differences(change));
         Set<String> reported = differences.stream()
                 .filter(difference -> ofPackage.isEmpty() && !rules.isRoutine(difference) && !isOwnRoutine(difference))
                 .map(Difference::text)

@@ -45,7 +45,11 @@ record ItemChange(
     }
 
     Difference entire(String what) {
-        return difference("", before, after, name() + " " + what);
+        return described(name() + " " + what);
+    }
+
+    Difference described(String text) {
+        return difference("", before, after, text);
     }
 
     private List<Difference> ofFile() {

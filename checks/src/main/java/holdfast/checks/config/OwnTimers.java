@@ -34,7 +34,9 @@ record OwnTimers(Map<String, String> now, Map<UserEntry, String> users) {
                 && (text.startsWith(UNMODIFIED) || text.equals("link to " + unit.group(2) + timer + "\n"))
                 && (change.after() == null
                         ? presentTimer == null
-                        : presentTimer != null && presentTimer.startsWith(UNMODIFIED));
+                        : presentTimer != null
+                                && presentTimer.startsWith(UNMODIFIED)
+                                && now.containsKey(unit.group(1) + "/timers.target.wants" + timer));
         return Optional.of("schedule %s %s on %s"
                         .formatted(unit.group(3), change.after() == null ? "removed" : "installed", change.node()))
                 .filter(sentence -> isOwn);

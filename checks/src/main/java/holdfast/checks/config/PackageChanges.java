@@ -89,6 +89,15 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
                 .map(name -> "package %s installed on %s".formatted(name, node));
     }
 
+    /** Names a removed package once, instead of each of its files. */
+    Optional<Difference> removal(ItemChange change) {
+        return before.packageOf(change.path())
+                .filter(name -> change.after() == null
+                        && !now.versions().isEmpty()
+                        && !now.versions().containsKey(name))
+                .map(name -> change.described("package %s removed from %s".formatted(name, node)));
+    }
+
     /** A systemd file in {@code /usr} is an item only while it differs from its package, so "added" would mislead. */
     Optional<Difference> deviation(ItemChange change) {
         String path = change.path();

@@ -237,7 +237,7 @@ final class ComparisonTest {
     void removalOfAPackageIsNotRoutine(String source) {
         approved.merge(PACKAGES, source + " agent 1\nshipped agent /etc/cron.d/agent\n", String::concat);
         approved.put("pve1:/etc/cron.d/agent", "text\n");
-        assertThat(fails().because()).startsWith("pve1:/etc/cron.d/agent removed");
+        assertThat(fails().because()).startsWith("package agent removed from pve1");
     }
 
     @Test
@@ -254,6 +254,9 @@ final class ComparisonTest {
                 "link to /etc/systemd/system/holdfast-scan.timer\n");
         now.putAll(units);
         assertThat(passes()).contains("schedule scan installed on pve1");
+        now.remove(link);
+        assertThat(fails().because()).contains("holdfast-scan.timer added");
+        now.putAll(units);
         now.put(service, "entire file: 3\n");
         assertThat(fails().because()).startsWith(service + " added");
 
