@@ -122,6 +122,12 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
                 isSupported ? List.of() : extended.stream().toList());
     }
 
+    /** A waiver of the end of life must not block the fix of the repositories. */
+    @Override
+    public boolean fixMayChange(String subject) {
+        return !subject.matches("(?:end-of-life|no-security-\\w+|pinned-out)(?: .*)?");
+    }
+
     /** The fix is responsible only for the repositories of Proxmox VE and Ceph. */
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {

@@ -149,6 +149,13 @@ final class PossibleTest {
     }
 
     @Test
+    void waiverOfTheEndOfLifeDoesNotBlockTheFix() {
+        assertThat(new Possible().fixMayChange("end-of-life 8")).isFalse();
+        assertThat(new Possible().fixMayChange("other-channel download.proxmox.com trixie pve-test"))
+                .isTrue();
+    }
+
+    @Test
     void endOfLifeDoesNotHideTheFixableFault() {
         check(pve(8, recorded("pve9-installed").replace("trixie", "bookworm")))
                 .under(PUBLIC)
