@@ -259,7 +259,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     Clean.line(detail, 350),
                     detail.contains("SSHD_OPTS")
                             ? "correct SSHD_OPTS in /etc/default/ssh before sshd is restarted"
-                            : "correct the error before sshd is restarted, then test the configuration: sshd -t");
+                            : "correct the error before sshd is restarted, then test and load the configuration: sshd -t && systemctl reload ssh");
         }
         // With socket activation, systemd binds the addresses.
         return state.startsWith("unbound ") && !hasSshSocket(services)

@@ -43,7 +43,7 @@ public final class PlanView {
 
     /** In a brief plan, the steps with these labels share a line, with this separator. */
     private static final Map<String, String> JOINED =
-            Map.of("fixes", ", ", "write", ", ", "edit", ", ", "remove", ", ", "replace", ", ", "run", "; ");
+            Map.of("fixes", ", ", "write", ", ", "edit", "; ", "remove", ", ", "replace", ", ", "run", "; ");
 
     private final Terminal terminal;
     private final PrintStream out;

@@ -265,11 +265,19 @@ public final class UndoCommand implements Callable<Integer> {
     /** Says which run is undone, and returns the targets that are left out. */
     private Set<String> announce(RecordedRun recorded, Notices notices) {
         if (wanted.equals(RunLookup.LAST)) {
-            notices.accept("the latest run that made changes is %s (%s by %s)"
+            notices.accept("the latest run that made changes is %s (%s by %s)%s"
                     .formatted(
                             recorded.id(),
                             recorded.started().command(),
-                            recorded.started().operator()));
+                            recorded.started().operator(),
+                            recorded.started()
+                                    .directory()
+                                    .filter(started -> !started.equals(
+                                            Path.of("").toAbsolutePath().toString()))
+                                    .map(
+                                            "; it ran in another directory, %s, and the undo applies to its hosts"
+                                                    ::formatted)
+                                    .orElse("")));
         }
         Map<String, JournalDirectory.UndoneTarget> undone = new TreeMap<>(undone(recorded));
         // An undo that finishes a partial one skips what is done. Otherwise the nodes refuse it.

@@ -71,8 +71,8 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
             files.add(file);
         }
         if (!Files.isWritable(systemd.units())) {
-            throw new UsageError("%s is not writable; run as root%s"
-                    .formatted(systemd.units(), userUnit ? "" : ", or use --user-unit for a user timer"));
+            throw new UsageError("%s is not writable, so nothing was removed; %s"
+                    .formatted(systemd.units(), userUnit ? "correct its permissions" : "repeat the command with sudo"));
         }
         systemd.require();
         Path retained = InstalledService.read(systemd.file(service)).state(systemd, environment);

@@ -310,7 +310,7 @@ public final class RootSession implements AutoCloseable {
     private NodeException notRoot(int uid) {
         return new NodeException(
                 Phase.BECOME,
-                "logged in as %s (UID %d), but root is required: to use sudo, set ansible_become: true in the inventory, or add -e ansible_become=true",
+                "logged in as %s (UID %d), but root is required: to use sudo, add -b, or set ansible_become: true in the inventory",
                 connection.user(),
                 uid);
     }
