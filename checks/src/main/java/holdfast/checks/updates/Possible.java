@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks that the release is supported, and that apt can fetch its updates. */
@@ -78,9 +79,10 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
         Apt apt = facts.apt();
         List<Fault> mixed = release.map(one -> mixed(facts, one)).orElse(List.of());
         faults.addAll(mixed);
-        faults.addAll(repositories(apt, policy, repository -> true));
+        Predicate<Repository> all = repository -> true;
+        faults.addAll(repositories(apt, policy, all));
         cephReleases(apt).ifPresent(faults::add);
-        faults.addAll(formerFiles(apt, release, repository -> true));
+        faults.addAll(formerFiles(apt, release, all));
         faults.addAll(securityComponents(apt));
         faults.addAll(pins(apt));
         if (!faults.isEmpty()) {
@@ -159,27 +161,23 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
 
     private static Optional<Fault> cephReleases(Apt apt) {
         List<String> paths = CephRelease.of(apt.repositories().stream());
-        List<String> entries = apt.repositories().stream()
+        if (paths.isEmpty() || (paths.size() == 1 && !CephRelease.isOutdated(paths.getFirst(), apt))) {
+            return Optional.empty();
+        }
+        String entries = apt.repositories().stream()
                 .filter(Repository::isCeph)
                 .map(one -> one.path() + " in " + one.file())
                 .distinct()
-                .toList();
-        if (paths.size() > 1) {
-            return Optional.of(new Fault(
-                    FaultId.of("several-ceph-releases", paths),
-                    "several Ceph releases are enabled, and apt installs the newest: " + String.join(", ", entries),
-                    Severity.HIGH,
-                    CephRelease.advice(apt)));
-        }
-        return paths.stream()
-                .filter(path -> CephRelease.isOutdated(path, apt))
-                .findFirst()
-                .map(path -> new Fault(
-                        FaultId.of("older-ceph-release", path),
-                        "the installed Ceph %d gets no updates from %s"
-                                .formatted(apt.installedCeph().orElseThrow(), entries.getFirst()),
-                        Severity.HIGH,
-                        CephRelease.advice(apt)));
+                .collect(Collectors.joining(", "));
+        boolean areSeveral = paths.size() > 1;
+        return Optional.of(new Fault(
+                FaultId.of(areSeveral ? "several-ceph-releases" : "older-ceph-release", paths),
+                areSeveral
+                        ? "several Ceph releases are enabled, and apt installs the newest: " + entries
+                        : "the installed Ceph %d gets no updates from %s"
+                                .formatted(apt.installedCeph().orElseThrow(), entries),
+                Severity.HIGH,
+                CephRelease.advice(apt)));
     }
 
     private static List<Fault> formerFiles(Apt apt, Optional<Release> release, Predicate<Repository> counts) {
