@@ -187,7 +187,7 @@ final class AnsibleAdviceTest {
         Launched fixed = Launched.in(project, setting + "chgrp $(id -g) hosts.ini; ", words(ALL, "--yes"));
 
         assertThat(fixed.output())
-                .containsSubsequence("Summary:", "root_login_from: \"127.0.0.1\"", advice, "to commit:");
+                .containsSubsequence("Summary:", "root_login_from:", "- \"127.0.0.1\"", advice, "to commit:");
         assertThat(ansible(WHOAMI)).contains("login=root");
         assertThat(ansible(advice + "; " + WHOAMI)).contains("login=alice");
     }
