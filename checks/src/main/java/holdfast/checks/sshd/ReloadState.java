@@ -114,7 +114,8 @@ final class ReloadState {
         double read = loads.stream().filter(time -> time <= present).reduce(started, Math::max);
         return times.entrySet().stream()
                 .filter(file -> file.getValue() > read + 1 && file.getValue() <= present)
-                .max(Map.Entry.comparingByValue())
+                // A new file has the same time as its directory.
+                .max(Map.Entry.<String, Long>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
                 .map(file -> new Stale(
                         "%s was changed after sshd last loaded its configuration".formatted(file.getKey()), List.of()));
     }
