@@ -45,9 +45,9 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
 
     /** Parses an address or network without resolving names; empty if {@code text} is invalid or has host bits set. */
     public static Optional<Cidr> parse(String text) {
-        return Optional.of(text.split("/", -1)[0])
-                .flatMap(Cidr::address)
-                .flatMap(address -> enclosing(text).filter(cidr -> cidr.address.equals(address)));
+        int slash = text.indexOf('/');
+        return enclosing(text)
+                .filter(cidr -> slash < 0 || address(text.substring(0, slash)).equals(Optional.of(cidr.address)));
     }
 
     /** Like {@link #parse}, but clears host bits instead of rejecting them. */

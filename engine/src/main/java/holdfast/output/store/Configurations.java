@@ -5,6 +5,7 @@ import holdfast.output.report.json.JsonReader;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -67,18 +68,23 @@ public final class Configurations {
     public void add(Map<String, ConfigSnapshot> byCluster) throws StoreException {
         transactions.writing("written", () -> {
             long next = Sql.number(connection, "SELECT MAX(seq) FROM entry") + 1;
-            for (Map.Entry<String, ConfigSnapshot> cluster : byCluster.entrySet()) {
-                for (String item : cluster.getValue().changedSince(items(cluster.getKey(), next))) {
-                    String content = cluster.getValue().items().get(item);
-                    Sql.update(
-                            connection,
-                            "INSERT INTO configuration VALUES (?, ?, ?, ?, ?) ON CONFLICT (cluster, item, since) "
-                                    + "DO UPDATE SET present = excluded.present, content = excluded.content",
-                            (ConfigSnapshot.isExtended(item) ? EXTENDED : "") + cluster.getKey(),
-                            item,
-                            next,
-                            content == null ? 0 : 1,
-                            Objects.requireNonNullElse(content, ""));
+            try (PreparedStatement insert = connection.prepareStatement(
+                    "INSERT INTO configuration VALUES (?, ?, ?, ?, ?) ON CONFLICT (cluster, item, since) "
+                            + "DO UPDATE SET present = excluded.present, content = excluded.content")) {
+                for (Map.Entry<String, ConfigSnapshot> cluster : byCluster.entrySet()) {
+                    for (String item : cluster.getValue().changedSince(items(cluster.getKey(), next))) {
+                        String content = cluster.getValue().items().get(item);
+                        String key = (ConfigSnapshot.isExtended(item) ? EXTENDED : "") + cluster.getKey();
+                        Sql.bind(
+                                insert,
+                                List.of(
+                                        key,
+                                        item,
+                                        next,
+                                        content == null ? 0 : 1,
+                                        Objects.requireNonNullElse(content, "")));
+                        insert.executeUpdate();
+                    }
                 }
             }
             return next;
