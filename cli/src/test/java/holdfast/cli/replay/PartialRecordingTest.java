@@ -96,6 +96,15 @@ final class PartialRecordingTest {
     }
 
     @Test
+    void outputOfARemovedProbeIsDroppedWithItsMark() {
+        Recording old = healthy.edited(Map.of(), text -> text);
+        old.nodes().values().forEach(node -> node.probes().put("host.gone 0", Recording.Output.of(0, "x", "")));
+
+        assertThat(RecordTool.carryOver(Replay.PVE9, old.carriedOver("host.gone 1"), directory))
+                .isEqualTo(healthy);
+    }
+
+    @Test
     void newProbeFromTheLabIsMarkedAndHasTheMembersAddresses() {
         Recording old = healthy.edited(Map.of(), text -> text);
         old.nodes().values().forEach(node -> node.outputs("network.addresses").clear());

@@ -51,6 +51,7 @@ final class RecordTool {
             recordLab(Release.TRIXIE, "pve9", probes, directory);
         } else if (words.getFirst().equals("--facts")) {
             RecordedFacts facts = RecordedFacts.named(words.get(1));
+            Recording.requireOrigin(words.get(1), words.get(2));
             for (ProbeCommand command : RecordedFacts.COMMANDS) {
                 facts.record(command, words.get(2), words.subList(3, words.size()));
             }
@@ -72,14 +73,20 @@ final class RecordTool {
         }
     }
 
-    /** Gives each changed probe its old output. Commands are repeated, because one probe's output can lead to another probe. */
+    /**
+     * Gives each changed probe its old output, and drops that of removed probes. Commands are repeated, because one probe's
+     * output can lead to another probe.
+     */
     static Recording carryOver(String name, Recording old, Path directory) {
         Recording recording = old;
         Set<String> carried = new HashSet<>();
+        Set<String> used = new HashSet<>();
         for (String command : COMMANDS) {
             Set<String> missing;
             do {
-                missing = new Replay(name, recording, directory).missingFor(command.split(" "));
+                Replay replay = new Replay(name, recording, directory);
+                missing = replay.missingFor(command.split(" "));
+                used.addAll(replay.used());
                 for (String key : missing) {
                     assertThat(carried.add(key))
                             .as("every node needs old output for %s", key)
@@ -88,7 +95,7 @@ final class RecordTool {
                 }
             } while (!missing.isEmpty());
         }
-        return recording;
+        return recording.only(used);
     }
 
     /** Takes probes from the source, unless their output conflicts with the old recording's addresses, clock or other output. */
@@ -191,6 +198,7 @@ final class RecordTool {
 
     /** Always runs every probe, because the anonymizer learns the names from their output. */
     private static Recording read(String name, String origin, List<String> options) {
+        Recording.requireOrigin(name, origin);
         NavigableMap<String, Recording.Node> nodes = new ConcurrentSkipListMap<>();
         try (TemporaryDirectory directory = TemporaryDirectory.create()) {
             Program program = new Program(directory.path(), ssh -> new Recorder(ssh.get(), nodes), Clock.systemUTC());

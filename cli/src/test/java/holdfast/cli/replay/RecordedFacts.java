@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** One standalone node's output of the probes that the frameworks' checks read, with one file for each probe. */
@@ -92,7 +93,12 @@ final class RecordedFacts {
         return node;
     }
 
-    /** Marks the old output of each changed command as carried over. */
+    /** The probes that have output. */
+    Set<String> probes() {
+        return Set.copyOf(entries.keySet());
+    }
+
+    /** Marks the old output of each changed command as carried over, and deletes that of all other probes. */
     void carryOver(List<ProbeCommand> commands) throws IOException {
         for (ProbeCommand command : commands) {
             Entry old = entries.get(command.name());
@@ -103,6 +109,14 @@ final class RecordedFacts {
                 note(command, Recording.carriedOverFrom(old.origin()));
             }
         }
+        for (String probe : probes()) {
+            if (commands.stream().noneMatch(command -> command.name().equals(probe))) {
+                entries.remove(probe);
+                Files.deleteIfExists(file(probe + ".out"));
+                Files.deleteIfExists(file(probe + ".err"));
+            }
+        }
+        writeOrigins();
     }
 
     /** @param shell a program that runs its input as root on the node */
@@ -133,6 +147,10 @@ final class RecordedFacts {
 
     private void note(ProbeCommand command, String origin) throws IOException {
         entries.put(command.name(), new Entry(key(command), origin));
+        writeOrigins();
+    }
+
+    private void writeOrigins() throws IOException {
         Files.write(
                 file(ORIGINS),
                 entries.values().stream()

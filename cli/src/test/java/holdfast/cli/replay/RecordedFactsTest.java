@@ -36,6 +36,10 @@ final class RecordedFactsTest {
     void checksGiveTheReviewedResults(String name) throws IOException {
         RecordedFacts facts = RecordedFacts.named(name);
         FakeSource node = facts.node(RecordedFacts.COMMANDS);
+        assertThat(facts.probes())
+                .as("facts that no check reads any longer: drop them with lab/record --carry-over")
+                .isSubsetOf(
+                        RecordedFacts.COMMANDS.stream().map(ProbeCommand::name).toList());
         List<String> marked = RecordedFacts.COMMANDS.stream()
                 .filter(command -> !facts.isGenuine(command))
                 .map(ProbeCommand::name)
@@ -83,6 +87,17 @@ final class RecordedFactsTest {
         assertThat(facts.file("origins.txt"))
                 .content()
                 .matches("fact.test \\w{12} carried over from an earlier script on Proxmox VE 9\n");
+    }
+
+    @Test
+    void outputOfARemovedProbeIsDeleted(@TempDir Path directory) throws IOException, InterruptedException {
+        RecordedFacts facts = new RecordedFacts(directory);
+        facts.record(command("echo old; echo warning >&2"), Recording.LAB, SHELL);
+
+        facts.carryOver(List.of());
+
+        assertThat(directory.toFile().list()).containsExactly("origins.txt");
+        assertThat(facts.file("origins.txt")).isEmptyFile();
     }
 
     @Test

@@ -133,6 +133,15 @@ public record Recording(
                         .collect(Collectors.toMap(output -> key, output -> output)));
     }
 
+    /** Without the output under other keys, and without the origins of probes that then have none. */
+    Recording only(Set<String> keys) {
+        Recording kept =
+                new Recording(origin, recordedAt, new TreeMap<>(probeOrigins), edited(Map.of(), text -> text).nodes);
+        kept.nodes.values().forEach(node -> node.probes().keySet().retainAll(keys));
+        kept.probeOrigins.keySet().removeIf(probe -> kept.keys(probe).isEmpty());
+        return kept;
+    }
+
     static String carriedOverFrom(String origin) {
         return origin.startsWith(CARRIED_OVER) ? origin : CARRIED_OVER + " from an earlier script on " + origin;
     }
@@ -140,6 +149,16 @@ public record Recording(
     /** Whether output with this origin prevents a release. */
     static boolean isMarked(String origin) {
         return origin.startsWith(CARRIED_OVER) || origin.startsWith(LAB);
+    }
+
+    /** Fails for an origin that {@code release/check} would accept, although it does not name the recording's release. */
+    static void requireOrigin(String name, String origin) {
+        String release = "Proxmox VE " + name.charAt(3);
+        if (!isMarked(origin) && !origin.startsWith(release)) {
+            throw new AssertionError(
+                    "output for %s must come from \"%s…\", but its origin is \"%s\". Without that release, run: lab/record --lab PROBE,…"
+                            .formatted(name, release, origin));
+        }
     }
 
     static AssertionError noOutput(String probe) {

@@ -30,9 +30,10 @@ final class RecordingsTest {
 
         Recording recording = Recording.named(name);
         assertThat(recording.origin()).startsWith("Proxmox VE " + name.charAt(3));
+        recording.probeOrigins().values().forEach(origin -> Recording.requireOrigin(name, origin));
         assertThat(recording.nodes().values())
                 .flatExtracting(node -> node.probes().keySet())
-                .as("probes that no command runs any longer: record again with lab/record")
+                .as("probes that no command runs any longer: drop them with lab/record --carry-over")
                 .isSubsetOf(replay.used());
     }
 
@@ -102,6 +103,13 @@ final class RecordingsTest {
         assertThatThrownBy(() -> outdated.run("scan"))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContainingAll("old has no output for [time.state ", "lab/record");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Debian 13 container", "Container lab", "Proxmox VE 8.4.21"})
+    void unmarkedOriginMustNameTheRelease(String origin) {
+        assertThatThrownBy(() -> Recording.requireOrigin(Replay.PVE9, origin))
+                .hasMessageContainingAll("Proxmox VE 9", origin, "lab/record --lab");
     }
 
     @Test
