@@ -146,8 +146,10 @@ final class ChangeReport {
         }
     }
 
-    void afterUndo(ChangeOperation.Result done, Run run, String undone) {
-        outcomes(new FixView(screen, screen.out(), done.plan().aliases(), true), done, run, List.of());
+    /** With {@code hasPassword}, the undo can have restored a login that needs {@code -k}. */
+    void afterUndo(ChangeOperation.Result done, Run run, String undone, boolean hasPassword) {
+        Optional<String> scan = Optional.of(hasPassword ? "scan -k" : "scan");
+        outcomes(new FixView(screen, screen.out(), done.plan().aliases(), scan), done, run, List.of());
         if (journaled.isInterrupted() && !done.isAllApplied()) {
             // The run ID is explicit, because 'last' may now refer to this undo.
             screen.out().println("to finish:   " + typed.line().replaceFirst(" last(?= |$)", " " + undone));

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ public final class FixView {
     private final Terminal terminal;
     private final PrintStream out;
     private final boolean undoing;
+    private final String scan;
     private final Map<String, List<String>> aliasesByTarget;
 
     /**
@@ -39,7 +41,13 @@ public final class FixView {
      * @param undoing whether the run is an undo
      */
     public FixView(Terminal terminal, PrintStream out, List<Alias> aliases, boolean undoing) {
-        this.undoing = undoing;
+        this(terminal, out, aliases, undoing ? Optional.of("scan") : Optional.empty());
+    }
+
+    /** A view of an undo has the arguments of the scan that checks its result. */
+    FixView(Terminal terminal, PrintStream out, List<Alias> aliases, Optional<String> scanAfterUndo) {
+        this.undoing = scanAfterUndo.isPresent();
+        this.scan = scanAfterUndo.orElse("");
         this.terminal = terminal;
         this.out = out;
         this.aliasesByTarget = aliases.stream()
@@ -85,8 +93,8 @@ public final class FixView {
                 && applied.stream()
                         .flatMap(plan -> plan.access().nodes().stream())
                         .anyMatch(node -> !node.grants().isEmpty())) {
-            out.println("to check:    %s scan   (the restored access may contradict the policy)"
-                    .formatted(RunOptions.program()));
+            out.println("to check:    %s %s   (the restored access may contradict the policy)"
+                    .formatted(RunOptions.program(), scan));
         }
         editedFiles(outcomes).forEach(file -> out.println("to commit:   " + Clean.line(file)));
         PlanView.remains(applied).forEach(text -> out.println("remains:     " + Clean.line(text, 1000)));

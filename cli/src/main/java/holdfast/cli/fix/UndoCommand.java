@@ -236,7 +236,8 @@ public final class UndoCommand implements Callable<Integer> {
         int code = done.exitCode(ExitCode.combine(
                 result.exitCode(options.failOn),
                 !unread.isEmpty() ? ExitCode.INCOMPLETE : plan.refusals().isEmpty() ? ExitCode.OK : ExitCode.NEGATIVE));
-        return report.finish(done, result, code, archive, in.files(), () -> report.afterUndo(done, result, undone));
+        return report.finish(
+                done, result, code, archive, in.files(), () -> report.afterUndo(done, result, undone, ssh.askPassword));
     }
 
     /** Adds the nodes whose records could not be read to {@code unread}. */
@@ -265,6 +266,7 @@ public final class UndoCommand implements Callable<Integer> {
     /** Says which run is undone, and returns the targets that are left out. */
     private Set<String> announce(RecordedRun recorded, Notices notices) {
         if (wanted.equals(RunLookup.LAST)) {
+            String here = Path.of("").toAbsolutePath().toString();
             notices.accept("the latest run that made changes is %s (%s by %s)%s"
                     .formatted(
                             recorded.id(),
@@ -272,11 +274,10 @@ public final class UndoCommand implements Callable<Integer> {
                             recorded.started().operator(),
                             recorded.started()
                                     .directory()
-                                    .filter(started -> !started.equals(
-                                            Path.of("").toAbsolutePath().toString()))
-                                    .map(
-                                            "; it ran in another directory, %s, and the undo applies to its hosts"
-                                                    ::formatted)
+                                    .filter(started -> !started.equals(here))
+                                    .map(started ->
+                                            "; it ran in another directory, %s, and the undo applies to its hosts%s"
+                                                    .formatted(started, ownRun(here)))
                                     .orElse("")));
         }
         Map<String, JournalDirectory.UndoneTarget> undone = new TreeMap<>(undone(recorded));
@@ -294,6 +295,17 @@ public final class UndoCommand implements Callable<Integer> {
                                 .map("; the current state comes from run %s, so undo that run instead"::formatted)
                                 .orElse(" by run " + how.undo()))));
         return undone.keySet();
+    }
+
+    /** Names the latest run that started in this directory and can be undone, if there is one. */
+    private String ownRun(String directory) {
+        try {
+            RecordedRun own =
+                    environment.runs().last(started -> started.directory().equals(Optional.of(directory)));
+            return "; for this directory's latest change, run: %s undo %s".formatted(RunOptions.program(), own.id());
+        } catch (JournalException e) {
+            return "";
+        }
     }
 
     private List<RecordedRun> journals() {

@@ -149,6 +149,11 @@ public final class JournalDirectory {
      * @throws JournalException if there is none, or if a newer journal is corrupt, since that might be the run
      */
     public RecordedRun last() throws JournalException {
+        return last(started -> true);
+    }
+
+    /** Like {@link #last()}, among the runs that match. */
+    public RecordedRun last(Predicate<Entry.Started> matches) throws JournalException {
         UndoTracker undone = new UndoTracker();
         Optional<String> undo = Optional.empty();
         for (String id : ids().reversed()) {
@@ -156,7 +161,7 @@ public final class JournalDirectory {
                 continue;
             }
             RecordedRun run = recorded(id);
-            if (!undone.isStillInEffect(run)) {
+            if (!undone.isStillInEffect(run) || !matches.test(run.started())) {
                 continue;
             }
             if (run.started().undoes().isEmpty()) {

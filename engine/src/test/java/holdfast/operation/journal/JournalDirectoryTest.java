@@ -543,8 +543,12 @@ final class JournalDirectoryTest {
         write(runs, "a", fixed("a", Optional.empty(), "pve1", "pve2"));
         write(runs, "b", fixed("b", Optional.empty(), "pve1"));
         assertThat(runs.last().id()).isEqualTo("b");
+        assertThat(runs.last(started -> !started.run().equals("b")).id()).isEqualTo("a");
         write(runs, "c", fixed("c", Optional.of("b"), "pve1"));
         assertThat(runs.last().id()).isEqualTo("a");
+        // An undo counts even if it does not match.
+        assertThatThrownBy(() -> runs.last(started -> started.run().equals("b")))
+                .hasMessageContaining("no run in");
         write(runs, "d", fixed("d", Optional.of("a"), "pve1"));
         assertThat(runs.last().id()).isEqualTo("a");
         write(runs, "e", fixed("e", Optional.of("d"), "pve1"));
