@@ -122,10 +122,7 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
                             lines.add("differs     the timer does not read %s, so edits there have no effect on it"
                                     .formatted(String.join(", ", setting.values()))));
         }
-        if (stateHome.isPresent()
-                && settings.get(SettingKey.INVENTORY)
-                        .filter(own -> real(own.values()).equals(real(values(SettingKey.INVENTORY))))
-                        .isPresent()) {
+        if (stateHome.isPresent() && hasInventoryOf(settings)) {
             List<SettingKey> keys = new ArrayList<>(ScanArguments.PROJECT_SETTINGS);
             keys.addAll(
                     ScanArguments.copiedSettings(settings.get(SettingKey.NOTIFY).isPresent()));
@@ -152,10 +149,16 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
         return lines;
     }
 
+    boolean hasInventoryOf(Settings settings) {
+        return settings.get(SettingKey.INVENTORY)
+                .filter(own -> real(own.values()).equals(real(values(SettingKey.INVENTORY))))
+                .isPresent();
+    }
+
     /** Whether the service scans the inventory of these settings with another limit. */
     boolean hasOldLimit(Settings settings) {
         return settings.get(SettingKey.INVENTORY)
-                .filter(own -> real(own.values()).equals(real(values(SettingKey.INVENTORY))))
+                .filter(own -> hasInventoryOf(settings))
                 .filter(own -> !Settings.limitOf(own.values())
                         .map(Setting::values)
                         .orElse(List.of())

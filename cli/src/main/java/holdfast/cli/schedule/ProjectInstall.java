@@ -100,6 +100,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         Systemd systemd = Systemd.of(options.userUnit);
         UnitInstaller preview = new UnitInstaller(systemd, schedule, terminal);
         preview.check(force);
+        InstalledTimer replaced = InstalledTimer.read(systemd, schedule.name());
         confirmReplacement(preview, prompts);
         Optional<Secret> passphrase =
                 schedule.credentials().stream().anyMatch(one -> one.id().equals(Credentials.PASSPHRASE))
@@ -125,6 +126,10 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
             Files.createDirectories(systemd.units());
         }
         UnitInstaller installer = new UnitInstaller(systemd, schedule, terminal);
+        // Another installation can have finished during the scan and the prompts.
+        if (!InstalledTimer.read(systemd, schedule.name()).equals(replaced)) {
+            confirmReplacement(installer, prompts);
+        }
         installer.install(installer.installed());
         String again = InstalledTimer.read(systemd, schedule.name()).installCommand();
         InstalledService.read(systemd.file(schedule.service()))

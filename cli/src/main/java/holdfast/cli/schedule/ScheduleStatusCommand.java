@@ -106,7 +106,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
         out.println("  last run    " + state.lastRun());
         state.reason().ifPresent(why -> out.println("  reason      " + Clean.line(why, 600)));
         InstalledService installed = InstalledService.read(systemd.file(serviceUnit));
-        describe(installed, InstalledTimer.read(systemd, one).installCommand())
+        describe(systemd, installed, InstalledTimer.read(systemd, one).installCommand())
                 .forEach(line -> out.println("  " + Clean.line(line, 1000)));
         for (String unit : List.of(serviceUnit, timerUnit)) {
             Path file = systemd.file(unit);
@@ -134,9 +134,17 @@ final class ScheduleStatusCommand implements Callable<Integer> {
     }
 
     /** An error in the settings must not hide the state of the timers. */
-    private List<String> describe(InstalledService installed, String install) {
+    private List<String> describe(Systemd systemd, InstalledService installed, String install) throws IOException {
         try {
-            return installed.describe(Settings.ofProcess(), install);
+            Settings settings = Settings.ofProcess();
+            // If this project has its own timer, one with another inventory belongs to another project.
+            boolean hasTimer = false;
+            for (String other : systemd.schedules()) {
+                hasTimer |= InstalledService.read(systemd.file(Schedule.service(other)))
+                        .hasInventoryOf(settings);
+            }
+            return installed.describe(
+                    hasTimer && !installed.hasInventoryOf(settings) ? Settings.NONE : settings, install);
         } catch (ProblemsException e) {
             terminal.err()
                     .println(

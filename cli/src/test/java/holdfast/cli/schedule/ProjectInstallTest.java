@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,6 +99,39 @@ final class ProjectInstallTest {
                             .output())
                     .contains("policy      " + project + "/policy.yml", "the timer does not read new.yml");
         }
+    }
+
+    @Test
+    void statusDoesNotOfferToReplaceAnotherProjectsTimer(@TempDir Path home) throws IOException, InterruptedException {
+        twoProjects(home);
+        assertThat(Launched.in(home, BEFORE + "cd a; ", install("a")).output()).contains("holdfast-a.timer");
+        String[] status = {"schedule", "status", "--user-unit"};
+        assertThat(Launched.in(home, BEFORE + "cd b; ", status).output()).contains("the timer does not read");
+
+        Launched.in(home, BEFORE + "cd b; ", install("b"));
+
+        assertThat(Launched.in(home, BEFORE + "cd b; ", status).output())
+                .contains("/a/fleet.yml", "/b/fleet.yml")
+                .doesNotContain("differs");
+    }
+
+    private static void twoProjects(Path home) throws IOException {
+        Files.setPosixFilePermissions(
+                Files.writeString(home.resolve("systemctl"), SYSTEMCTL), PosixFilePermissions.fromString("rwxr-xr-x"));
+        for (String name : List.of("a", "b")) {
+            Path project = Files.createDirectory(home.resolve(name));
+            Files.writeString(project.resolve("holdfast.yml"), "inventory: fleet.yml\n");
+            Files.writeString(
+                    project.resolve("fleet.yml"),
+                    "all: {hosts: {pve: {ansible_connection: local, ansible_become: true}}}\n");
+            Files.writeString(project.resolve("sudo"), "secret");
+        }
+    }
+
+    private static String[] install(String name) {
+        return ("schedule install --user-unit --program /bin/true --trust --credential holdfast.sudo-password=sudo --name "
+                        + name)
+                .split(" ");
     }
 
     @Test
