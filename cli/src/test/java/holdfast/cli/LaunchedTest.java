@@ -147,7 +147,9 @@ final class LaunchedTest extends OwnState {
             assertThat(hardened("history").output()).contains(" scan");
         }
 
-        assertThat(hardened("demo").output()).contains("pve1", "pve2", "pve3", "sshd.root-login");
+        Launched demo = hardened("demo");
+        assertThat(demo.code()).as(demo.output()).isZero();
+        assertThat(demo.output()).contains("changed, verified and confirmed");
     }
 
     @Test
