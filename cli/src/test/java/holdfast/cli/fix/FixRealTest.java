@@ -273,7 +273,11 @@ class FixRealTest {
         RealNode node = node(1);
         NodeState before = NodeState.of(node);
         String breakGlassPolicy = "sshd: { break_glass: [%s] }";
-        refused(fix.plan(breakGlassPolicy.formatted("root"), SSHD, node), before, node, "names no user except root");
+        refused(
+                fix.plan(breakGlassPolicy.formatted("root"), SSHD, node),
+                before,
+                node,
+                "needs a second administrator login");
         refused(
                 fix.plan(breakGlassPolicy.formatted("plain"), SSHD, node),
                 before,
