@@ -5,6 +5,7 @@ import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.checks.sshd.LoginKeys.State;
 import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Accounts;
+import holdfast.model.accounts.AllowLists;
 import holdfast.model.accounts.KeyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;

@@ -2,6 +2,7 @@ package holdfast.checks.sshd;
 
 import holdfast.audit.check.FaultId;
 import holdfast.base.text.Cidr;
+import holdfast.model.accounts.Globs;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

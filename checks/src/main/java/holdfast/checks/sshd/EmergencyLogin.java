@@ -8,6 +8,7 @@ import holdfast.checks.sshd.LoginKeys.State;
 import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Account.Password;
 import holdfast.model.accounts.Accounts;
+import holdfast.model.accounts.AllowLists;
 import holdfast.model.accounts.SudoRules.Rule;
 import holdfast.remote.probe.LoginTest;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package holdfast.checks.sshd;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
+import holdfast.model.accounts.AllowLists;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,7 +17,8 @@ import java.util.stream.Stream;
 record Restriction(String keyword, Sshd.Caller caller) {
 
     static List<Restriction> of(Sshd.Caller caller, List<String> groups, boolean byPassword) {
-        List<String> keywords = new ArrayList<>(AllowLists.blocking(caller, groups));
+        List<String> keywords =
+                new ArrayList<>(AllowLists.blocking(caller.settings(), caller.user(), caller.address(), groups));
         if (!byPassword && !caller.acceptsKeys()) {
             keywords.add("pubkeyauthentication");
         }

@@ -4,6 +4,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
+import holdfast.model.accounts.AllowLists;
 import holdfast.model.netfilter.RefusedClient;
 import holdfast.model.netfilter.TcpWrappers;
 import holdfast.model.policy.Policy;
@@ -299,8 +300,12 @@ record Sshd(
      * that sshd accepts.
      */
     private static final String SCRIPT = SourceReader.code(
-                    SourceReader.UNITS, SourceReader.DATACENTER, SourceReader.LOGIN_AGENTS, SourceReader.TCP_WRAPPERS)
-            + Stream.of("key-files.pl", "effective.pl", "keys.pl")
+                    SourceReader.UNITS,
+                    SourceReader.DATACENTER,
+                    SourceReader.LOGIN_AGENTS,
+                    SourceReader.TCP_WRAPPERS,
+                    SourceReader.KEY_FILES)
+            + Stream.of("effective.pl", "keys.pl")
                     .map(name -> ScriptFile.beside(Sshd.class, name))
                     .collect(Collectors.joining());
 

@@ -1,5 +1,6 @@
 package holdfast.checks.sshd;
 
+import holdfast.model.accounts.Globs;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.ScriptFile;
 import java.util.LinkedHashMap;

@@ -66,6 +66,13 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
                 .allMatch(ipv6 -> of(settings).callers(ipv6, true).isEmpty());
     }
 
+    /** Whether these lines of the file admit every address of a network. */
+    public static boolean admits(List<String> settings, Cidr network) {
+        return AddressSet.of(network)
+                .minus(of(settings).callers(network.isIpv6(), false))
+                .isEmpty();
+    }
+
     private static ProxyAccess of(List<String> settings) {
         return parse(
                 String.join(

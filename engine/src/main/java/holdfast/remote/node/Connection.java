@@ -2,6 +2,7 @@ package holdfast.remote.node;
 
 import holdfast.base.text.PublicKeyLine;
 import holdfast.remote.probe.OfferedAlgorithms;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -61,6 +62,11 @@ public interface Connection extends AutoCloseable {
 
     /** The server's verified host key; for a certificate, the certified key. Empty for this machine. */
     Optional<HostKey> hostKey();
+
+    /** Whether another port of the node answers a TLS client; empty if this machine does not connect to it directly. */
+    default Optional<Boolean> servesTls(int port, Duration limit) {
+        return Optional.empty();
+    }
 
     @Override
     void close();

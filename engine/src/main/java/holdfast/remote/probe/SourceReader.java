@@ -13,6 +13,7 @@ public enum SourceReader {
     APT("apt-query"),
     DATACENTER("datacenter"),
     INTERFACES("interfaces"),
+    KEY_FILES("key-files"),
     LINES("lines"),
     LOGIN_AGENTS("login-agents"),
     PAM("lines", "pam"),

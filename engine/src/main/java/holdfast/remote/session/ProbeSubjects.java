@@ -42,6 +42,7 @@ final class ProbeSubjects {
             Map.entry("proxmox.certificates", "certificates"),
             Map.entry("proxmox.reverse-proxies", "the certificates of reverse proxies"),
             Map.entry("proxmox.services", "the state of Proxmox VE's services"),
+            Map.entry("service", "the files that a service has not loaded"),
             Map.entry("sshd", "the SSH server's configuration"),
             Map.entry("sshd.refused-keys", "the SSH server's log"),
             Map.entry("storage", "disks and storages"),

@@ -260,6 +260,11 @@ public final class RootSession implements AutoCloseable {
         return connection.hostKey();
     }
 
+    /** See {@link Connection#servesTls}. */
+    public Optional<Boolean> servesTls(int port) {
+        return connection.servesTls(port, factor.scale(Duration.ofSeconds(4)));
+    }
+
     /** The remote address. */
     public String address() {
         return connection.address();

@@ -172,6 +172,18 @@ final class SshConnection implements Connection {
     }
 
     @Override
+    public Optional<Boolean> servesTls(int port, Duration limit) {
+        // A loopback address is the end of a tunnel, whose other ports are not the node's.
+        if (usesJumpHost()
+                || isTunneled()
+                || !(session.getRemoteAddress() instanceof InetSocketAddress node)
+                || node.getAddress().isLoopbackAddress()) {
+            return Optional.empty();
+        }
+        return TlsGreeting.isAnswered(new InetSocketAddress(node.getAddress(), port), limit);
+    }
+
+    @Override
     public boolean usesJumpHost() {
         return !context.host.jumps().isEmpty();
     }

@@ -1,4 +1,4 @@
-package holdfast.checks.sshd;
+package holdfast.model.accounts;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,4 +1,4 @@
-# Reads key files as sshd does. Requires sections.pl; keys.pl calls it.
+# Reads key files as sshd does. Requires sections.pl; key_marks also requires effective.pl.
 
 # Resolves the symbolic links in a path.
 sub real_path {

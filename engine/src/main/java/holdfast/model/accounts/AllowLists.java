@@ -1,13 +1,14 @@
-package holdfast.checks.sshd;
+package holdfast.model.accounts;
 
 import holdfast.base.text.Glob;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates AllowUsers, DenyUsers, AllowGroups and DenyGroups in the order of sshd_config(5). */
-final class AllowLists {
+public final class AllowLists {
 
     private AllowLists() {}
 
@@ -16,7 +17,7 @@ final class AllowLists {
      *
      * @param settings sshd's effective settings for that user, with keywords in lower case
      */
-    static boolean allows(Map<String, String> settings, String user, String address, List<String> groups) {
+    public static boolean allows(Map<String, String> settings, String user, String address, List<String> groups) {
         // If sshd resolves names, assume that a host name pattern matches any address, so that open access is not
         // missed.
         boolean names = settings.getOrDefault("usedns", "no").equals("yes");
@@ -27,19 +28,17 @@ final class AllowLists {
     }
 
     /** Returns the keywords that each keep a user from logging in. */
-    static List<String> blocking(Sshd.Caller caller, List<String> groups) {
-        return Stream.of("denyusers", "allowusers", "denygroups", "allowgroups")
-                .filter(caller.settings()::containsKey)
-                .filter(keyword -> !allows(
-                        Map.of(
-                                keyword,
-                                caller.setting(keyword),
-                                "usedns",
-                                caller.settings().getOrDefault("usedns", "no")),
-                        caller.user(),
-                        caller.address(),
-                        groups))
-                .toList();
+    public static List<String> blocking(
+            Map<String, String> settings, String user, String address, List<String> groups) {
+        List<String> keywords = new ArrayList<>();
+        String useDns = settings.getOrDefault("usedns", "no");
+        for (String keyword : List.of("denyusers", "allowusers", "denygroups", "allowgroups")) {
+            String patterns = settings.get(keyword);
+            if (patterns != null && !allows(Map.of(keyword, patterns, "usedns", useDns), user, address, groups)) {
+                keywords.add(keyword);
+            }
+        }
+        return keywords;
     }
 
     private static boolean user(@Nullable String patterns, String user, String address, boolean names) {

@@ -1,0 +1,49 @@
+package holdfast.model.service;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** How shell text makes a running service load its files. Check files and journals have only that text. */
+public enum LoadAction {
+    NONE,
+    RELOAD,
+    RESTART;
+
+    private static final Pattern COMMAND_END = Pattern.compile("[;&|\n]");
+    private static final Pattern WORD_END = Pattern.compile("[^\\w-]+");
+    private static final Pattern RELOADS = Pattern.compile("(?:\\w+-)?reload(?:-or-.*)?|-?(?:SIG)?HUP");
+    private static final Pattern RESTARTS = Pattern.compile("(?:try-|cond)?restart");
+
+    /** Recognizes any command that has both the name of the service and such a verb. */
+    public static LoadAction of(String script, Service service) {
+        LoadAction found = NONE;
+        boolean isStopped = false;
+        for (String command : COMMAND_END.split(script.replace("\\\n", " "), -1)) {
+            List<String> words = List.of(WORD_END.split(command, -1));
+            if (service == Service.PVEPROXY && installsCertificate(words)) {
+                found = RELOAD;
+            }
+            if (Collections.disjoint(words, service.names())) {
+                continue;
+            }
+            if (has(words, RESTARTS) || (isStopped && words.contains("start"))) {
+                return RESTART;
+            }
+            if (has(words, RELOADS)) {
+                found = RELOAD;
+            }
+            isStopped |= words.contains("stop");
+        }
+        return found;
+    }
+
+    /** These commands end with a reload of pveproxy. */
+    private static boolean installsCertificate(List<String> words) {
+        return words.containsAll(List.of("pvenode", "cert")) && (words.contains("acme") || words.contains("--restart"));
+    }
+
+    private static boolean has(List<String> words, Pattern verb) {
+        return words.stream().anyMatch(verb.asMatchPredicate());
+    }
+}

@@ -1,0 +1,80 @@
+package holdfast.model.service;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Something that works now, and would end if a service loaded its files.
+ *
+ * @param loss what would end, such as "the SSH login of ops from 192.0.2.5"
+ * @param cause the setting with its file, or the validator's error
+ * @param files the files to correct; empty if the cause is a default value
+ * @param needs the least action that has this effect
+ */
+public record LoadFault(Service service, Kind kind, String loss, String cause, List<String> files, LoadAction needs) {
+
+    /** Which clients are affected. */
+    public enum Kind {
+        /** All, because the service rejects its configuration. */
+        REJECTED,
+        /** All, because the service cannot use its certificate or key. */
+        CERTIFICATE,
+        /** This machine, or a network that it is in. */
+        CONTROLLER,
+        /** A cluster member, or a client in the policy. */
+        CLIENT
+    }
+
+    public LoadFault {
+        loss = Clean.line(loss, 200);
+        cause = Clean.line(cause, 400);
+        files = files.stream().map(file -> Clean.line(file, 200)).toList();
+    }
+
+    public boolean affectsAll() {
+        return kind == Kind.REJECTED || kind == Kind.CERTIFICATE;
+    }
+
+    /** Whether this shell text would cause the loss. */
+    public boolean isCausedBy(String script) {
+        return LoadAction.of(script, service).compareTo(needs) >= 0;
+    }
+
+    /** Returns the step that removes the fault. It never loads the files. */
+    public String correction() {
+        return switch (kind) {
+            case REJECTED -> "correct the error in " + Plural.list(files, 5);
+            case CERTIFICATE -> "store a certificate and its own key in " + String.join(" and ", files);
+            case CONTROLLER, CLIENT ->
+                (files.isEmpty() ? "restore the setting that replaced " : "correct or remove ") + cause;
+        };
+    }
+
+    /** Returns one sentence for each cause. */
+    public static List<String> describe(List<LoadFault> faults) {
+        Map<String, List<LoadFault>> byCause = new LinkedHashMap<>();
+        for (LoadFault fault : faults) {
+            byCause.computeIfAbsent(fault.cause, cause -> new ArrayList<>()).add(fault);
+        }
+        List<String> sentences = new ArrayList<>();
+        for (List<LoadFault> same : byCause.values()) {
+            LoadFault first = same.getFirst();
+            String service = first.service.label();
+            List<String> losses = same.stream().map(LoadFault::loss).distinct().toList();
+            sentences.add(
+                    first.affectsAll()
+                            ? "%s would fail with its present files: %s".formatted(service, first.cause)
+                            : "%s has not loaded %s, which would end %s"
+                                    .formatted(service, first.cause, Plural.list(losses, 3)));
+        }
+        return sentences;
+    }
+
+    public static List<String> corrections(List<LoadFault> faults) {
+        return faults.stream().map(LoadFault::correction).distinct().toList();
+    }
+}

@@ -1,0 +1,104 @@
+package holdfast.model.service;
+
+import holdfast.base.text.Cidr;
+import holdfast.model.netfilter.ProxyAccess;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
+import holdfast.model.service.LoadFault.Kind;
+import holdfast.remote.probe.Sections;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the API clients that pveproxy's files would refuse, in the output of {@code pveproxy.pl}. */
+record ProxyLoad(Sections output, List<String> changed, NextLoad.Clients clients) {
+
+    private static final String FILE = "/etc/default/pveproxy";
+
+    /**
+     * A client of the API.
+     *
+     * @param destination the node's address that it connects to; empty if that is not known
+     */
+    private record Client(Kind kind, String name, Cidr source, List<String> destination) {
+
+        LoadFault refusedBy(String setting, LoadAction needs) {
+            return new LoadFault(
+                    Service.PVEPROXY,
+                    kind,
+                    "API access from %s (%s)".formatted(source.text(), name),
+                    setting + " in " + FILE,
+                    List.of(FILE),
+                    needs);
+        }
+    }
+
+    List<LoadFault> faults() {
+        List<LoadFault> faults = new ArrayList<>();
+        if (output.section("pair").isPresent()) {
+            // The certificate, the key, and the error.
+            List<String> lines = output.required("pair").lines().toList();
+            faults.add(new LoadFault(
+                    Service.PVEPROXY,
+                    Kind.CERTIFICATE,
+                    "the API",
+                    lines.get(2),
+                    lines.subList(0, 2),
+                    LoadAction.RELOAD));
+        }
+        List<String> settings = output.required("settings").lines().toList();
+        List<BoundSocket> listeners = BoundSocket.parse(output.required("sockets"));
+        Optional<BoundSocket> next = listenIp(settings);
+        for (Client client : all()) {
+            boolean isReached = listeners.stream().anyMatch(listener -> listener.accepts(client.destination));
+            boolean mayHaveAccess = isReached || client.destination.isEmpty();
+            if (mayHaveAccess && changed.contains(FILE) && !ProxyAccess.admits(settings, client.source)) {
+                faults.add(client.refusedBy("the access list (ALLOW_FROM, DENY_FROM, POLICY)", LoadAction.RELOAD));
+            }
+            // A reload keeps the socket.
+            if (isReached && next.isPresent() && !next.get().accepts(client.destination)) {
+                faults.add(client.refusedBy("LISTEN_IP=" + next.get().address(), LoadAction.RESTART));
+            }
+        }
+        return faults;
+    }
+
+    private static Optional<BoundSocket> listenIp(List<String> settings) {
+        for (String line : settings) {
+            if (line.startsWith("LISTEN_IP=")) {
+                String address = line.substring(line.indexOf('=') + 1);
+                return Optional.of(BoundSocket.parse((address.equals("::") ? "*" : address) + ":8006")
+                        .getFirst());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private List<Client> all() {
+        List<Client> all = new ArrayList<>();
+        Optional<Cidr> controller = Optional.empty();
+        for (String[] row :
+                output.rows("clients", "(controller|member)\t\\S+\t\\S+").toList()) {
+            Cidr source = Cidr.parse(row[1]).orElseThrow();
+            if (row[0].equals("member")) {
+                all.add(new Client(Kind.CLIENT, "a cluster member", source, List.of(row[2])));
+            } else {
+                all.add(new Client(Kind.CONTROLLER, "this machine", source, List.of(row[2])));
+                controller = Optional.of(source);
+            }
+        }
+        Policy policy = clients.policy();
+        for (Cidr network : policy.firewall().adminNetworks()) {
+            Kind kind = controller.filter(network::covers).isPresent() ? Kind.CONTROLLER : Kind.CLIENT;
+            all.add(new Client(kind, "firewall.admin_networks", network, List.of()));
+        }
+        String port = Integer.toString(policy.pveproxy().port());
+        for (PrivateService service : policy.firewall().privateServices()) {
+            if (service.protocol().equals("tcp") && service.ports().contains(port)) {
+                service.from()
+                        .forEach(source -> all.add(new Client(Kind.CLIENT, PrivateService.KEY, source, List.of())));
+            }
+        }
+        return all;
+    }
+}

@@ -1,0 +1,212 @@
+package holdfast.model.service;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.LoginExceptions;
+import holdfast.model.policy.Policy;
+import holdfast.model.service.LoadFault.Kind;
+import holdfast.model.service.SshdLogin.Client;
+import holdfast.model.service.SshdLogin.Key;
+import holdfast.model.service.SshdLogin.Line;
+import holdfast.model.service.SshdLogin.Role;
+import holdfast.remote.node.ssh.ClientAlgorithms;
+import holdfast.remote.probe.Sections;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the logins that sshd's files would end, in the output of {@code sshd.pl}. A running sshd does not reveal its
+ * settings, and only this machine's login is known to work. Any other counts unless an unchanged file refuses it.
+ */
+record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients) {
+
+    private static final String DEFAULTS = "/etc/default/ssh";
+
+    /** This machine's login can work with these: through a wrapper, or with a second factor. */
+    private static final Set<String> INCONCLUSIVE = Set.of("forcecommand", "authenticationmethods");
+
+    /** Returns the arguments of {@code sshd.pl}. An empty address is that of this machine. */
+    static List<String> policyLogins(Policy policy) {
+        Set<String> logins = new LinkedHashSet<>();
+        for (String user : policy.loginUsers()) {
+            logins.add(user + "/key/");
+            policy.firewall().adminNetworks().forEach(network -> logins.add(user + "/key/" + network.sample()));
+        }
+        LoginExceptions exceptions = policy.sshd().exceptions();
+        exceptions.rootFrom().forEach(network -> logins.add("root/key/" + network.sample()));
+        for (LoginExceptions.Password entry : exceptions.passwords()) {
+            entry.from().forEach(network -> logins.add(entry.user() + "/password/" + network.sample()));
+        }
+        return List.copyOf(logins);
+    }
+
+    List<LoadFault> faults() {
+        boolean usesSshd = clients.login().offered().isPresent()
+                && clients.login().otherServer().isEmpty();
+        List<LoadFault> faults = new ArrayList<>();
+        for (int i = 0; output.section("login " + i).isPresent(); i++) {
+            String text = output.required("login " + i);
+            if (text.isEmpty()) {
+                continue;
+            }
+            SshdLogin login = SshdLogin.parse(text);
+            if (usesSshd || login.client().role() != Role.CONTROLLER) {
+                faults.addAll(closedPorts(login));
+                faults.addAll(refusals(login));
+                lostHostKey(login).ifPresent(faults::add);
+            }
+        }
+        return faults;
+    }
+
+    private List<LoadFault> closedPorts(SshdLogin login) {
+        if (output.section("sockets").isEmpty()) {
+            return List.of();
+        }
+        Client client = login.client();
+        Set<String> closed = BoundSocket.ports(BoundSocket.parse(output.required("sockets")), client.destinations());
+        if (client.role() == Role.CONTROLLER) {
+            closed.add(client.port());
+        }
+        closed.removeAll(BoundSocket.ports(BoundSocket.parse(login.setting("listenaddress")), client.destinations()));
+        List<LoadFault> faults = new ArrayList<>();
+        for (String port : closed) {
+            String keyword = "port";
+            if (login.list("port").contains(port)
+                    && !login.sources("listenaddress").isEmpty()) {
+                keyword = "listenaddress";
+            } else if (login.list("port").contains(port)) {
+                keyword = "addressfamily";
+            }
+            LoadFault fault = fault(login, keyword);
+            faults.add(
+                    port.equals(client.port())
+                            ? fault
+                            : new LoadFault(
+                                    Service.SSHD,
+                                    Kind.CLIENT,
+                                    "SSH on port " + port,
+                                    fault.cause(),
+                                    fault.files(),
+                                    fault.needs()));
+        }
+        return faults;
+    }
+
+    private List<LoadFault> refusals(SshdLogin login) {
+        Set<String> keywords = new LinkedHashSet<>(login.againstAccount());
+        keywords.addAll(againstCredentials(login));
+        boolean isOwn = login.client().role() == Role.CONTROLLER;
+        if (isOwn) {
+            keywords.addAll(ClientAlgorithms.withoutMatch(login::list));
+        }
+        List<LoadFault> faults = new ArrayList<>();
+        for (String keyword : keywords) {
+            if ((isOwn && !INCONCLUSIVE.contains(keyword)) || mayBeNew(login, keyword)) {
+                faults.add(fault(login, keyword));
+            }
+        }
+        return faults;
+    }
+
+    private List<String> againstCredentials(SshdLogin login) {
+        return switch (login.client().role()) {
+            case CONTROLLER -> clients.login().byKey() ? againstOwnKey(login) : login.againstPassword();
+            // Proxmox VE creates an RSA key for root.
+            case MEMBER ->
+                login.againstKeys(login.keys().stream()
+                        .filter(key -> key.type().equals("ssh-rsa"))
+                        .toList());
+            case POLICY -> login.client().usesKey() ? login.againstKeys(login.keys()) : login.againstPassword();
+        };
+    }
+
+    private List<String> againstOwnKey(SshdLogin login) {
+        Optional<String> fingerprint = clients.login().key();
+        List<Key> own = login.keys().stream()
+                .filter(key -> fingerprint.equals(Optional.of(key.fingerprint())))
+                .toList();
+        List<String> keywords = new ArrayList<>(login.againstKeys(own));
+        if (!login.hasOtherKeys() && own.isEmpty() && fingerprint.isPresent()) {
+            keywords.add("authorizedkeysfile");
+        }
+        if (login.hasOtherKeys() && !mayBeNew(login, "authorizedkeysfile")) {
+            keywords.removeIf("authorizedkeysfile"::equals);
+        }
+        return keywords;
+    }
+
+    /** A client refuses a server that no longer presents the key in its known_hosts file. */
+    private Optional<LoadFault> lostHostKey(SshdLogin login) {
+        List<String> trusted = switch (login.client().role()) {
+            case CONTROLLER ->
+                login.settings().containsKey("hostcertificate")
+                        ? List.of()
+                        : clients.hostKey().stream().toList();
+            case MEMBER -> output.required("pinned").lines().toList();
+            case POLICY -> List.of();
+        };
+        if (trusted.isEmpty()) {
+            return Optional.empty();
+        }
+        String keyword = "hostkey";
+        for (String line : output.required("host-keys").lines().toList()) {
+            String[] typeAndFingerprint = line.split(" ", 2);
+            if (trusted.contains(typeAndFingerprint[1])) {
+                if (login.hasAlgorithm("hostkeyalgorithms", typeAndFingerprint[0])) {
+                    return Optional.empty();
+                }
+                keyword = "hostkeyalgorithms";
+            }
+        }
+        List<String> replaced =
+                login.list("hostkey").stream().filter(changed::contains).toList();
+        if (keyword.equals("hostkey") && !replaced.isEmpty()) {
+            return Optional.of(fault(login.client(), "the new host key in " + Plural.list(replaced, 3), replaced));
+        }
+        boolean isNew = login.client().role() == Role.CONTROLLER || mayBeNew(login, keyword);
+        return isNew ? Optional.of(fault(login, keyword)) : Optional.empty();
+    }
+
+    /** Whether a setting may differ from that of the running sshd. */
+    private boolean mayBeNew(SshdLogin login, String keyword) {
+        boolean hasRemovedFile = changed.stream().anyMatch(path -> path.endsWith("/"));
+        return hasRemovedFile || changedSource(login, keyword).isPresent();
+    }
+
+    private Optional<Line> changedSource(SshdLogin login, String keyword) {
+        return login.sources(keyword).stream()
+                .filter(line -> changed.contains(line.file()))
+                .findFirst();
+    }
+
+    private LoadFault fault(SshdLogin login, String keyword) {
+        Optional<Line> source = changedSource(login, keyword);
+        if (source.isEmpty() && changed.contains(DEFAULTS)) {
+            return fault(login.client(), "SSHD_OPTS in " + DEFAULTS, List.of(DEFAULTS));
+        }
+        source = source.or(() -> login.sources(keyword).stream().findFirst());
+        if (source.isPresent()) {
+            return fault(
+                    login.client(),
+                    source.get().describe(),
+                    List.of(source.get().file()));
+        }
+        String cause = "the default '%s %s' (after a change in %s)"
+                .formatted(keyword, Clean.line(login.setting(keyword), 80), Plural.list(changed, 3));
+        return fault(login.client(), cause, List.of());
+    }
+
+    private static LoadFault fault(Client client, String cause, List<String> files) {
+        String loss = switch (client.role()) {
+            case CONTROLLER -> "this machine's login as " + client.user();
+            case MEMBER -> "the members' root logins";
+            case POLICY -> "the login of %s from %s".formatted(client.user(), client.source());
+        };
+        Kind kind = client.role() == Role.CONTROLLER ? Kind.CONTROLLER : Kind.CLIENT;
+        return new LoadFault(Service.SSHD, kind, loss, cause, files, LoadAction.RELOAD);
+    }
+}

@@ -1,0 +1,221 @@
+package holdfast.model.service;
+
+import holdfast.base.text.Clean;
+import holdfast.model.accounts.AllowLists;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What sshd's files set for one login.
+ *
+ * @param isLocked whether the account's password is locked
+ * @param settings the output of {@code sshd -T} by keyword; repeated keywords are joined with spaces
+ * @param lines the lines that apply to the login, in reading order
+ */
+record SshdLogin(
+        Client client,
+        List<String> groups,
+        boolean isLocked,
+        Map<String, String> settings,
+        List<Line> lines,
+        List<Key> keys) {
+
+    /** Why a login must keep working. */
+    enum Role {
+        CONTROLLER,
+        MEMBER,
+        POLICY
+    }
+
+    /**
+     * A connection.
+     *
+     * @param destinations the node's addresses that it may use
+     */
+    record Client(Role role, String user, boolean usesKey, String source, String port, List<String> destinations) {}
+
+    /**
+     * A line of a file.
+     *
+     * @param number 0 for a command-line option
+     */
+    record Line(String file, int number, String keyword, String value) {
+
+        String describe() {
+            return "'%s %s' in %s".formatted(keyword, Clean.line(value, 80), number == 0 ? file : file + ":" + number);
+        }
+    }
+
+    /**
+     * A key of the account.
+     *
+     * @param type such as {@code ssh-rsa}, or {@code authority} for a certificate authority
+     * @param obstacle the keyword because of which sshd does not read or accept it
+     */
+    record Key(String type, int bits, String fingerprint, Optional<String> obstacle) {}
+
+    /** Parses a section of {@code sshd.pl}. Its first row is the client. */
+    static SshdLogin parse(String text) {
+        List<List<String>> rows =
+                text.lines().map(row -> List.of(row.split("\t", -1))).toList();
+        List<String> first = rows.getFirst();
+        Client client = new Client(
+                Role.valueOf(first.get(1).toUpperCase(Locale.ROOT)),
+                first.get(2),
+                first.get(3).equals("key"),
+                first.get(4),
+                first.get(5),
+                first.subList(6, first.size()));
+        List<String> groups = List.of();
+        boolean isLocked = false;
+        Map<String, String> settings = new HashMap<>();
+        List<Line> lines = new ArrayList<>();
+        List<Key> keys = new ArrayList<>();
+        for (List<String> row : rows.subList(1, rows.size())) {
+            String[] pair = row.getLast().split(" ", 2);
+            switch (row.getFirst()) {
+                case "groups" -> groups = List.of(row.get(1).split(" "));
+                case "locked" -> isLocked = true;
+                case "setting" ->
+                    settings.merge(pair[0].toLowerCase(Locale.ROOT), pair[1], (one, more) -> one + " " + more);
+                case "line" -> lines.add(new Line(row.get(1), Integer.parseInt(row.get(2)), pair[0], pair[1]));
+                case "key" ->
+                    keys.add(new Key(
+                            row.get(1),
+                            Integer.parseInt(row.get(2)),
+                            row.get(3),
+                            Optional.of(row.get(4)).filter(keyword -> !keyword.equals("-"))));
+                default -> throw new IllegalArgumentException("unrecognized row: " + row.getFirst());
+            }
+        }
+        return new SshdLogin(client, groups, isLocked, settings, lines, keys);
+    }
+
+    String setting(String keyword) {
+        String value = settings.get(keyword);
+        if (value == null) {
+            throw new IllegalArgumentException("sshd -T did not report " + keyword);
+        }
+        return value;
+    }
+
+    boolean is(String keyword, String value) {
+        return setting(keyword).equals(value);
+    }
+
+    List<String> list(String keyword) {
+        return List.of(setting(keyword).split("[, ]"));
+    }
+
+    /** Whether a list of signature algorithms has one for this type of key. */
+    boolean hasAlgorithm(String keyword, String type) {
+        List<String> wanted = type.equals("ssh-rsa") ? List.of("rsa-sha2-256", "rsa-sha2-512") : List.of(type);
+        return !Collections.disjoint(list(keyword), wanted);
+    }
+
+    /** Returns the lines that can be the source of a setting. */
+    List<Line> sources(String keyword) {
+        List<Line> all = new ArrayList<>();
+        List<Line> withValue = new ArrayList<>();
+        for (Line line : lines) {
+            // OpenSSH 8.5 renamed this keyword.
+            if (line.keyword
+                    .toLowerCase(Locale.ROOT)
+                    .replace("keytypes", "algorithms")
+                    .equals(keyword)) {
+                all.add(line);
+                if (line.value.equalsIgnoreCase(settings.get(keyword))) {
+                    withValue.add(line);
+                }
+            }
+        }
+        return withValue.isEmpty() ? all : withValue;
+    }
+
+    /** Returns the keywords that refuse the account or deny it a shell, whatever its credentials are. */
+    List<String> againstAccount() {
+        List<String> keywords = new ArrayList<>(AllowLists.blocking(settings, client.user, client.source, groups));
+        if (isLocked && is("usepam", "no")) {
+            keywords.add("usepam");
+        }
+        if ("yes".equals(settings.get("refuseconnection"))) {
+            keywords.add("refuseconnection");
+        }
+        for (String limit : List.of("maxsessions", "maxauthtries")) {
+            if (is(limit, "0")) {
+                keywords.add(limit);
+            }
+        }
+        for (String confinement : List.of("chrootdirectory", "forcecommand")) {
+            if (!is(confinement, "none") && !is(confinement, "/")) {
+                keywords.add(confinement);
+            }
+        }
+        return keywords;
+    }
+
+    /** Returns the keywords that refuse a login with only a password. */
+    List<String> againstPassword() {
+        List<String> keywords = new ArrayList<>();
+        if (client.user.equals("root") && !is("permitrootlogin", "yes")) {
+            keywords.add("permitrootlogin");
+        }
+        boolean hasPrompt = is("kbdinteractiveauthentication", "yes") && is("usepam", "yes");
+        if (!is("passwordauthentication", "yes") && !hasPrompt) {
+            keywords.add("passwordauthentication");
+        }
+        if (!isSufficient("password|keyboard-interactive(:\\w+)?")) {
+            keywords.add("authenticationmethods");
+        }
+        return keywords;
+    }
+
+    /** Returns the keywords that refuse a login with only one of these keys. */
+    List<String> againstKeys(List<Key> candidates) {
+        List<String> keywords = new ArrayList<>();
+        if (client.user.equals("root")
+                && (is("permitrootlogin", "no") || is("permitrootlogin", "forced-commands-only"))) {
+            keywords.add("permitrootlogin");
+        }
+        if (!is("pubkeyauthentication", "yes")) {
+            keywords.add("pubkeyauthentication");
+        }
+        if (!isSufficient("publickey")) {
+            keywords.add("authenticationmethods");
+        }
+        List<Optional<String>> obstacles =
+                candidates.stream().map(this::obstacle).toList();
+        if (!obstacles.contains(Optional.<String>empty())) {
+            obstacles.forEach(obstacle -> keywords.add(obstacle.orElseThrow()));
+        }
+        return keywords;
+    }
+
+    /** Whether sshd may accept a key that is in none of the account's files. */
+    boolean hasOtherKeys() {
+        boolean hasAuthority = keys.stream().anyMatch(key -> key.type.equals("authority") && key.obstacle.isEmpty());
+        return hasAuthority || !is("authorizedkeyscommand", "none") || !is("trustedusercakeys", "none");
+    }
+
+    private boolean isSufficient(String method) {
+        return Stream.of(setting("authenticationmethods").split(" ")).anyMatch(list -> list.matches("any|" + method));
+    }
+
+    private Optional<String> obstacle(Key key) {
+        if (key.obstacle.isPresent() || key.type.equals("authority")) {
+            return key.obstacle;
+        }
+        if (key.type.equals("ssh-rsa") && key.bits < Integer.parseInt(settings.getOrDefault("requiredrsasize", "0"))) {
+            return Optional.of("requiredrsasize");
+        }
+        String accepted =
+                settings.containsKey("pubkeyacceptedkeytypes") ? "pubkeyacceptedkeytypes" : "pubkeyacceptedalgorithms";
+        return hasAlgorithm(accepted, key.type) ? Optional.empty() : Optional.of(accepted);
+    }
+}

@@ -1,0 +1,17 @@
+# Tries pveproxy's files, if they have changed since it loaded them. Arguments: the scope (see LoadScope.java), and the text of
+# pveproxy-trial.pl. Requires load.pl.
+my ($scope, $trial) = @ARGV;
+my ($pid, @since) = running_unit("pveproxy.service") or finish("stopped");
+my @changed = found(["/etc/default/pveproxy"], $scope eq "all" ? () : @since);
+# The directory is the node's own, below /etc/pve/nodes.
+my ($folder) = cluster_file(".members") =~ /"nodename": *"([^"]+)"/ ? "/etc/pve/nodes/$1" : give_up("/etc/pve hangs or is not mounted");
+push @changed, found([map { ("$folder/$_-ssl.pem", "$folder/$_-ssl.key") } qw(pve pveproxy)], @since);
+finish("loaded") if !@changed && $scope eq "changed";
+section("changed", join "\n", @changed);
+section("sockets", join "\n", sockets_of($pid));
+my ($client, undef, $local) = map { s/%.*//r } split ' ', $ENV{SSH_CONNECTION} // "";
+my ($own, @members) = members();
+section("clients", join "\n", $local ? "controller\t$client\t$local" : (), map { "member\t$_\t$own" } @members);
+# pveproxy reads its files as this user.
+print must_run(qw(setpriv --reuid www-data --regid www-data --clear-groups perl -e), $trial, $folder);
+finish("examined");
