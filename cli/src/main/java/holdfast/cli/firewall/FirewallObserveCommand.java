@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
             "2:usage, inventory or policy error; no node was contacted",
             "3:a node is unreachable",
             "4:counting did not start and was rolled back",
-            "5:outcome not confirmed; manual intervention required",
+            "5:the outcome is unknown, or a login or the API is down after the rollback",
             "130:interrupted"
         },
         footer = {

@@ -75,7 +75,7 @@ final class Changes {
                 .distinct()
                 .collect(Collectors.joining(","));
         AppliedChange.State state = outcome.map(one -> state(one.state())).orElse(AppliedChange.State.PLANNED);
-        String message = outcome.map(Outcome::message).orElse("");
+        String message = outcome.map(Outcome::fullMessage).orElse("");
         if (target.stage() == Stage.INVENTORY) {
             PlannedCommand edit = target.commands().getFirst();
             return List.of(new AppliedChange(

@@ -76,7 +76,7 @@ import picocli.CommandLine.Spec;
             "2:usage, inventory or policy error; no node was contacted",
             "3:a node is unreachable or a result is unknown",
             "4:a change was rolled back",
-            "5:outcome not confirmed; manual intervention required",
+            "5:the outcome is unknown, or a login or the API is down after the rollback",
             "6:changes are pending (only with --check and --detailed-exitcode)",
             "130:interrupted"
         },

@@ -1,6 +1,7 @@
 package holdfast.cli.fix;
 
 import holdfast.audit.scan.Alias;
+import holdfast.base.text.Advice;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -65,6 +66,7 @@ public final class FixView {
 
     /** Also names the selected nodes that could not be read, and so have no outcome. */
     void show(String run, List<Outcome> outcomes, List<String> unread) {
+        outcomes.forEach(outcome -> outcome.lostAccess().ifPresent(this::showLoss));
         Map<String, List<Outcome>> same = outcomes.stream()
                 .collect(Collectors.groupingBy(
                         outcome -> outcome.state() + describe(outcome), LinkedHashMap::new, Collectors.toList()));
@@ -79,7 +81,19 @@ public final class FixView {
                     .forEach(out::println);
         }
         out.println();
-        out.println((undoing ? "undone:      " : "changed:     ") + changed(outcomes));
+        String lost = unconfirmed(outcomes, true);
+        if (!lost.isEmpty()) {
+            out.println("no access:   " + lost);
+        }
+        String unknown = unconfirmed(outcomes, false);
+        if (!unknown.isEmpty()) {
+            out.println("unknown:     " + unknown);
+            out.println("to find out: %s undo %s --check".formatted(RunOptions.program(), run));
+        }
+        boolean isAllKnown = lost.isEmpty() && unknown.isEmpty();
+        if (isAllKnown || outcomes.stream().anyMatch(outcome -> outcome.state() == State.APPLIED)) {
+            out.println((undoing ? "undone:      " : "changed:     ") + changed(outcomes));
+        }
         String unchanged = unchanged(outcomes, unread);
         if (!unchanged.isEmpty()) {
             out.println((undoing ? "not undone:  " : "not changed: ") + unchanged);
@@ -98,6 +112,30 @@ public final class FixView {
         }
         editedFiles(outcomes).forEach(file -> out.println("to commit:   " + Clean.line(file)));
         PlanView.remains(applied).forEach(text -> out.println("remains:     " + Clean.line(text, 1000)));
+    }
+
+    private void showLoss(Outcome.LostAccess access) {
+        for (String loss : access.losses()) {
+            out.println(mark(State.UNCONFIRMED) + " ACCESS LOST: after the rollback, " + Clean.line(loss));
+        }
+        out.println("  to repair it, as root on the node's console:");
+        for (String step : access.repair()) {
+            Advice advice = Advice.of(Clean.line(step));
+            if (advice.command().isEmpty()) {
+                out.println("    " + advice.instruction());
+            } else {
+                out.println("    " + advice.instruction() + ":");
+                out.println("      " + advice.command());
+            }
+        }
+    }
+
+    private String unconfirmed(List<Outcome> outcomes, boolean withLostAccess) {
+        return outcomes.stream()
+                .filter(outcome -> outcome.state() == State.UNCONFIRMED
+                        && outcome.lostAccess().isPresent() == withLostAccess)
+                .map(this::name)
+                .collect(Collectors.joining(", "));
     }
 
     /** Returns the inventory files that were edited. Other clones cannot log in without these edits. */
@@ -186,7 +224,7 @@ public final class FixView {
                 .collect(Collectors.toSet());
         Map<State, Set<String>> names = new EnumMap<>(State.class);
         outcomes.stream()
-                .filter(outcome -> outcome.state() != State.APPLIED)
+                .filter(outcome -> outcome.state() != State.APPLIED && outcome.state() != State.UNCONFIRMED)
                 .forEach(outcome -> names.computeIfAbsent(outcome.state(), state -> new LinkedHashSet<>())
                         .add(begun.contains(shortName(outcome)) ? name(outcome) : shortName(outcome)));
         return Stream.concat(
@@ -203,7 +241,9 @@ public final class FixView {
 
     private String undo(String run, List<Outcome> outcomes) {
         String command = "%s undo %s".formatted(RunOptions.program(), run);
-        if (outcomes.stream().anyMatch(outcome -> outcome.state() == State.UNCONFIRMED)) {
+        if (outcomes.stream()
+                .anyMatch(outcome -> outcome.state() == State.UNCONFIRMED
+                        && outcome.lostAccess().isEmpty())) {
             return command + "   (also queries the nodes whose state is unconfirmed)";
         }
         List<Outcome> applied = outcomes.stream()
@@ -235,7 +275,8 @@ public final class FixView {
         return switch (outcome.state()) {
             case APPLIED, UNCHANGED, NOT_TOUCHED -> message;
             case ROLLED_BACK -> "rolled back: " + message;
-            case UNCONFIRMED -> "MANUAL INTERVENTION REQUIRED: " + message;
+            case UNCONFIRMED ->
+                (outcome.lostAccess().isPresent() ? "reason for the rollback: " : "state unknown: ") + message;
             case REFUSED -> "not changed: " + message;
         };
     }
@@ -245,7 +286,7 @@ public final class FixView {
             case APPLIED -> "changed";
             case UNCHANGED -> "already up to date";
             case ROLLED_BACK -> "rolled back";
-            case UNCONFIRMED -> "unconfirmed, manual intervention required";
+            case UNCONFIRMED -> "unconfirmed";
             case REFUSED -> "not started";
             case NOT_TOUCHED -> "skipped, run aborted";
         };

@@ -74,4 +74,28 @@ final class FixViewTest {
                         "changed:     account ops on pve1, account ops on pve2, pve1\n",
                         "not changed: pve2 (rolled back)\n");
     }
+
+    @Test
+    void unconfirmedNodeIsUnknownAndNotUnchanged() {
+        assertThat(shown(outcome("pve1", "pve1", State.UNCONFIRMED)))
+                .contains("unknown:     pve1\n", "undo RUN --check\n")
+                .doesNotContain("changed:");
+    }
+
+    @Test
+    void lostAccessComesFirstWithItsRepair() {
+        Outcome.LostAccess access = new Outcome.LostAccess(
+                List.of("the SSH login on pve2 no longer works"), List.of("then: systemctl restart ssh"));
+        Outcome lost = new Outcome(
+                outcome("pve2", "pve2", State.UNCONFIRMED).plan(),
+                State.UNCONFIRMED,
+                "a message",
+                List.of(),
+                Optional.of(access));
+
+        assertThat(shown(outcome("pve1", "pve1", State.APPLIED), lost))
+                .startsWith("! ACCESS LOST: after the rollback, the SSH login on pve2 no longer works\n")
+                .contains("\n      systemctl restart ssh\n", "no access:   pve2\n")
+                .doesNotContain("not changed", "unknown");
+    }
 }

@@ -8,6 +8,9 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
+import holdfast.model.service.LoadAction;
+import holdfast.model.service.LoadFault;
+import holdfast.model.service.Service;
 import holdfast.operation.access.AccessRecord;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Entry.State;
@@ -22,6 +25,7 @@ import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -167,22 +171,30 @@ final class Applier {
                 return notTouched(plan);
             }
             checkQuorum(attempt, session);
-            List<Health.Baseline> healthy = plan.guarded()
+            attempt.healthy = plan.guarded()
                     ? health.before(attempt, session, note -> watcher.note(plan.target(), note))
                     : List.of();
+            attempt.api = ApiState.read(
+                    session,
+                    plan.executor().policy(),
+                    ReloadGuard.services(plan).contains(Service.PVEPROXY));
             Optional<AccessRecord.Start> access = readAccess(attempt, session);
             Optional<ConfigWatch> config =
                     ConfigWatch.start(settings.run(), kindOf(plan), plan.effects(), plan.files(), session);
             prepare(attempt, session);
+            ReloadGuard guard = guardReloads(attempt, session);
+            writeFirst(attempt, session);
+            Attempt.checkInterrupted();
             validate(attempt, session);
-            activate(attempt, session, config);
-            verifier.verify(attempt, healthy);
+            activate(attempt, session, config, guard);
+            verifier.verify(attempt, attempt.healthy);
             return confirm(attempt, access, config);
         } catch (StepFailedException e) {
             if (e.refused) {
-                return new Outcome(plan, State.REFUSED, "%s: %s".formatted(attempt.step, e.why()));
+                return new Outcome(
+                        plan, State.REFUSED, e.certain ? e.why() : "%s: %s".formatted(attempt.step, e.why()));
             }
-            why = e.certain ? "%s: %s".formatted(attempt.step, e.why()) : attempt.reason(e.why());
+            why = e.certain ? e.why() : attempt.reason(e.why());
         } catch (NodeException e) {
             if (session == null && stoppedWhileQueued.getAsBoolean()) {
                 return notTouched(plan);
@@ -217,7 +229,8 @@ final class Applier {
         // The rollback handles the interrupt; a set flag would abort it.
         boolean interrupted = Thread.interrupted();
         try {
-            return rollBack(attempt, session, why);
+            journalRollback(attempt, why);
+            return new Rollback(sessions, health, watcher, attempt).run(session, why);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -354,8 +367,45 @@ final class Applier {
         attempt.windowEnds = System.nanoTime() + preparation.toNanos();
         watcher.armed(plan.target(), preparation);
         Attempt.checkInterrupted();
-        writeFirst(attempt, session);
-        Attempt.checkInterrupted();
+    }
+
+    /** Examines the services' files again under the lock: they may have been edited while the prompt was open. */
+    private ReloadGuard guardReloads(Attempt attempt, RootSession session) throws NodeException, StepFailedException {
+        ReloadGuard guard = new ReloadGuard(attempt.plan, session);
+        Optional<PlanException.RefusalReason> refusal = guard.refusal();
+        if (refusal.isPresent()) {
+            // Nothing was written, so this only releases the lock and stops the timer.
+            attempt.call(session, attempt.script().call("roll_back"), STEP_LIMIT);
+            throw new StepFailedException(true, true, refusal.get().why() + "; correct that, and try again");
+        }
+        if (!guard.corrected().isEmpty()) {
+            storeReloads(attempt, session, guard.corrected());
+        }
+        return guard;
+    }
+
+    /** Keeps a rollback from reloading the omitted services, which still run with the settings from before the change. */
+    private static void storeReloads(Attempt attempt, RootSession session, List<Service> omitted)
+            throws NodeException, StepFailedException {
+        List<Change.Reload> reloads = new ArrayList<>(attempt.plan.reloads());
+        for (Service service : omitted) {
+            reloads.removeIf(reload -> LoadAction.of(reload.command(), service) != LoadAction.NONE);
+        }
+        attempt.call(
+                session, attempt.script().callWithScript(NodeScript.reloads(reloads), "store", "reload"), STEP_LIMIT);
+    }
+
+    private static void requireLoadable(Attempt attempt, RootSession session, ReloadGuard guard)
+            throws NodeException, StepFailedException {
+        List<LoadFault> faults = guard.beforeReload();
+        if (!faults.isEmpty()) {
+            storeReloads(
+                    attempt, session, faults.stream().map(LoadFault::service).toList());
+            throw new StepFailedException(false, true, String.join("; ", LoadFault.describe(faults)));
+        }
+        if (!guard.corrected().isEmpty()) {
+            storeReloads(attempt, session, List.of());
+        }
     }
 
     /** Writes the files that the commands of the plan need. */
@@ -429,7 +479,7 @@ final class Applier {
 
     // ------------------------------------------------------------------ activation
 
-    private void activate(Attempt attempt, RootSession session, Optional<ConfigWatch> config)
+    private void activate(Attempt attempt, RootSession session, Optional<ConfigWatch> config, ReloadGuard guard)
             throws NodeException, StepFailedException, InterruptedException {
         TargetPlan plan = attempt.plan;
         perform(attempt, session, config, false);
@@ -453,6 +503,7 @@ final class Applier {
         perform(attempt, session, config, true);
         if (!plan.reloads().isEmpty()) {
             attempt.step("reload");
+            requireLoadable(attempt, session, guard);
             // An undo removes PAM profiles first, so a file that its commands edit is complete only after the reloads.
             List<Effect> declared = plan.isUndo()
                     ? plan.effects()
@@ -508,6 +559,7 @@ final class Applier {
             throws NodeException, StepFailedException, InterruptedException {
         attempt.step("confirm");
         try (RootSession session = logins.open(attempt.target, attempt.connectDeadline)) {
+            attempt.isConfirming = true;
             attempt.call(session, attempt.script().call("confirm"), STEP_LIMIT);
             // After the confirmation, so that a slow home directory cannot cause a rollback.
             access.ifPresent(start -> start.finish(session, NodeScript.BASE + "/" + attempt.state()));
@@ -516,8 +568,8 @@ final class Applier {
         return new Outcome(attempt.plan, State.APPLIED, "changed, verified and confirmed");
     }
 
-    /** Rolls back over any login that still works, and verifies the result. Closes the session. */
-    private Outcome rollBack(Attempt attempt, @org.jspecify.annotations.Nullable RootSession open, String why) {
+    /** The rollback proceeds even if it cannot be recorded. */
+    private void journalRollback(Attempt attempt, String why) {
         TargetPlan plan = attempt.plan;
         Entry.Step step = new Entry.Step(time.instant(), plan.target(), "put everything back", why);
         attempt.step = step.displayName();
@@ -527,95 +579,5 @@ final class Applier {
         } catch (JournalException e) {
             watcher.note(plan.target(), e.why());
         }
-        long deadline = Math.max(attempt.windowEnds, System.nanoTime())
-                + Duration.ofSeconds(45).toNanos();
-        RootSession session = open;
-        String last = why;
-        try {
-            while (true) {
-                try {
-                    if (session == null) {
-                        session = sessions.openUrgently(attempt.target, phase -> {});
-                    }
-                    Optional<Outcome> settled = requestRollback(attempt, session, why);
-                    if (settled.isPresent()) {
-                        return settled.get();
-                    }
-                    last = attempt.rollbackFailures.isEmpty() ? "the rollback is incomplete" : attempt.rollbackFailures;
-                } catch (NodeException e) {
-                    last = e.why();
-                    if (session != null) {
-                        session.close();
-                        session = null;
-                    }
-                }
-                if (System.nanoTime() > deadline) {
-                    return new Outcome(
-                            plan,
-                            State.UNCONFIRMED,
-                            "%s; the rollback could not be verified: %s. Inspect %s/%s on the node, and roll back with 'sh %s/%s/rollback'"
-                                    .formatted(
-                                            why,
-                                            Clean.line(last, 300),
-                                            NodeScript.BASE,
-                                            attempt.state(),
-                                            NodeScript.BASE,
-                                            attempt.state()));
-                }
-                try {
-                    Thread.sleep(2000);
-                } catch (InterruptedException e) {
-                    // Interrupted again: leave the rollback to the timer on the node.
-                    Thread.currentThread().interrupt();
-                    return new Outcome(
-                            plan,
-                            State.UNCONFIRMED,
-                            "%s; the rollback was interrupted: the node will roll back automatically within %d s"
-                                    .formatted(why, Math.max(0, attempt.left().toSeconds()) + 5));
-                }
-            }
-        } finally {
-            if (session != null) {
-                session.close();
-            }
-        }
-    }
-
-    private Optional<Outcome> requestRollback(Attempt attempt, RootSession session, String why) throws NodeException {
-        String directory = NodeScript.BASE + "/" + attempt.state();
-        RootSession.ScriptResult rolled = session.run(
-                "if [ -e %1$s/rollback ]; then sh %1$s/rollback; fi".formatted(directory),
-                Duration.ofMinutes(6),
-                OUTPUT_LIMIT);
-        rolled.output()
-                .lines()
-                .filter(line -> line.startsWith("@note "))
-                .forEach(line -> watcher.note(attempt.plan.target(), Clean.line(line.substring(6), 400)));
-        attempt.rollbackFailures = rolled.output()
-                .lines()
-                .filter(line -> line.startsWith("@failed-to-"))
-                .map(line -> Clean.line(line.substring(1).replaceFirst("-to-", " to "), 200))
-                .collect(Collectors.joining("; "));
-        RootSession.ScriptResult status =
-                session.run(attempt.script().call("status").text(), STEP_LIMIT, OUTPUT_LIMIT);
-        String outcome = NodeScript.value(status.output(), "outcome").orElse("");
-        if (outcome.equals("confirmed")) {
-            // The confirmation arrived; only its response was lost.
-            return Optional.of(new Outcome(attempt.plan, State.APPLIED, "changed, verified and confirmed"));
-        }
-        if (outcome.equals("none")) {
-            return Optional.of(new Outcome(attempt.plan, State.REFUSED, why));
-        }
-        if (!outcome.equals("undone")) {
-            return Optional.empty();
-        }
-        for (int i = 0; i < attempt.plan.files().size(); i++) {
-            PlannedFile file = attempt.plan.files().get(i);
-            Optional<String> now = NodeScript.value(status.output(), "file " + NodeScript.number(i));
-            if (file.restorable() && now.isPresent() && !now.get().equals(file.beforeDigest())) {
-                return Optional.empty();
-            }
-        }
-        return Optional.of(new Outcome(attempt.plan, State.ROLLED_BACK, why, attempt.causes));
     }
 }

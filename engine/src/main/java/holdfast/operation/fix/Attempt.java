@@ -39,8 +39,13 @@ final class Attempt {
     /** The checks whose fixes are the cause if the current step fails. */
     List<String> causes = List.of();
 
-    /** The failures that the rollback script reported. */
-    String rollbackFailures = "";
+    /** What worked before the change, and must also work after its rollback. */
+    List<Health.Baseline> healthy = List.of();
+
+    ApiState api = ApiState.UNKNOWN;
+
+    /** Whether the node may have received the confirmation. */
+    boolean isConfirming;
 
     /** The deadline for retrying a connection that gets no response. */
     long connectDeadline;

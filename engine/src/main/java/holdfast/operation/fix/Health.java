@@ -180,24 +180,15 @@ final class Health {
         attempt.step(STEP);
         for (Optional<String> broken : Parallel.map(PARALLEL, baselines, before -> broken(before, attempt, round))) {
             if (broken.isPresent()) {
-                throw new StepFailedException(false, true, broken.get());
+                throw new StepFailedException(false, true, STEP + ": " + broken.get());
             }
         }
         attempt.requireTimeLeft();
     }
 
     private Optional<String> broken(Baseline before, Attempt attempt, LoginRound round) throws InterruptedException {
-        long settled = System.nanoTime() + SETTLE.toNanos();
         try {
-            RootSession session = round.on(before.node());
-            List<Failure> failures = unexpected(test(before.node(), session, before.working()), attempt.plan);
-            while (!failures.isEmpty()
-                    && System.nanoTime() - attempt.connectDeadline < 0
-                    && failures.stream().allMatch(failure -> mayRecover(failure, settled))) {
-                Thread.sleep(PAUSE.toMillis());
-                List<HealthItem> again = failures.stream().map(Failure::item).toList();
-                failures = unexpected(test(before.node(), session, again), attempt.plan);
-            }
+            List<Failure> failures = settled(before, attempt.plan, round.on(before.node()), attempt.connectDeadline);
             return failures.stream()
                     .findFirst()
                     .map(failure ->
@@ -206,6 +197,25 @@ final class Health {
             return Optional.of(
                     "%s could not be checked: %s".formatted(before.node().name(), Clean.line(e.why(), 300)));
         }
+    }
+
+    /**
+     * Tests a baseline again, and repeats the tests that may recover.
+     *
+     * @param until the deadline, as a {@link System#nanoTime} value
+     */
+    List<Failure> settled(Baseline before, TargetPlan plan, RootSession session, long until)
+            throws NodeException, InterruptedException {
+        long settled = System.nanoTime() + SETTLE.toNanos();
+        List<Failure> failures = unexpected(test(before.node(), session, before.working()), plan);
+        while (!failures.isEmpty()
+                && System.nanoTime() - until < 0
+                && failures.stream().allMatch(failure -> mayRecover(failure, settled))) {
+            Thread.sleep(PAUSE.toMillis());
+            List<HealthItem> again = failures.stream().map(Failure::item).toList();
+            failures = unexpected(test(before.node(), session, again), plan);
+        }
+        return failures;
     }
 
     /**

@@ -2,6 +2,7 @@ package holdfast.operation.fix;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.model.service.Service;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +31,15 @@ record HealthItem(String what, List<String> call) {
 
     HealthItem {
         call = List.copyOf(call);
+    }
+
+    /** Whether it tests a client of this service. */
+    boolean needs(Service service) {
+        return switch (call.getFirst()) {
+            case "test_ssh", "test_ssh_both_directions", THROUGH_NETWORK, FROM_CONTROLLER -> service == Service.SSHD;
+            case "test_proxy" -> service == Service.PVEPROXY;
+            default -> false;
+        };
     }
 
     private static HealthItem of(String what, String... call) {

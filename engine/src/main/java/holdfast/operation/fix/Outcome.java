@@ -3,6 +3,7 @@ package holdfast.operation.fix;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.remedy.Lockout;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The result for one target.
@@ -11,8 +12,18 @@ import java.util.List;
  * @param state the final state
  * @param message one sentence
  * @param causes after a rollback, the ids of the checks whose fixes caused it; empty if that is not known
+ * @param lostAccess what no longer works although the change was rolled back
  */
-public record Outcome(TargetPlan plan, Entry.State state, String message, List<String> causes) {
+public record Outcome(
+        TargetPlan plan, Entry.State state, String message, List<String> causes, Optional<LostAccess> lostAccess) {
+
+    /**
+     * Logins or the API that worked before a change, and do not work after its rollback.
+     *
+     * @param losses a sentence for each
+     * @param repair the steps for the node's console
+     */
+    public record LostAccess(List<String> losses, List<String> repair) {}
 
     public Outcome {
         causes = List.copyOf(causes);
@@ -20,6 +31,23 @@ public record Outcome(TargetPlan plan, Entry.State state, String message, List<S
 
     public Outcome(TargetPlan plan, Entry.State state, String message) {
         this(plan, state, message, List.of());
+    }
+
+    public Outcome(TargetPlan plan, Entry.State state, String message, List<String> causes) {
+        this(plan, state, message, causes, Optional.empty());
+    }
+
+    /** Returns the outcome of a rollback that has not restored the access. */
+    Outcome losing(LostAccess access) {
+        return new Outcome(plan, Entry.State.UNCONFIRMED, message, List.of(), Optional.of(access));
+    }
+
+    /** Returns the message for journals and reports, which starts with a lost access and its repair. */
+    public String fullMessage() {
+        return lostAccess
+                .map(access -> "after the rollback, %s; on the console, %s; reason for the rollback: %s"
+                        .formatted(String.join("; ", access.losses()), String.join("; ", access.repair()), message))
+                .orElse(message);
     }
 
     /** Returns the causes, or if they are not known, the checks whose fixes can affect logins. */

@@ -43,6 +43,10 @@ final class PlanException extends Exception {
         this(new RefusalReason(why, List.of(instead)), "");
     }
 
+    PlanException(RefusalReason reason) {
+        this(reason, "");
+    }
+
     private PlanException(RefusalReason reason, String path) {
         super(reason.why());
         this.reason = reason;

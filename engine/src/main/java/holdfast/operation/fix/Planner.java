@@ -10,6 +10,7 @@ import holdfast.base.text.Clean;
 import holdfast.inventory.Assignment;
 import holdfast.model.accounts.AccessEffect;
 import holdfast.model.proxmox.Membership;
+import holdfast.model.service.Service;
 import holdfast.operation.fix.Drafts.Draft;
 import holdfast.operation.fix.Drafts.Proposal;
 import holdfast.operation.fix.PlanException.RefusalReason;
@@ -30,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -130,14 +132,19 @@ public final class Planner {
             List<Proposal> kept = new ArrayList<>(preconditions.met(draft, session, refusals));
             while (!kept.isEmpty()) {
                 try {
+                    ReloadGuard guard = new ReloadGuard(merge(draft, kept, session), session);
+                    Map<Service, RefusalReason> unloadable = guard.refusals();
+                    if (!unloadable.isEmpty()) {
+                        refuseNeeding(draft, kept, unloadable, refusals);
+                        continue;
+                    }
                     Map<String, AccessEffect> access = kept.stream()
                             .collect(Collectors.toMap(
                                     Proposal::node,
                                     proposal -> AccessEffect.in(proposal.steps().changes().stream()),
                                     AccessEffect::with));
                     return new PlanResult(
-                            Optional.of(AccessQueries.compared(merge(draft, kept, session), access, sessions, session)),
-                            refusals);
+                            Optional.of(AccessQueries.compared(guard.noted(), access, sessions, session)), refusals);
                 } catch (PlanException e) {
                     refuseAffected(draft, kept, e, refusals);
                 }
@@ -174,6 +181,31 @@ public final class Planner {
         kept.removeIf(proposal ->
                 (affected.isEmpty() || affected.contains(proposal.finding().check()))
                         && refusals.add(draft.refusal(proposal, cause.reason())));
+    }
+
+    /** A service that must not load its files refuses only the checks whose fixes need it. */
+    private static void refuseNeeding(
+            Draft draft, List<Proposal> kept, Map<Service, RefusalReason> unloadable, List<Refusal> refusals)
+            throws PlanException {
+        Map<String, RefusalReason> byCheck = new HashMap<>();
+        for (Proposal proposal : kept) {
+            unloadable.forEach((service, reason) -> {
+                if (ReloadGuard.needs(proposal.steps(), service)) {
+                    byCheck.merge(proposal.finding().check(), reason, RefusalReason::and);
+                }
+            });
+        }
+        if (byCheck.isEmpty()) {
+            // One fix stops the service, and another starts it.
+            throw new PlanException(unloadable.values().iterator().next());
+        }
+        for (Proposal proposal : List.copyOf(kept)) {
+            RefusalReason reason = byCheck.get(proposal.finding().check());
+            if (reason != null) {
+                kept.remove(proposal);
+                refusals.add(draft.refusal(proposal, reason));
+            }
+        }
     }
 
     private static PlanResult refused(Draft draft, List<Refusal> refusals, RefusalReason reason) {

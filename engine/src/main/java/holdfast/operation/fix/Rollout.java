@@ -323,11 +323,11 @@ public final class Rollout {
             stopped.set(true);
         }
         try {
-            journal.add(new Entry.Finished(time.instant(), target.target(), outcome.state(), outcome.message()));
+            journal.add(new Entry.Finished(time.instant(), target.target(), outcome.state(), outcome.fullMessage()));
         } catch (JournalException e) {
             // The node still has the actual state. Without a journal, no more targets are started.
             stopped.set(true);
-            return new Outcome(target, outcome.state(), outcome.message() + "; " + e.why());
+            return new Outcome(target, outcome.state(), outcome.fullMessage() + "; " + e.why());
         }
         return outcome;
     }

@@ -263,7 +263,8 @@ public final class Undoer {
             Optional<String> cluster = membership instanceof Reading.Known<Membership>(var known) && known.clustered()
                     ? Optional.of(known.clusterName().orElse("without a name"))
                     : Optional.empty();
-            return Optional.of(compared(
+            return Optional.of(examined(
+                    run,
                     entry,
                     session,
                     new TargetPlan(
@@ -302,10 +303,31 @@ public final class Undoer {
         }
     }
 
-    private TargetPlan compared(Entry.Planned entry, RootSession session, TargetPlan plan) throws NodeException {
-        if (plan.leftBy().isPresent()) {
-            return plan;
+    /** Applies the rule for reloads, and adds the changes of access. */
+    private TargetPlan examined(RecordedRun run, Entry.Planned entry, RootSession session, TargetPlan undo)
+            throws NodeException, PlanException {
+        if (undo.leftBy().isPresent()) {
+            return undo;
         }
+        Map<String, String> backups = new HashMap<>();
+        for (int i = 0; i < entry.files().size(); i++) {
+            if (entry.files().get(i).keptOnNode()) {
+                backups.put(entry.files().get(i).path(), backup(run, entry, i) + "/content");
+            }
+        }
+        ReloadGuard guard = new ReloadGuard(undo, session);
+        Optional<PlanException.RefusalReason> refusal = guard.refusal();
+        if (refusal.isPresent()) {
+            throw new PlanException(refusal.get());
+        }
+        List<String> harm = guard.againstRestoring(backups);
+        if (!harm.isEmpty()) {
+            throw new PlanException(
+                    String.join("; ", harm),
+                    "keep the repair, and revert other changes manually; to see what was done: holdfast history "
+                            + run.id());
+        }
+        TargetPlan plan = guard.noted();
         return RecordedAccess.isMissing(entry)
                 ? plan.with(plan.access().unknown())
                 : AccessQueries.compared(plan, RecordedAccess.reversed(entry), sessions, session);

@@ -1,0 +1,47 @@
+package holdfast.operation.fix;
+
+import holdfast.base.text.Shell;
+import holdfast.model.service.Service;
+import holdfast.remote.probe.ScriptFile;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Lets a command see a service's files as a plan would leave them, without changing the node.
+ *
+ * @param backups for each file whose content stays on the node, the backup that an undo restores
+ */
+record FileOverlay(List<PlannedFile> files, Map<String, String> backups) {
+
+    private static final String FUNCTIONS = ScriptFile.beside(FileOverlay.class, "overlay.sh");
+
+    /** Returns the wrapped command; empty if the plan leaves the service's files as they are. */
+    Optional<String> around(String command, Service service) {
+        List<String> calls = new ArrayList<>();
+        for (PlannedFile file : files) {
+            if (!service.reads(file.named()) && !service.reads(file.path())) {
+                continue;
+            }
+            String path = Shell.quote(file.path());
+            String backup = backups.get(file.named());
+            if (backup != null) {
+                calls.add("show %s %s".formatted(path, Shell.quote(backup)));
+            } else if (file.changes() && file.after().isPresent()) {
+                String content =
+                        Base64.getEncoder().encodeToString(file.after().get().getBytes(StandardCharsets.UTF_8));
+                calls.add("echo %s | replace %s".formatted(Shell.quote(content), path));
+            } else if (file.changes()) {
+                calls.addFirst("remove " + path);
+            }
+        }
+        if (calls.isEmpty()) {
+            return Optional.empty();
+        }
+        String script = FUNCTIONS + String.join("\n", calls) + "\n" + command;
+        return Optional.of("unshare --mount --propagation slave /bin/sh -c " + Shell.quote(script) + "\n");
+    }
+}

@@ -1,0 +1,270 @@
+package holdfast.operation.fix;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.Policy;
+import holdfast.model.service.LoadAction;
+import holdfast.model.service.LoadFault;
+import holdfast.model.service.LoadScope;
+import holdfast.model.service.NextLoad;
+import holdfast.model.service.Service;
+import holdfast.operation.fix.PlanException.RefusalReason;
+import holdfast.remote.node.HostKey;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.session.RootSession;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The rule for every reload and restart: loading a service's present files must not end anything that works now. A
+ * rollback restores files, but not what the service had in memory, so it would load them too.
+ */
+final class ReloadGuard {
+
+    private final TargetPlan plan;
+    private final RootSession session;
+    private final Policy policy;
+
+    /** Everything that the plan and its rollback run. */
+    private final String script;
+
+    /** The faults of the present files that the plan itself removes. */
+    private final List<LoadFault> removed = new ArrayList<>();
+
+    private final List<String> notes = new ArrayList<>();
+    private ApiState api = ApiState.UNKNOWN;
+
+    /**
+     * Creates the guard for one plan, or for one attempt to apply it.
+     *
+     * @param session on the plan's executor
+     */
+    ReloadGuard(TargetPlan plan, RootSession session) {
+        this.plan = plan;
+        this.session = session;
+        this.policy = plan.executor().policy();
+        this.script = script(plan);
+    }
+
+    private static String script(TargetPlan plan) {
+        List<String> commands = new ArrayList<>();
+        plan.commands().forEach(command -> commands.add(command.command()));
+        plan.reloads().forEach(reload -> commands.add(reload.command()));
+        plan.commands().forEach(command -> commands.add(command.undo()));
+        return String.join("\n", commands);
+    }
+
+    /** Returns the services that the plan or its rollback reloads or restarts. */
+    static List<Service> services(TargetPlan plan) {
+        String script = script(plan);
+        return Stream.of(Service.values())
+                .filter(service -> LoadAction.of(script, service) != LoadAction.NONE)
+                .toList();
+    }
+
+    static boolean needs(Remedy.Steps steps, Service service) {
+        List<String> commands = new ArrayList<>();
+        for (Change change : steps.changes()) {
+            switch (change) {
+                case Change.Run run -> commands.addAll(List.of(run.command(), run.undo()));
+                case Change.Reload reload -> commands.add(reload.command());
+                case Change.SideEffect effect -> commands.add(effect.undo());
+                default -> {}
+            }
+        }
+        return LoadAction.of(String.join("\n", commands), service) != LoadAction.NONE;
+    }
+
+    /** Examines the present files, and returns the reason for each service that must not load them. */
+    Map<Service, RefusalReason> refusals() throws NodeException {
+        Map<Service, RefusalReason> refusals = new EnumMap<>(Service.class);
+        for (Service service : services(plan)) {
+            if (service == Service.PVEPROXY) {
+                api = ApiState.read(session, policy, true);
+            }
+            switch (read(service, service.command(policy, LoadScope.VALIDATED))) {
+                case Reading.Unknown<NextLoad>(var why) -> refusals.put(service, unexamined(service, why));
+                case Reading.Known<NextLoad>(var load) -> {
+                    List<LoadFault> remaining = remaining(service, load.faults());
+                    if (remaining.isEmpty()) {
+                        accept(service, load);
+                    } else {
+                        refusals.put(service, reason(remaining));
+                    }
+                }
+            }
+        }
+        return refusals;
+    }
+
+    /** Like {@link #refusals}, for a plan that cannot be divided. */
+    Optional<RefusalReason> refusal() throws NodeException {
+        return refusals().values().stream().reduce(RefusalReason::and);
+    }
+
+    /** Returns the plan with what {@link #refusals} has accepted. */
+    TargetPlan noted() {
+        return plan.with(Stream.concat(notes.stream(), plan.notes().stream()).toList(), plan.access());
+    }
+
+    /** Returns the services that must not load their files until the plan has corrected them. */
+    List<Service> corrected() {
+        return removed.stream().map(LoadFault::service).distinct().toList();
+    }
+
+    private void accept(Service service, NextLoad load) {
+        removed.addAll(load.faults());
+        for (String fault : LoadFault.describe(load.faults())) {
+            notes.add(fault + "; this change corrects that, but its rollback would load the present files");
+        }
+        if (load.faults().isEmpty() && !load.changed().isEmpty()) {
+            notes.add("%s will also load earlier changes to %s"
+                    .formatted(service.label(), Clean.line(Plural.list(load.changed(), 5), 600)));
+        }
+    }
+
+    /** Returns the faults that the plan does not remove. What a command writes is examined {@link #beforeReload}. */
+    private List<LoadFault> remaining(Service service, List<LoadFault> faults) throws NodeException {
+        List<String> replaced = plan.files().stream()
+                .filter(PlannedFile::keptOnNode)
+                .map(PlannedFile::path)
+                .toList();
+        List<LoadFault> open = faults.stream()
+                .filter(fault -> Collections.disjoint(fault.files(), replaced))
+                .toList();
+        if (open.isEmpty()) {
+            return open;
+        }
+        Optional<NextLoad> planned = planned(service, Map.of());
+        if (planned.isEmpty()) {
+            return open;
+        }
+        return open.stream()
+                .filter(fault -> persists(fault, planned.get().faults()))
+                .toList();
+    }
+
+    private static boolean persists(LoadFault fault, List<LoadFault> later) {
+        return later.stream()
+                .anyMatch(other -> other.affectsAll() || other.loss().equals(fault.loss()));
+    }
+
+    /**
+     * Returns the reasons against an undo: with its files, a service would fail, or the API would refuse this machine.
+     * A new login verifies sshd's files.
+     *
+     * @param backups see {@link FileOverlay}
+     */
+    List<String> againstRestoring(Map<String, String> backups) throws NodeException {
+        List<String> reasons = new ArrayList<>();
+        for (Service service : services(plan)) {
+            for (LoadFault fault :
+                    planned(service, backups).orElse(NextLoad.NOTHING).faults()) {
+                boolean closesApi = service == Service.PVEPROXY
+                        && fault.kind() == LoadFault.Kind.CONTROLLER
+                        && api.toController().orElse(false);
+                if (fault.affectsAll()) {
+                    reasons.add("%s would fail with the restored files: %s".formatted(service.label(), fault.cause()));
+                } else if (closesApi) {
+                    reasons.add("restoring %s would end %s".formatted(fault.cause(), fault.loss()));
+                }
+            }
+        }
+        return reasons;
+    }
+
+    /**
+     * Returns the faults of the written files. It omits what the plan ends on purpose, and finds what the plan has
+     * failed to remove, and what another program has written in the meantime.
+     */
+    List<LoadFault> beforeReload() throws NodeException {
+        List<String> own = new ArrayList<>();
+        plan.files().forEach(file -> own.addAll(List.of(file.path(), file.named())));
+        // A command of a check file can write any file.
+        boolean knowsOwnFiles = plan.commands().isEmpty();
+        List<LoadFault> faults = new ArrayList<>();
+        for (Service service : services(plan)) {
+            NextLoad load =
+                    read(service, service.command(policy, LoadScope.VALIDATED)).orElse(NextLoad.NOTHING);
+            for (LoadFault fault : load.faults()) {
+                boolean isInOtherFile =
+                        fault.files().stream().anyMatch(file -> load.changed().contains(file) && !own.contains(file));
+                boolean isForeign = isInOtherFile && (knowsOwnFiles || fault.kind() == LoadFault.Kind.CONTROLLER);
+                boolean wasToBeRemoved =
+                        removed.stream().anyMatch(old -> old.loss().equals(fault.loss()));
+                if (fault.affectsAll() || isForeign || wasToBeRemoved) {
+                    faults.add(fault);
+                }
+            }
+        }
+        return faults;
+    }
+
+    /** Returns the faults of the files that a service has loaded already. */
+    List<LoadFault> loaded(Service service) throws NodeException {
+        return read(service, service.command(policy, LoadScope.ALL))
+                .orElse(NextLoad.NOTHING)
+                .faults();
+    }
+
+    /** Examines the planned files; empty if the plan does not change them, or the result is unknown. */
+    private Optional<NextLoad> planned(Service service, Map<String, String> backups) throws NodeException {
+        Optional<String> command =
+                new FileOverlay(plan.files(), backups).around(service.command(policy, LoadScope.VALIDATED), service);
+        return command.isEmpty()
+                ? Optional.empty()
+                : read(service, command.get()).toOptional();
+    }
+
+    private Reading<NextLoad> read(Service service, String command) throws NodeException {
+        if (service == Service.PVEPROXY && api.isDown()) {
+            return Reading.known(NextLoad.NOTHING);
+        }
+        Probe<Sections> probe = service.probe(command);
+        NextLoad.Clients clients =
+                new NextLoad.Clients(policy, session.login(), session.hostKey().map(HostKey::fingerprint));
+        return probe.read(session.read(probe.commands().toList()))
+                .then(output -> NextLoad.of(service, output, clients))
+                .map(load -> new NextLoad(
+                        load.changed(),
+                        load.faults().stream().filter(this::applies).toList()));
+    }
+
+    private boolean applies(LoadFault fault) {
+        boolean isRefusedAlready = fault.service() == Service.PVEPROXY
+                && fault.kind() == LoadFault.Kind.CONTROLLER
+                && api.refusesController();
+        return fault.isCausedBy(script) && !isRefusedAlready;
+    }
+
+    private static RefusalReason unexamined(Service service, String why) {
+        return new RefusalReason(
+                "could not determine whether %s would work with its present files: %s"
+                        .formatted(service.label(), Clean.line(why, 300)),
+                List.of("resolve that error, and try again"));
+    }
+
+    static RefusalReason reason(List<LoadFault> faults) {
+        List<String> steps = new ArrayList<>(LoadFault.corrections(faults));
+        Service service = faults.getFirst().service();
+        // Without this step, an intended restriction would block the service's fixes for good.
+        boolean mayBeIntended = faults.stream()
+                .allMatch(fault -> fault.kind() == LoadFault.Kind.CLIENT
+                        || (fault.kind() == LoadFault.Kind.CONTROLLER && fault.service() != Service.SSHD));
+        if (mayBeIntended) {
+            steps.add("or, if that access is meant to end, make %s load the file yourself first"
+                    .formatted(service.label()));
+        }
+        return new RefusalReason(LoadFault.describe(faults), steps);
+    }
+}

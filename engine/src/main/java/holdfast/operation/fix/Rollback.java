@@ -1,0 +1,150 @@
+package holdfast.operation.fix;
+
+import holdfast.base.text.Clean;
+import holdfast.operation.journal.Entry.State;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Rolls back one failed attempt over any login that still works, and determines the node's state. */
+final class Rollback {
+
+    /** How long after the timer's expiry the controller keeps trying. */
+    private static final Duration GRACE = Duration.ofSeconds(45);
+
+    private final Sessions sessions;
+    private final Health health;
+    private final RolloutListener watcher;
+    private final Attempt attempt;
+
+    /** The failures that the rollback script reported. */
+    private String failures = "";
+
+    Rollback(Sessions sessions, Health health, RolloutListener watcher, Attempt attempt) {
+        this.sessions = sessions;
+        this.health = health;
+        this.watcher = watcher;
+        this.attempt = attempt;
+    }
+
+    /**
+     * Rolls back, and closes the session.
+     *
+     * @param why the failure of the change
+     */
+    Outcome run(@Nullable RootSession open, String why) {
+        long deadline = Math.max(attempt.windowEnds, System.nanoTime()) + GRACE.toNanos();
+        RootSession session = open;
+        try {
+            while (true) {
+                try {
+                    if (session == null) {
+                        session = sessions.openUrgently(attempt.target, phase -> {});
+                    }
+                    Optional<Outcome> settled = request(session, why);
+                    if (settled.isPresent() || System.nanoTime() > deadline) {
+                        return verified(settled.orElseGet(() -> incomplete(why)), session);
+                    }
+                } catch (NodeException e) {
+                    if (session != null) {
+                        session.close();
+                        session = null;
+                    }
+                    if (System.nanoTime() > deadline) {
+                        return unknown(why, "the rollback could not be verified: " + Clean.line(e.why(), 300));
+                    }
+                }
+                Thread.sleep(2000);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return unknown(why, "the rollback was interrupted");
+        } finally {
+            if (session != null) {
+                session.close();
+            }
+        }
+    }
+
+    private Outcome verified(Outcome outcome, RootSession session) throws NodeException, InterruptedException {
+        if (outcome.state() == State.APPLIED || outcome.state() == State.REFUSED) {
+            return outcome;
+        }
+        Optional<String> stopped = StoppedPmxcfs.find(attempt.plan, session);
+        Outcome explained = stopped.isEmpty()
+                ? outcome
+                : new Outcome(
+                        attempt.plan,
+                        outcome.state(),
+                        stopped.get() + "; the change failed with: " + outcome.message());
+        return new RollbackVerifier(new Logins(sessions), health, attempt, session)
+                .lostAccess()
+                .map(explained::losing)
+                .orElse(explained);
+    }
+
+    /** The node responds, and its rollback script keeps failing. */
+    private Outcome incomplete(String why) {
+        String directory = NodeScript.BASE + "/" + attempt.state();
+        return new Outcome(
+                attempt.plan,
+                State.UNCONFIRMED,
+                "%s; MANUAL INTERVENTION REQUIRED, because the rollback is incomplete%s. Inspect %s on the node, and roll back with 'sh %s/rollback'"
+                        .formatted(
+                                why, failures.isEmpty() ? "" : ": " + Clean.line(failures, 300), directory, directory));
+    }
+
+    private Outcome unknown(String why, String obstacle) {
+        long seconds = attempt.left().toSeconds();
+        String timer = seconds >= 0
+                ? "the node's timer rolls the change back within %d s".formatted(seconds + 5)
+                : "the node's timer has rolled the change back, or its next boot will";
+        String condition = attempt.isConfirming ? "unless the confirmation arrived, " : "";
+        return new Outcome(
+                attempt.plan,
+                State.UNCONFIRMED,
+                "%s%s; the change failed with: %s; %s".formatted(condition, timer, why, obstacle));
+    }
+
+    private Optional<Outcome> request(RootSession session, String why) throws NodeException {
+        String directory = NodeScript.BASE + "/" + attempt.state();
+        RootSession.ScriptResult rolled = session.run(
+                "if [ -e %1$s/rollback ]; then sh %1$s/rollback; fi".formatted(directory),
+                Duration.ofMinutes(6),
+                Attempt.OUTPUT_LIMIT);
+        rolled.output()
+                .lines()
+                .filter(line -> line.startsWith("@note "))
+                .forEach(line -> watcher.note(attempt.plan.target(), Clean.line(line.substring(6), 400)));
+        failures = rolled.output()
+                .lines()
+                .filter(line -> line.startsWith("@failed-to-"))
+                .map(line -> Clean.line(line.substring(1).replaceFirst("-to-", " to "), 200))
+                .collect(Collectors.joining("; "));
+        RootSession.ScriptResult status =
+                session.run(attempt.script().call("status").text(), Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT);
+        String outcome = NodeScript.value(status.output(), "outcome").orElse("");
+        if (outcome.equals("confirmed")) {
+            // The confirmation arrived; only its response was lost.
+            return Optional.of(new Outcome(attempt.plan, State.APPLIED, "changed, verified and confirmed"));
+        }
+        if (outcome.equals("none")) {
+            return Optional.of(new Outcome(attempt.plan, State.REFUSED, why));
+        }
+        if (!outcome.equals("undone")) {
+            return Optional.empty();
+        }
+        for (int i = 0; i < attempt.plan.files().size(); i++) {
+            PlannedFile file = attempt.plan.files().get(i);
+            Optional<String> now = NodeScript.value(status.output(), "file " + NodeScript.number(i));
+            if (file.restorable() && now.isPresent() && !now.get().equals(file.beforeDigest())) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(new Outcome(attempt.plan, State.ROLLED_BACK, why, attempt.causes));
+    }
+}

@@ -1,0 +1,136 @@
+package holdfast.operation.fix;
+
+import holdfast.base.text.Clean;
+import holdfast.model.policy.Policy;
+import holdfast.model.service.LoadFault;
+import holdfast.model.service.Service;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Target;
+import holdfast.remote.session.RootSession;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Verifies after a rollback that the logins and the API work as before. Restored files alone do not show that. */
+final class RollbackVerifier {
+
+    /** The firewall reads its files every ten seconds, and pveproxy replaces its workers one by one. */
+    private static final Duration SETTLE = Duration.ofSeconds(30);
+
+    private final Logins logins;
+    private final Health health;
+    private final Attempt attempt;
+    private final RootSession session;
+    private final List<Service> reloaded;
+    private final List<String> losses = new ArrayList<>();
+    private final Set<String> repair = new LinkedHashSet<>();
+
+    /**
+     * Creates the verifier for one rollback.
+     *
+     * @param session the session that ran the rollback, which may be the last access to the node
+     */
+    RollbackVerifier(Logins logins, Health health, Attempt attempt, RootSession session) {
+        this.logins = logins;
+        this.health = health;
+        this.attempt = attempt;
+        this.session = session;
+        this.reloaded = ReloadGuard.services(attempt.plan);
+    }
+
+    /** Returns what worked before the change and does not work now. */
+    Optional<Outcome.LostAccess> lostAccess() throws InterruptedException {
+        try (LoginRound round = new LoginRound(logins, deadline())) {
+            RootSession working = logIn(round, attempt.target).orElse(session);
+            verifyApi(working);
+            for (Health.Baseline before : attempt.healthy) {
+                if (before.node().name().equals(attempt.target.name())) {
+                    verifyOtherClients(before, working);
+                } else {
+                    logIn(round, before.node());
+                }
+            }
+        } catch (NodeException e) {
+            if (losses.isEmpty()) {
+                lose(
+                        "%s stopped responding (%s)".formatted(attempt.target.name(), Clean.line(e.why(), 300)),
+                        Service.SSHD);
+            }
+        }
+        return losses.isEmpty() ? Optional.empty() : Optional.of(new Outcome.LostAccess(losses, List.copyOf(repair)));
+    }
+
+    private long deadline() {
+        return System.nanoTime() + session.scaled(SETTLE).toNanos();
+    }
+
+    private Optional<RootSession> logIn(LoginRound round, Target node) throws InterruptedException {
+        try {
+            RootSession opened = round.on(node);
+            Logins.requireRoot(opened);
+            return Optional.of(opened);
+        } catch (NodeException e) {
+            lose("the SSH login on %s no longer works".formatted(node.name()), Service.SSHD);
+            return Optional.empty();
+        }
+    }
+
+    private void verifyApi(RootSession working) throws NodeException, InterruptedException {
+        ApiState before = attempt.api;
+        Policy policy = attempt.plan.executor().policy();
+        long deadline = deadline();
+        while (before.works()
+                && ApiState.read(working, policy, before.toController().orElse(false))
+                        .isWorseThan(before)) {
+            if (System.nanoTime() - deadline > 0) {
+                lose(
+                        "the API and web interface of %s no longer respond".formatted(attempt.target.name()),
+                        Service.PVEPROXY);
+                return;
+            }
+            Thread.sleep(2000);
+        }
+    }
+
+    /** The members' logins need /etc/pve, whose absence is the reason for the rollback already. */
+    private void verifyOtherClients(Health.Baseline before, RootSession working)
+            throws NodeException, InterruptedException {
+        if (!losses.isEmpty() || StoppedPmxcfs.find(attempt.plan, working).isPresent()) {
+            return;
+        }
+        for (Service service : reloaded) {
+            List<HealthItem> items = before.working().stream()
+                    .filter(item -> item.needs(service))
+                    .toList();
+            for (Health.Failure failure :
+                    health.settled(new Health.Baseline(before.node(), items), attempt.plan, working, deadline())) {
+                lose(failure.item().what() + " no longer works", service);
+            }
+        }
+    }
+
+    private void lose(String loss, Service service) {
+        losses.add(loss);
+        List<LoadFault> faults = List.of();
+        try {
+            if (StoppedPmxcfs.isUnmounted(attempt.plan, session)) {
+                repair.add("mount /etc/pve again: systemctl start pve-cluster");
+                return;
+            }
+            faults = new ReloadGuard(attempt.plan, session).loaded(service);
+        } catch (NodeException e) {
+            repair.add("check the node's network connection: ip -brief address");
+        }
+        repair.addAll(LoadFault.corrections(faults));
+        if (faults.isEmpty()) {
+            repair.add("find the cause, and correct it: journalctl -n 30 -u " + service.unit());
+        }
+        repair.add(
+                service == Service.SSHD
+                        ? "then: systemctl restart ssh"
+                        : "then: systemctl restart pveproxy spiceproxy");
+    }
+}
