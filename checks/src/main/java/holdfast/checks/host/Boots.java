@@ -20,6 +20,9 @@ import holdfast.checks.host.Startup.Mount;
 import holdfast.checks.host.Startup.NodeName;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ServiceState;
+import holdfast.model.service.LoadFault;
+import holdfast.model.service.NextLoad;
+import holdfast.model.service.Service;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -49,7 +52,7 @@ import java.util.stream.Stream;
         })
 public final class Boots implements Check.OfNode<Boots.Facts> {
 
-    record Facts(Startup startup, Map<String, ServiceState> services) implements Partial {
+    record Facts(Startup startup, Map<String, ServiceState> services, Reading<NextLoad> sshd) implements Partial {
         @Override
         public List<String> unrecognized() {
             return services.values().stream()
@@ -115,7 +118,16 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return Probe.both(Startup.PROBE, ServiceState.PROBE, Facts::new);
+        Probe<Reading<NextLoad>> sshd = Probe.both(
+                Probe.attempt(Service.SSHD.probe(policy)),
+                new Probe.Login(),
+                // Another host key does not lock the operator out.
+                (output, login) -> output.then(known ->
+                        NextLoad.of(Service.SSHD, known, new NextLoad.Clients(policy, login, Optional.empty()))));
+        return Probe.both(
+                Probe.both(Startup.PROBE, ServiceState.PROBE, Map::entry),
+                sshd,
+                (node, load) -> new Facts(node.getKey(), node.getValue(), load));
     }
 
     @Override
@@ -178,7 +190,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                                 .filter(unit -> startup.needsNftables().matches(needed -> needed))
                                 .flatMap(unit -> service(unit.id(), unit).stream()),
                         services(facts.services()),
-                        sshd.stream().flatMap(state -> sshd(state, facts.services()).stream()))
+                        sshd.stream().flatMap(state -> sshd(state, facts.services()).or(() -> lockout(facts)).stream()))
                 .flatMap(all -> all)
                 .sorted(Comparator.comparing(BootFault::severity).reversed())
                 .toList();
@@ -187,6 +199,9 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         }
         if (sshd instanceof Reading.Unknown<String>(var why)) {
             return unknown("could not determine whether sshd would start: %s", why);
+        }
+        if (facts.sshd() instanceof Reading.Unknown<NextLoad>(var why)) {
+            return unknown("could not determine whether sshd's files admit this login: %s", why);
         }
         if (startup.needsNftables() instanceof Reading.Unknown<Boolean>(var why)) {
             return unknown("proxmox-firewall.service is not enabled, and host.fw could not be read: %s", why);
@@ -276,6 +291,22 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 "sshd will not start at the next boot: " + cause,
                 Severity.HIGH,
                 refused("holdfast cannot determine which sshd settings were intended", advice)));
+    }
+
+    private static Optional<BootFault> lockout(Facts facts) {
+        List<LoadFault> faults = facts.sshd().orElse(NextLoad.NOTHING).faults().stream()
+                .filter(fault -> fault.kind() == LoadFault.Kind.CONTROLLER)
+                .toList();
+        if (faults.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new BootFault(
+                FaultId.of("sshd-refuses-login"),
+                String.join("; ", LoadFault.describe(faults)),
+                Severity.HIGH,
+                refused(
+                        "holdfast cannot determine which sshd settings were intended",
+                        LoadFault.corrections(faults).toArray(String[]::new))));
     }
 
     /** pmxcfs resolves the node's name, and does not start without a non-loopback address. */

@@ -121,6 +121,7 @@ final class StartupNode {
 
     FakeSource source() {
         return new FakeSource()
+                .outputs("service.sshd", section("state", "loaded"))
                 .outputs("host.startup", String.join("", sections.values()) + finished())
                 .outputs(
                         "proxmox.services",

@@ -57,7 +57,9 @@ record CollectProtocol(String nonce, Map<String, String> keys) {
         // scripts RUNNER COMMON (NAME SECONDS BEFORE TEXT -- ARGUMENT... "$N")...
         for (int next = at + 3; next < words.size(); ) {
             int end = next + words.subList(next, words.size()).indexOf("\"$N\"");
-            String text = words.get(at + 2) + String.join(" ", words.subList(next + 3, end));
+            // The policy's logins follow the scope, and matter only if sshd has not loaded its files.
+            int last = words.get(next).equals("service.sshd") ? next + 6 : end;
+            String text = words.get(at + 2) + String.join(" ", words.subList(next + 3, last));
             keys.put(words.get(next), key(words.get(next), text));
             next = end + 1;
         }

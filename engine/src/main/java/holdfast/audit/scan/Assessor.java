@@ -92,7 +92,8 @@ final class Assessor {
         Function<Check.OfNode<?>, Finding> evaluation = check -> finding(check, evaluate(check, node, source), node);
         Finding[] found = new Finding[nodeChecks];
         for (CheckGroup group : node.probePlan.groups()) {
-            List<Finding> own = group.reads.isComparable() && source instanceof Reading.Known<Source>(var known)
+            boolean isComparable = group.reads.isComparable() && node.loadFaults.isEmpty();
+            List<Finding> own = isComparable && source instanceof Reading.Known<Source>(var known)
                     ? shared.of(group, known, node.asOf, traits, evaluation)
                     : group.entries.stream()
                             .map(entry -> evaluation.apply(entry.check()))

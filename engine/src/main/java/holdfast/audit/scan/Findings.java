@@ -76,7 +76,13 @@ final class Findings {
      * @param evaluated the nodes whose output the verdict is based on
      */
     Finding of(Check<?> check, Verdict result, Predicate<Waiver> applies, Policy policy, List<ScannedNode> evaluated) {
-        Verdict verdict = ChecksVersion.apply(check.definition(), result, policy);
+        Verdict advised = result;
+        for (ScannedNode node : evaluated) {
+            if (!node.loadFaults.isEmpty()) {
+                advised = ReloadAdvice.applied(check, advised, node.loadFaults, isForFix);
+            }
+        }
+        Verdict verdict = ChecksVersion.apply(check.definition(), advised, policy);
         boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
         DataGap gap = gap(check, verdict, evaluated);
         String suffix = (isCurrent ? "" : asOf(check, evaluated))

@@ -6,13 +6,21 @@ import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.model.proxmox.Quorum;
+import holdfast.model.service.LoadFault;
+import holdfast.model.service.NextLoad;
+import holdfast.model.service.Service;
+import holdfast.remote.node.HostKey;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.Source;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The probes that the selected checks need from the nodes of one policy. */
@@ -30,6 +38,7 @@ final class ProbePlan {
     private final List<Probe.Local<?>> locals;
     private final List<CheckGroup> groups;
     private final Policy policy;
+    private final Map<Service, Probe<Sections>> services = new EnumMap<>(Service.class);
 
     /**
      * Collects the probes of the checks.
@@ -39,6 +48,11 @@ final class ProbePlan {
     ProbePlan(List<Check<?>> checks, Policy policy, Interner interner) {
         this.policy = policy;
         ALWAYS.forEach(probe -> add(shared(probe, interner)));
+        for (Service service : Service.FOR_ACCESS) {
+            Probe<Sections> probe = shared(service.probe(policy), interner);
+            services.put(service, probe);
+            add(probe);
+        }
         for (Check<?> check : checks) {
             Probe<?> probe = shared(check.probe(policy), interner);
             probes.put(check, probe);
@@ -76,6 +90,16 @@ final class ProbePlan {
 
     Policy policy() {
         return policy;
+    }
+
+    /** Returns what a reload would end on a node, as far as that could be read. The advice of any check depends on it. */
+    List<LoadFault> loadFaults(Source source, Optional<HostKey> hostKey) {
+        NextLoad.Clients clients = new NextLoad.Clients(policy, source.login(), hostKey.map(HostKey::fingerprint));
+        List<LoadFault> faults = new ArrayList<>();
+        services.forEach((service, probe) -> probe.read(source)
+                .then(output -> NextLoad.of(service, output, clients))
+                .ifKnown(load -> faults.addAll(load.faults())));
+        return List.copyOf(faults);
     }
 
     /** All commands to run, without duplicates. */

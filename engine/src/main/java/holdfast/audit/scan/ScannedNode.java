@@ -6,6 +6,7 @@ import holdfast.audit.result.NodeResult;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeFacts;
+import holdfast.model.service.LoadFault;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
@@ -31,6 +32,7 @@ final class ScannedNode {
     final Reading<Membership> membership;
     final Optional<Machine> machine;
     final ClusterKey cluster;
+    final List<LoadFault> loadFaults;
     /** When each reused output was collected, by probe name. */
     final Map<String, Instant> asOf;
 
@@ -56,6 +58,8 @@ final class ScannedNode {
         this.cluster = interner.intern(ClusterKey.of(source));
         Optional<NodeData> collected = reading.data().toOptional();
         this.loginFailure = reading.loginFailure();
+        this.loadFaults = source.map(known -> probePlan.loadFaults(known, collected.flatMap(NodeData::hostKey)))
+                .orElse(List.of());
         this.timedOut = collected.map(data -> data.readings().timedOut()).orElse(Set.of());
         this.address =
                 collected.map(NodeData::address).orElse(assignment.target().host());

@@ -27,7 +27,8 @@ record Blockers(
 
     List<String> all() {
         if (request.inPlace()) {
-            return Stream.concat(haDisarmed().stream(), simulation.refusals().stream())
+            return Stream.of(haDisarmed(), nextStart(), simulation.refusals())
+                    .flatMap(List::stream)
                     .toList();
         }
         return Stream.of(
@@ -40,10 +41,17 @@ record Blockers(
                         haDisarmed(),
                         haErrors(),
                         memberLogins(),
-                        request.mayReboot() ? Gate.bootObstacles(findings) : List.<String>of(),
+                        nextStart(),
                         simulation.refusals())
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    private List<String> nextStart() {
+        if (request.mayReboot()) {
+            return Gate.bootObstacles(findings);
+        }
+        return simulation.changes().isEmpty() ? List.of() : Gate.upgradeObstacles(findings);
     }
 
     private List<String> controllerIsNode() {

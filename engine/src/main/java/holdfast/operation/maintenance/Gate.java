@@ -133,6 +133,15 @@ record Gate(Operations operations, MaintenanceRequest request) {
                 .toList();
     }
 
+    /** Returns the reasons against an upgrade, which can restart sshd. */
+    static List<String> upgradeObstacles(List<OpenFinding> findings) {
+        return findings.stream()
+                .filter(finding -> finding.check().equals(BOOTS))
+                .filter(finding -> finding.faults().stream().anyMatch(OpenFinding::isAboutSshd))
+                .map(OpenFinding::describe)
+                .toList();
+    }
+
     static List<String> bootWarnings(List<OpenFinding> findings) {
         return findings.stream().flatMap(finding -> finding.faults().stream()).anyMatch(OpenFinding::isStaleLoader)
                 ? List.of(BOOT_LOADER + "GRUB on the EFI system partition gets no updates; see the check " + BOOTS)

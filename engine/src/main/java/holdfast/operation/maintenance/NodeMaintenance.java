@@ -91,7 +91,7 @@ final class NodeMaintenance {
                 }
                 case UPGRADE -> {
                     if (request.upgrade()) {
-                        upgrader.upgrade(this::awaitSafe);
+                        upgrader.upgrade(this::awaitSafeUpgrade);
                     }
                 }
                 case RUN -> runCommand();
@@ -208,6 +208,11 @@ final class NodeMaintenance {
 
     private NodeStatus status() throws StopException, InterruptedException {
         return tracker.retry(() -> operations.status(node.name()));
+    }
+
+    private void awaitSafeUpgrade() throws StopException, InterruptedException, NodeException {
+        StopException.throwIfAny(Gate.upgradeObstacles(tracker.retry(() -> gate.readiness(node))));
+        awaitSafe();
     }
 
     /** Repeats the essential part of the gate, because hours may have passed since. */

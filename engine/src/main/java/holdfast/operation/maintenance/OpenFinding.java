@@ -21,6 +21,8 @@ public record OpenFinding(String check, boolean failed, boolean severe, String m
             List<String> open = finding.basis().open();
             // If the other faults are waived, the boot loader's updates must not bring them back.
             boolean isWarning = !open.isEmpty() && open.stream().allMatch(OpenFinding::isStaleLoader);
+            boolean isSshdWaived =
+                    finding.check().equals(Gate.BOOTS) && open.stream().noneMatch(OpenFinding::isAboutSshd);
             boolean isLoaderOpen = open.stream().anyMatch(OpenFinding::isStaleLoader);
             return Optional.of(new OpenFinding(
                     finding.check(),
@@ -29,6 +31,7 @@ public record OpenFinding(String check, boolean failed, boolean severe, String m
                     finding.message(),
                     finding.triage().map(Finding.Triage::faults).orElse(List.of()).stream()
                             .filter(fault -> isStaleLoader(fault) ? isLoaderOpen : !isWarning)
+                            .filter(fault -> !(isSshdWaived && isAboutSshd(fault)))
                             .toList()));
         }
         boolean isHidden = finding.status() == Finding.Status.WAIVED
@@ -42,6 +45,11 @@ public record OpenFinding(String check, boolean failed, boolean severe, String m
     /** Whether a fault or subject is that of {@code host.boots} for a boot loader that gets no updates. */
     static boolean isStaleLoader(String fault) {
         return fault.startsWith("boot-loader-not-updated");
+    }
+
+    /** Whether a fault or subject of {@code host.boots} closes SSH when sshd next starts. */
+    static boolean isAboutSshd(String fault) {
+        return fault.startsWith("sshd-");
     }
 
     String key() {

@@ -205,4 +205,12 @@ class InPlaceTest extends SimulatedRuns {
         assertThat(plan(DRAINED).get(2).refusals().getLast()).contains("--in-place");
         assertThat(plan(plain()).get(1).refusals()).singleElement().asString().doesNotContain("--in-place");
     }
+
+    @Test
+    void upgradeIsRefusedIfRestartingSshdWouldEndTheLogin() throws InterruptedException {
+        first.findings.add(new OpenFinding("host.boots", true, true, "Port 2244", List.of("sshd-refuses-login")));
+
+        assertThat(plan(IN_PLACE).getFirst().refusals()).containsExactly("host.boots fails: Port 2244");
+        assertThat(plan(DRAINED).getFirst().refusals()).contains("host.boots fails: Port 2244");
+    }
 }
