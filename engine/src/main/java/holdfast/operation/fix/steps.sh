@@ -310,10 +310,14 @@ pve_take() {
     n=0
     until mkdir "/etc/pve/priv/lock/$1" 2>/dev/null; do
         writable
+        # The cluster file system expires only directories.
+        if [ -f "/etc/pve/priv/lock/$1" ]; then
+            fail io "the lock $1 is a regular file, which never expires and also blocks Proxmox VE; on the node, run 'rm /etc/pve/priv/lock/$1'"
+        fi
         n=$((n + 1))
         [ "$n" -lt 15 ] || fail busy "Proxmox VE is holding the lock $1; try again in two minutes, when an abandoned lock has expired"
-        # Request that the cluster file system release the lock if its holder has died.
-        touch -d @0 "/etc/pve/priv/lock/$1" 2>/dev/null
+        # Request that the cluster file system release the lock if its holder has died. The lock may be gone by now.
+        touch -c -d @0 "/etc/pve/priv/lock/$1" 2>/dev/null
         sleep 1
     done
     pve_lock=/etc/pve/priv/lock/$1

@@ -162,6 +162,34 @@ final class StepsTest {
         return sh("sh /var/lib/holdfast/%s/rollback %s".formatted(run, String.join(" ", mode)));
     }
 
+    // ------------------------------------------------------------------ the locks of Proxmox VE
+
+    private Path firewallLock() throws IOException {
+        Path locks = Files.createDirectories(node.resolve("etc/pve/priv/lock"));
+        sh(MOUNT);
+        program("sleep", "");
+        return locks.resolve("firewall-cluster");
+    }
+
+    @Test
+    void lockThatIsReleasedDuringTheWaitDoesNotBecomeAFile() throws IOException {
+        Path lock = Files.createDirectory(firewallLock());
+        program("mkdir", "/bin/mkdir $1 || { rmdir $1; exit 1; }");
+
+        assertThat(sh(script(RUN).call("pve_take", "firewall-cluster"))).isEqualTo(new ShellResult(0, ""));
+        assertThat(lock).doesNotExist();
+    }
+
+    @Test
+    void lockThatIsAFileIsReportedWithItsRepair() throws IOException {
+        Path lock = Files.createFile(firewallLock());
+
+        assertThat(sh(script(RUN).call("pve_take", "firewall-cluster")).output())
+                .contains("'rm %s'".formatted(lock))
+                .doesNotContain("try again");
+        assertThat(lock).isRegularFile();
+    }
+
     // ------------------------------------------------------------------ an unmounted /etc/pve
 
     private static final String MOUNT = "ln -s . /etc/pve/local";
