@@ -14,6 +14,14 @@ fail_file() {
     printf '@failed-file %s\n' "$path"
     fail "$1" "$path $2"
 }
+# fail_write DIRECTORY [TEXT]: as fail, after a failed write. The program has printed its error, but the shell's own
+# commands report a full disk as "I/O error".
+fail_write() {
+    text=${2:-$1 cannot be written}
+    if [ "$(timeout 5 stat -f -c %a -- "$1" 2>/dev/null)" = 0 ]; then fail space "$text: the disk is full"; fi
+    fail io "$text"
+}
+fail_if_linked() { [ "$(readlink -m -- "$path")" = "$path" ] || fail_file io "cannot be changed: its path has a symbolic link"; }
 log_step() { if command -v logger >/dev/null; then logger -t holdfast -- "run $R: $1"; fi; }
 under_systemd() { [ -d /run/systemd/system ] && command -v systemd-run >/dev/null; }
 
@@ -109,7 +117,7 @@ take_lock() {
         if [ -e "$S" ]; then fail busy "run $R already reached this machine under another inventory name ($S exists): exclude one of the names with --limit"; fi
         fail io "$S cannot be created: $printed"
     }
-    { base64 -d && printf 'since=%s\nboot=%s\n' "$(date +%s)" "$(boot)"; } >"$S/holder" && [ -s "$S/holder" ] || { rm -rf "$S"; fail space "$S cannot be written: is the disk full?"; }
+    { base64 -d && printf 'since=%s\nboot=%s\n' "$(date +%s)" "$(boot)"; } >"$S/holder" && [ -s "$S/holder" ] || { rm -rf "$S"; fail_write "$BASE"; }
     # Checking a stale lock and taking it over must be atomic: another run may be doing the same.
     if command -v flock >/dev/null && true >>"$BASE/.taking"; then
         exec 8>>"$BASE/.taking"
@@ -167,16 +175,16 @@ sealed() { trap - EXIT; }
 # keep NUMBER PATH EXPECTED: backs up a file that will be replaced.
 keep() {
     path=$2
-    mkdir -p "$S/files/$1" && printf '%s\n' "$2" >"$S/files/$1/path" || fail space "$S cannot be written: is the disk full?"
+    mkdir -p "$S/files/$1" && printf '%s\n' "$2" >"$S/files/$1/path" || fail_write "$S"
     now=$(digest "$2") || fail io "$2 cannot be read"
     [ "$now" = "$3" ] || fail changed "$2 has been modified since the plan was created"
     if [ "$now" = absent ]; then
         true >"$S/files/$1/absent"
     else
         if exposed "$2" >/dev/null; then
-            copy_exposed "$2" "$S/files/$1/content" || fail io "$2 cannot be copied to $S: its path has a symbolic link, or the disk is full"
+            copy_exposed "$2" "$S/files/$1/content" || { fail_if_linked; fail_write "$S" "$2 cannot be copied to $S"; }
         else
-            timeout 15 cp -p -- "$2" "$S/files/$1/content" || fail space "$2 cannot be copied to $S: is the disk full?"
+            timeout 15 cp -p -- "$2" "$S/files/$1/content" || fail_write "$S" "$2 cannot be copied to $S"
         fi
         [ "$(digest "$S/files/$1/content")" = "$3" ] || fail io "the backup of $2 does not match the original"
     fi
@@ -184,11 +192,11 @@ keep() {
 
 # keep_undo NUMBER PURPOSE: stores the undo command from standard input.
 keep_undo() {
-    mkdir -p "$S/commands/$1" && printf '%s\n' "$2" >"$S/commands/$1/purpose" && cat >"$S/commands/$1/undo" || fail space "$S cannot be written: is the disk full?"
+    mkdir -p "$S/commands/$1" && printf '%s\n' "$2" >"$S/commands/$1/purpose" && cat >"$S/commands/$1/undo" || fail_write "$S"
 }
 
 # store NAME: stores a script of this run from standard input.
-store() { cat >"$S/.$1.new" && mv -T "$S/.$1.new" "$S/$1" || fail space "$S cannot be written: is the disk full?"; }
+store() { cat >"$S/.$1.new" && mv -T "$S/.$1.new" "$S/$1" || fail_write "$S"; }
 
 # renew NAME: replaces a stored script. The old one stays if the disk is full or read-only.
 renew() {
@@ -210,9 +218,9 @@ close_former() {
         former=${d##*/}
         if [ "$former" = "$R" ] || [ -L "$d" ] || [ ! -e "$d/rollback" ]; then continue; fi
         rm -f "$d/reserve"
-        [ -s "$d/later" ] || { printf '%s\n' "$R" >"$d/later" && sync "$d/later" "$d"; } || fail space "$d cannot be written: is the disk full?"
+        [ -s "$d/later" ] || { printf '%s\n' "$R" >"$d/later" && sync "$d/later" "$d"; } || fail_write "$d"
         if ! cmp -s "$S/rollback" "$d/rollback"; then
-            cp "$S/rollback" "$d/.rollback.new" && sync "$d/.rollback.new" && mv -T "$d/.rollback.new" "$d/rollback" || fail space "$d cannot be written: is the disk full?"
+            cp "$S/rollback" "$d/.rollback.new" && sync "$d/.rollback.new" && mv -T "$d/.rollback.new" "$d/rollback" || fail_write "$d"
         fi
     done
     for file in /etc/systemd/system/holdfast-rollback-*.service; do
@@ -226,11 +234,11 @@ close_former() {
 
 # seal: ensures that the rollback is on disk and enabled for the next boot before anything is changed.
 seal() {
-    running "$S/reload" "$S/rescue" >"$S/services" && running "$S"/commands/*/undo >"$S/services.before" || fail space "$S cannot be written: is the disk full?"
+    running "$S/reload" "$S/rescue" >"$S/services" && running "$S"/commands/*/undo >"$S/services.before" || fail_write "$S"
     close_former
-    echo confirmed >"$S/.confirmed" && echo undone >"$S/.undone" || fail space "$S cannot be written: is the disk full?"
+    echo confirmed >"$S/.confirmed" && echo undone >"$S/.undone" || fail_write "$S"
     total=$(du -sk "$S" | cut -f 1)
-    head -c "$(((total + 64) * 1024))" /dev/urandom >"$S/reserve" || fail space "not enough disk space for the rollback in $S"
+    head -c "$(((total + 64) * 1024))" /dev/urandom >"$S/reserve" || fail_write "$S" "disk space for the rollback cannot be reserved in $S"
     if [ -d /run/systemd/system ]; then
         mkdir -p /etc/systemd/system/multi-user.target.wants
         cat >"/etc/systemd/system/holdfast-rollback-$R.service" <<UNIT || fail space "the boot-time rollback unit cannot be written"
@@ -248,7 +256,7 @@ UNIT
         ln -sf "../holdfast-rollback-$R.service" "/etc/systemd/system/multi-user.target.wants/holdfast-rollback-$R.service" || fail space "the boot-time rollback unit cannot be enabled"
         sync "/etc/systemd/system/holdfast-rollback-$R.service" /etc/systemd/system/multi-user.target.wants
     fi
-    [ -s "$S/rollback" ] || fail space "$S/rollback cannot be written: is the disk full?"
+    [ -s "$S/rollback" ] || fail_write "$S" "$S/rollback cannot be written"
     find "$S" -exec sync "$BASE" '{}' + || fail io "$S cannot be synced to disk"
 }
 
@@ -351,27 +359,27 @@ put() {
     case $path in /etc/pve/*) writable; pve_take "$5" ;; esac
     now=$(digest "$path") || fail_file io "cannot be read"
     [ "$now" = "$2" ] || fail_file changed "has been modified since the plan was created"
-    printf '%s\n' "$3" >"$S/files/$1/after" && sync "$S/files/$1/after" && true >"$S/files/$1/began" && sync "$S/files/$1" || fail space "$S cannot be written: is the disk full?"
+    printf '%s\n' "$3" >"$S/files/$1/after" && sync "$S/files/$1/after" && true >"$S/files/$1/began" && sync "$S/files/$1" || fail_write "$S"
     if [ "$3" = absent ]; then
         if exposed "$path" >/dev/null; then remove_exposed "$path"; else rm -f -- "$path"; fi || fail_file io "cannot be removed"
         remove_created
     elif [ "$2" != absent ] && exposed "$path" >/dev/null; then
         new=$S/files/$1/new
         copy_exposed "$path" "$new" && [ "$(digest "$new")" = "$2" ] || fail_file changed "has been modified since the plan was created"
-        base64 -d >"$new" && [ "$(digest "$new")" = "$3" ] || fail space "$S cannot be written: is the disk full?"
-        replace_exposed "$path" "$new" || fail_file io "cannot be replaced: its path has a symbolic link, or the disk is full"
+        base64 -d >"$new" && [ "$(digest "$new")" = "$3" ] || fail_write "$S"
+        replace_exposed "$path" "$new" || { fail_if_linked; fail_file io "cannot be replaced"; }
         rm -f -- "$new"
     else
         if [ ! -d "$dir" ]; then
             # Record the topmost missing directory: the rollback removes nothing above it.
             made=$dir
             while parent=${made%/*} && [ -n "$parent" ] && [ "$parent" != /etc/pve ] && [ ! -d "$parent" ]; do made=$parent; done
-            printf '%s\n' "$made" >"$S/files/$1/made" && sync "$S/files/$1/made" "$S/files/$1" || fail space "$S cannot be written: is the disk full?"
+            printf '%s\n' "$made" >"$S/files/$1/made" && sync "$S/files/$1/made" "$S/files/$1" || fail_write "$S"
             ( umask 022 && run_on "$path" 0 mkdir -p -- "$dir" ) || fail io "$dir cannot be created"
         fi
         rm -f -- "$tmp"
-        run_on "$path" 0 /bin/sh -c 'base64 -d >"$1"' sh "$tmp" || { rm -f -- "$tmp"; fail space "$dir cannot be written: is the disk full?"; }
-        [ "$(digest "$tmp")" = "$3" ] || { rm -f -- "$tmp"; fail space "$tmp does not match the uploaded content: is the disk full?"; }
+        run_on "$path" 0 /bin/sh -c 'base64 -d >"$1"' sh "$tmp" || { rm -f -- "$tmp"; fail_write "$dir"; }
+        [ "$(digest "$tmp")" = "$3" ] || { rm -f -- "$tmp"; fail_write "$dir" "$tmp does not match the uploaded content"; }
         case $path in
         /etc/pve/*) ;;
         *)
@@ -396,7 +404,7 @@ put() {
 
 # validate LIMIT PURPOSE: runs the command on standard input, which must exit with 0 before anything takes effect.
 validate() {
-    cat >"$S/validate" || fail space "$S cannot be written: is the disk full?"
+    cat >"$S/validate" || fail_write "$S"
     out=$(run_script "$1" "$S/validate" 2>&1 </dev/null)
     status=$?
     if [ "$status" != 0 ]; then
@@ -411,10 +419,10 @@ validate() {
 perform() {
     hold_back
     decided
-    mkdir -p "$S/commands/$1" && cat >"$S/commands/$1/command" || fail space "$S cannot be written: is the disk full?"
+    mkdir -p "$S/commands/$1" && cat >"$S/commands/$1/command" || fail_write "$S"
     if needs_pve "$S/commands/$1/command" && is_unmounted /etc/pve/; then fail io "$PVE_UNMOUNTED"; fi
-    true >"$S/commands/$1/began" && sync "$S/commands/$1/command" "$S/commands/$1" || fail space "$S cannot be written: is the disk full?"
-    for n in $4; do true >"$S/files/$n/began" && sync "$S/files/$n" || fail space "$S cannot be written: is the disk full?"; done
+    true >"$S/commands/$1/began" && sync "$S/commands/$1/command" "$S/commands/$1" || fail_write "$S"
+    for n in $4; do true >"$S/files/$n/began" && sync "$S/files/$n" || fail_write "$S"; done
     log_step "$3"
     run_script "$2" "$S/commands/$1/command" >"$S/commands/$1/output" 2>&1 </dev/null 9>&-
     status=$?
@@ -447,7 +455,7 @@ perform() {
 activate() {
     hold_back
     decided
-    true >"$S/activated" && sync "$S/activated" || fail space "$S cannot be written: is the disk full?"
+    true >"$S/activated" && sync "$S/activated" || fail_write "$S"
     [ -s "$S/reload" ] || { let_go; return 0; }
     log_step 'reloading'
     timeout -k 5 "$1" /bin/sh "$S/reload" 2>&1 </dev/null 9>&-

@@ -323,6 +323,14 @@ public final class RootSession implements AutoCloseable {
             // The script may have started, and the node is not at fault.
             return new NodeException(Phase.PROBE, "interrupted");
         }
+        if (execution.ended() != null && execution.connectionLost()) {
+            // The script may have started here too: only its output is missing.
+            return new NodeException(
+                    Phase.PROBE,
+                    "%s; try again when %s is reachable",
+                    Clean.line(execution.ended(), 200),
+                    target.name());
+        }
         String stderr = new String(execution.stderr(), UTF_8).replace(Become.PROMPT, "");
         if (stderr.contains("sudo")) {
             return sudoError(stderr);

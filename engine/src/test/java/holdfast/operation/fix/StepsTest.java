@@ -162,6 +162,18 @@ final class StepsTest {
         return sh("sh /var/lib/holdfast/%s/rollback %s".formatted(run, String.join(" ", mode)));
     }
 
+    @ParameterizedTest
+    @CsvSource({"5000, Read-only file system, ''", "0, I/O error, ': the disk is full'"})
+    void failedWriteBlamesTheDiskOnlyIfItIsFull(int freeBlocks, String error, String cause) throws IOException {
+        Path file = node.resolve("etc/new");
+        prepare(RUN, file);
+        program("base64", "echo %s >&2; exit 1".formatted(error));
+        program("stat", "[ $1 = -f ] || exec /usr/bin/stat \"$@\"; echo " + freeBlocks);
+
+        assertThat(Attempt.failureMessage(put(RUN, 0, file, Optional.of("a\n")).output()))
+                .isEqualTo("%s cannot be written%s: %s".formatted(file.getParent(), cause, error));
+    }
+
     // ------------------------------------------------------------------ the locks of Proxmox VE
 
     private Path firewallLock() throws IOException {

@@ -17,17 +17,27 @@ import org.junit.jupiter.api.Test;
 
 final class RootSessionTest {
 
-    @Test
-    void interruptIsNotBlamedOnLoginShell() throws NodeException {
-        Target target =
-                new Target("pve1", "pve1", OptionalInt.empty(), Optional.empty(), Optional.empty(), false, false);
-        try (RootSession session = RootSession.open(
-                new NoOutputConnection("192.0.2.1:22", "root", true, Optional.empty()),
-                target,
+    private static RootSession open(boolean isLost) throws NodeException {
+        return RootSession.open(
+                new NoOutputConnection("192.0.2.1:22", "root", true, Optional.empty(), isLost),
+                new Target("pve1", "pve1", OptionalInt.empty(), Optional.empty(), Optional.empty(), false, false),
                 Optional.empty(),
                 Clock.systemUTC(),
                 TimeFactor.NONE,
-                phase -> {})) {
+                phase -> {});
+    }
+
+    @Test
+    void lostConnectionIsNotBlamedOnLoginShell() throws NodeException {
+        try (RootSession session = open(/* isLost= */ true)) {
+            assertThatThrownBy(() -> session.run("true", Duration.ofSeconds(1), 0))
+                    .hasMessage("ended early; try again when pve1 is reachable");
+        }
+    }
+
+    @Test
+    void interruptIsNotBlamedOnLoginShell() throws NodeException {
+        try (RootSession session = open(/* isLost= */ false)) {
             assertThatThrownBy(() -> session.run("true", Duration.ofSeconds(1), 0))
                     .hasMessageContaining("login shell");
 
@@ -40,12 +50,12 @@ final class RootSessionTest {
     }
 
     /** A connection whose commands end before they print anything. */
-    private record NoOutputConnection(String address, String user, boolean byKey, Optional<HostKey> hostKey)
+    private record NoOutputConnection(String address, String user, boolean byKey, Optional<HostKey> hostKey, boolean isLost)
             implements Connection {
         @Override
         public Execution execute(Command command) {
             return new Execution(
-                    OptionalInt.empty(), new byte[0], new byte[0], false, "ended early", 0, OptionalLong.empty());
+                    OptionalInt.empty(), new byte[0], new byte[0], false, "ended early", 0, OptionalLong.empty(), isLost);
         }
 
         @Override

@@ -54,16 +54,18 @@ final class SshConnection implements Connection {
         channel.addCloseFutureListener(future -> cutOff.complete("closed"));
         String ended = null;
         boolean interrupted = false;
+        boolean connectionLost = false;
         try {
             send(channel, command, sentAt);
             cutOff.get(Math.max(1, end - System.nanoTime()), TimeUnit.NANOSECONDS);
             if (out.isLimitExceeded()) {
                 ended = "the command's output exceeded %d bytes".formatted(command.outputLimit());
             } else if (channel.getExitStatus() == null) {
-                ended = channel.getExitSignal() != null
-                        ? "the command was terminated by signal "
-                                + holdfast.base.text.Clean.line(channel.getExitSignal(), 20)
-                        : "the connection to %s was lost: %s".formatted(address(), lost());
+                connectionLost = channel.getExitSignal() == null;
+                ended = connectionLost
+                        ? "the connection to %s was lost: %s".formatted(address(), lost())
+                        : "the command was terminated by signal "
+                                + holdfast.base.text.Clean.line(channel.getExitSignal(), 20);
             }
         } catch (TimeoutException e) {
             ended = "the command timed out after " + SshConnector.seconds(command.deadline());
@@ -86,7 +88,8 @@ final class SshConnection implements Connection {
                 out.isLimitExceeded(),
                 ended,
                 sentAt.get() == 0 ? System.nanoTime() : sentAt.get(),
-                out.markerAt());
+                out.markerAt(),
+                connectionLost);
     }
 
     private ChannelExec open(Command command, OutputStream out, OutputStream err, long end) throws NodeException {
