@@ -247,6 +247,11 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
     }
 
     private static String logins(List<AccessPath> paths) {
+        // "Other users" needs a first user. Root always has rules of its own.
+        if (paths.stream().allMatch(path -> path.user().equals(AccessPath.OTHERS))) {
+            return "as non-root users with a "
+                    + paths.stream().map(AccessPath::method).collect(Collectors.joining(" or "));
+        }
         if (paths.size() > 1 && paths.stream().allMatch(path -> path.method().equals(AccessPath.PASSWORD))) {
             return paths.stream().map(AccessPath::who).collect(Collectors.joining(" and ", "as ", " with a password"));
         }

@@ -89,6 +89,17 @@ final class AccessComparisonTest {
     }
 
     @Test
+    void otherUsersAreNotNamedWithoutAFirstUser() {
+        AccessEffect passwords = AccessEffect.of(List.of(new AccessRule(
+                Layer.PASSWORDS, AccessPath.login(AccessPath.OTHERS, AccessPath.PASSWORD), Origins.ALL, Origins.NONE)));
+        PlannedLoss loss = compared(passwords, SshFilter.UNKNOWN).ends(true).getFirst();
+
+        assertThat(loss.text()).isEqualTo("SSH login as non-root users with a password from any address");
+        // Saved plans contain this key.
+        assertThat(loss.keys()).containsExactly("SSH login as other users with a password from any address");
+    }
+
+    @Test
     void banHidesNoLoss() {
         assertThat(compared(sshd(TOOL, Origins.NONE), new SshFilter(TOOL, Origins.NONE, TOOL))
                         .ends(true))
