@@ -57,6 +57,7 @@ nav:
       - reference/facts.md
       - reference/tested.md
       - reference/changes.md
+      - reference/older-versions.md
   - Internals:
       - internals/architecture.md
       - internals/collection.md
