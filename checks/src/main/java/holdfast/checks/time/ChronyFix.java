@@ -72,13 +72,6 @@ public final class ChronyFix {
                     Perl.command(ScriptFile.beside(ChronyFix.class, "sntp.pl")),
                     ScriptFile.beside(ChronyFix.class, "clock.sh"));
 
-    private static final String LIST_SERVERS =
-            "list NTP servers in the policy, for example: time: { servers: [ntp.example.com] }";
-
-    /** After a failed key exchange, chrony waits ever longer, and "chronyc refresh" does not end that. */
-    private static final String RETRY_NTS =
-            "after repairing an NTS source, retry it without stepping the clock: systemctl restart chrony && chronyc makestep 1 0";
-
     private static final Duration WAIT = Duration.ofSeconds(60);
 
     /**
@@ -131,7 +124,7 @@ public final class ChronyFix {
     /** Without servers in the policy, chrony takes over those of the daemons that it replaces. */
     private static Remedy keepingServers(Synchronized.Facts facts) {
         if (facts.state().formerServers() instanceof Reading.Unknown<List<FormerServer>>(var why)) {
-            return Remedy.refused("the node's current time servers could not be read: " + why, LIST_SERVERS);
+            return Remedy.refused("the node's current time servers could not be read: " + why, Obstacles.LIST_SERVERS);
         }
         List<FormerServer> former = facts.state().formerServers().orThrow();
         for (FormerServer server : former) {
@@ -142,7 +135,7 @@ public final class ChronyFix {
                                         server.describe(),
                                         server.isAuthenticated() ? "uses authentication" : "is not a valid host name"),
                         "repair that daemon: systemctl status " + server.daemon(),
-                        "or " + LIST_SERVERS);
+                        "or " + Obstacles.LIST_SERVERS);
             }
         }
         return new ChronyFix(
@@ -160,10 +153,9 @@ public final class ChronyFix {
         } else {
             install();
         }
-        boolean writesSources = changes.stream().anyMatch(Change.WriteFile.class::isInstance);
         facts.formerServers().orElse(List.of()).stream()
                 .collect(Collectors.groupingBy(
-                        server -> writesSources && servers.contains(server.name()),
+                        server -> writesSources() && servers.contains(server.name()),
                         Collectors.mapping(FormerServer::describe, Collectors.toList())))
                 .forEach((isKept, names) -> notes.add("chrony %s over these time servers: %s"
                         .formatted(isKept ? "takes" : "does not take", Plural.list(names, 8))));
@@ -175,11 +167,6 @@ public final class ChronyFix {
                             "point them to another server, or install chrony manually and add 'allow NETWORK' to /etc/chrony/chrony.conf"));
         }
         if (!isSynchronized()) {
-            changes.add(Change.Precondition.unused(
-                    query("obstacle"),
-                    "the clock would not be synchronized within three minutes",
-                    "fix the time source or the route to its UDP port 123 (with NTS, also TCP port 4460) first; for a large offset, start chrony manually and let it slew the clock; "
-                            + RETRY_NTS));
             changes.add(Change.Precondition.ends(
                             "the steady clock of the node and its running containers (neither rollback nor undo reverses a step)",
                             query("step"))
@@ -189,6 +176,34 @@ public final class ChronyFix {
         for (String note : notes) {
             steps = steps.noting("%s", note);
         }
+        return isSynchronized() ? steps : unlessObstructed(steps);
+    }
+
+    private Remedy.Steps unlessObstructed(Remedy.Steps steps) {
+        boolean ignoresServers = !servers.isEmpty() && !writesSources();
+        return steps.given(Change.Precondition.keeps(
+                query("obstacle"),
+                "the clock would not be synchronized within three minutes",
+                new Obstacles(steps, isRunning(), ignoresServers, slewManually())));
+    }
+
+    private List<String> slewManually() {
+        List<String> steps = new ArrayList<>();
+        if (!facts.chrony().installed()) {
+            steps.add(
+                    "a new chrony can step the clock, so install it while the node runs no guests, HA or Ceph services: apt install chrony");
+        }
+        if (writesSources()) {
+            steps.add(
+                    "add the servers: printf 'server %%s iburst\\n' %s >%s".formatted(String.join(" ", servers), FILE));
+        }
+        boolean isStopped = facts.chrony().installed() && !isRunning();
+        steps.add(
+                isStopped
+                        ? "start chrony without stepping the clock: "
+                                + unit().start(SERVICE).manual() + Obstacles.WITHOUT_STEP
+                        : Obstacles.RESTART);
+        steps.add("wait until chrony has slewed the clock: chronyc tracking");
         return steps;
     }
 
@@ -200,8 +215,13 @@ public final class ChronyFix {
                                 ? Math.round(-offset.millis() / 1000)
                                 : 0))
                 .orElse("");
-        return "servers=%s estimate=%s\n%s%s"
-                .formatted(Shell.quote(String.join(" ", servers)), Shell.quote(estimate), QUERIES, function);
+        return "servers=%s own_file=%s estimate=%s\n%s%s"
+                .formatted(
+                        Shell.quote(writesSources() ? String.join(" ", servers) : ""),
+                        FILE,
+                        Shell.quote(estimate),
+                        QUERIES,
+                        function);
     }
 
     /** Makes the command that activates chrony's sources wait for them, and report a step of the clock. */
@@ -218,37 +238,27 @@ public final class ChronyFix {
 
     /** For an installed chrony: stops the other daemons, starts chrony, and adds servers if it has no source. */
     private Optional<Remedy> useOnlyChrony() {
-        ServiceUnit chrony = facts.units().getOrDefault("chrony", new ServiceUnit(CHRONY, "", "", "", false));
-        boolean runs = facts.active().contains("chrony");
-        if (runs && !isSynchronized() && servers.isEmpty()) {
+        boolean runs = isRunning();
+        if (!isSynchronized() && facts.chrony().readsSources() instanceof Reading.Unknown<Boolean>(var why)) {
             return Optional.of(Remedy.refused(
-                    "chrony is running but cannot reach or trust its sources, and the policy lists no others",
-                    LIST_SERVERS,
-                    "or allow UDP port 123 to the current sources: chronyc -n sources",
-                    "an NTS source also needs TCP port 4460, and blocks all plain sources while it fails: chronyc -N authdata",
-                    RETRY_NTS));
+                    "chronyd rejects its configuration: " + why, "fix the line that this command reports: chronyd -p"));
+        }
+        if (runs && !isSynchronized() && servers.isEmpty()) {
+            return Optional.of(Obstacles.withoutServers(facts.chrony()));
         }
         if (!isSynchronized() && !servers.isEmpty()) {
-            switch (facts.chrony().readsSources()) {
-                case Reading.Unknown<Boolean>(var why) -> {
-                    return Optional.of(Remedy.refused(
-                            "chronyd rejects its configuration: " + why,
-                            "fix the line that this command reports: chronyd -p"));
-                }
-                case Reading.Known<Boolean>(var reads)
-                when !reads && runs -> {
-                    return Optional.of(Remedy.refused(
-                            "the chrony configuration does not include %s, so a file there would have no effect"
-                                    .formatted(TimeState.SOURCES),
-                            "add the line 'sourcedir %s' to /etc/chrony/chrony.conf".formatted(TimeState.SOURCES),
-                            "systemctl restart chrony"));
-                }
-                case Reading.Known<Boolean>(var reads)
-                when !reads ->
-                    notes.add(
-                            "the chrony configuration does not include %s, so chrony starts with its existing sources and without time.servers"
-                                    .formatted(TimeState.SOURCES));
-                case Reading.Known<Boolean>(var reads) -> sources(runs);
+            if (facts.chrony().readsSources().orThrow()) {
+                sources(runs);
+            } else if (runs) {
+                return Optional.of(Remedy.refused(
+                        "the chrony configuration does not include %s, so a file there would have no effect"
+                                .formatted(TimeState.SOURCES),
+                        Obstacles.INCLUDE_SOURCES,
+                        Obstacles.RESTART));
+            } else {
+                notes.add(
+                        "the chrony configuration does not include %s, so chrony starts with its existing sources and without time.servers"
+                                .formatted(TimeState.SOURCES));
             }
         }
         for (String daemon : facts.active()) {
@@ -258,7 +268,7 @@ public final class ChronyFix {
             }
         }
         if (!runs) {
-            Change.Run start = chrony.start(SERVICE);
+            Change.Run start = unit().start(SERVICE);
             changes.add(reportingStep(new Change.Run(
                             start.command() + " && " + SLEW,
                             start.purpose(),
@@ -350,6 +360,18 @@ public final class ChronyFix {
             }
         }
         return undo.toString();
+    }
+
+    private ServiceUnit unit() {
+        return facts.units().getOrDefault("chrony", new ServiceUnit(CHRONY, "", "", "", false));
+    }
+
+    private boolean writesSources() {
+        return changes.stream().anyMatch(Change.WriteFile.class::isInstance);
+    }
+
+    private boolean isRunning() {
+        return facts.active().contains("chrony");
     }
 
     private boolean isSynchronized() {

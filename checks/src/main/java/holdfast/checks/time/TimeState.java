@@ -60,12 +60,25 @@ record TimeState(
      *     only if chrony is not installed
      * @param readsSources whether its configuration, with all includes, reads {@link #SOURCES}; unknown if chronyd
      *     rejects the configuration
+     * @param configured the sources in that configuration, which omits the source directories
+     * @param polled the sources of the running daemon, which omits names that have not resolved
      */
-    record Chrony(boolean installed, Map<String, String> packages, Reading<Boolean> readsSources) {
+    record Chrony(
+            boolean installed,
+            Map<String, String> packages,
+            Reading<Boolean> readsSources,
+            List<ConfiguredSource> configured,
+            List<PolledSource> polled) {
         Chrony {
             packages = Map.copyOf(packages);
+            configured = List.copyOf(configured);
+            polled = List.copyOf(polled);
         }
     }
+
+    record ConfiguredSource(String name, boolean usesNts) {}
+
+    record PolledSource(String address, boolean responds) {}
 
     /** The source directory in Debian's chrony.conf. "chronyc reload sources" reads it again. */
     static final String SOURCES = "/etc/chrony/sources.d";
@@ -180,7 +193,32 @@ record TimeState(
                         .map(text -> text.lines()
                                 .map(line -> List.of(line.strip().split("\\s+")))
                                 .filter(words -> words.get(0).equalsIgnoreCase("sourcedir"))
-                                .anyMatch(words -> words.contains(SOURCES) || words.contains(SOURCES + "/"))));
+                                .anyMatch(words -> words.contains(SOURCES) || words.contains(SOURCES + "/"))),
+                configuredSources(sections.text("chrony-config").orElse("")),
+                polledSources(sections.text("chrony-sources").orElse("")));
+    }
+
+    private static List<ConfiguredSource> configuredSources(String configuration) {
+        List<ConfiguredSource> sources = new ArrayList<>();
+        for (String line : configuration.toLowerCase(Locale.ROOT).lines().toList()) {
+            List<String> words = List.of(line.strip().split("\\s+"));
+            if (words.size() > 1 && List.of("server", "pool", "peer").contains(words.getFirst())) {
+                sources.add(new ConfiguredSource(words.get(1), words.lastIndexOf("nts") > 1));
+            }
+        }
+        return sources;
+    }
+
+    /** Parses the CSV output of chronyc(1) sources. The sixth field has a bit for each of the last eight responses. */
+    private static List<PolledSource> polledSources(String csv) {
+        List<PolledSource> sources = new ArrayList<>();
+        for (String line : csv.lines().toList()) {
+            String[] fields = line.split(",", -1);
+            if (fields.length > 5) {
+                sources.add(new PolledSource(fields[2], !fields[5].equals("0")));
+            }
+        }
+        return sources;
     }
 
     /** Parses the CSV output of chronyc(1) tracking: 14 fields, with the offset in seconds. */

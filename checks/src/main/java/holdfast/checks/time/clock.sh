@@ -1,5 +1,6 @@
-# The queries of the time fix. They change nothing. Given: $servers (the policy's), $estimate (the seconds by which the
-# clock is behind the controller's; empty if unknown), and the function sntp (sntp.pl).
+# The queries of the time fix. They change nothing. Given: $servers (those that the fix writes to $own_file), $estimate
+# (the seconds by which the clock is behind the controller's; empty if unknown), and the function sntp (sntp.pl).
+# A query has 30 seconds: 7 for DNS, 14 for chronyd and 6 for sntp.
 # shellcheck disable=SC2154
 
 has_chrony() { command -v chronyd >/dev/null; }
@@ -22,23 +23,57 @@ may_step() {
     [ -n "$threshold" ] && ! { is_member && has_chrony; }
 }
 
-# Sets $offset to the seconds by which the clock is behind its sources. Fails if none of them responds.
+# Prints the configuration and the sources that chrony has after the fix.
+planned_configuration() {
+    configuration
+    for directory in $(configuration | awk 'tolower($1) == "sourcedir" { $1 = ""; print }'); do
+        for file in "${directory%/}"/*.sources; do
+            if [ -n "$servers" ] && [ "$file" = "$own_file" ]; then continue; fi
+            if [ -f "$file" ]; then awk '{ $1 = $1; print }' "$file"; fi
+        done
+    done
+    for server in $servers; do echo "server $server"; done
+}
+
+# addresses NAME OPTIONS. The limit allows for one name server that does not respond.
+addresses() {
+    case " $2 " in *' ipv4 '*) database=ahostsv4 ;; *' ipv6 '*) database=ahostsv6 ;; *) database=ahosts ;; esac
+    if printf '%s\n' "$1" | grep -Eq ':|^[0-9.]+$'; then
+        echo "$1"
+    else
+        timeout 7 getent "$database" "$1" 2>&1 | awk '$2 == "DGRAM" { print $1 }'
+    fi
+}
+
+# resolve KIND NAME OPTIONS: prints a source's directives for the measurement, or "unresolved NAME".
+# Beside a source that does not respond, chronyd waits for a second sample. Without iburst, that takes a minute.
+resolve() {
+    # NTS needs the name, and these sources block the others even if they do not resolve.
+    case " $3 " in *' nts '* | *' key '* | *' require '*) echo "$1 $2 $3 iburst" && return ;; esac
+    if [ "$1" = pool ]; then kind=server count=8; else kind=$1 count=1; fi
+    found=$(addresses "$2" "$3" | head -n "$count")
+    [ -n "$found" ] || echo "unresolved $2"
+    for address in $found; do echo "$kind $address $3 iburst"; done
+}
+
+# Sets $offset to the seconds by which the clock is behind its sources. Fails if chrony would select none of them.
 measure() {
     offset=$estimate measured=
-    lines=$(
-        for server in $servers; do echo "server $server"; done
-        configuration
-        for directory in $(configuration | sed -n 's/^sourcedir //p'); do cat "$directory"/*.sources 2>/dev/null; done
-    )
-    printf '%s\n' "$lines" | grep -qi '^refclock ' && return 0
-    lines=$(printf '%s\n' "$lines" | grep -Ei '^(server|pool|peer|authselectmode|minsources|keyfile|ntstrustedcerts|nocerttimecheck|bindacq[a-z]*) ')
+    planned=$(planned_configuration)
+    printf '%s\n' "$planned" | grep -qi '^refclock ' && return 0
+    settings=$(printf '%s\n' "$planned" | grep -Ei '^(authselectmode|minsources|maxdistance|keyfile|ntstrustedcerts|nocerttimecheck|bindacq[a-z]*) ')
+    sources=$(printf '%s\n' "$planned" | awk '{ $0 = tolower($0) } /^(server|pool|peer) / && !seen[$1, $2]++')
+    [ -n "$sources" ] || return 1
+    # chronyd resolves one name after the other, and queries no source until it has tried them all.
+    resolved=$(printf '%s\n' "$sources" | while read -r kind name options; do resolve "$kind" "$name" "$options" & done)
+    queried=$(printf '%s\n' "$resolved" | grep -v '^unresolved ')
     if has_chrony; then
         # Each line is an argument.
         # shellcheck disable=SC2086
         printed=$(set -f; IFS='
-'; chronyd -Q -t 20 'maxsamples 1' $lines 2>&1)
+'; chronyd -Q -t 14 'maxsamples 1' $settings $queried 2>&1)
     else
-        printed=$(printf '%s\n' "$lines" | grep -Ei '^(server|pool|peer) ' | sntp)
+        printed=$(printf '%s\n' "$queried" | sntp)
     fi
     case $printed in
     *'clock wrong by '*) offset=${printed##*clock wrong by } offset=${offset%% *} measured=1 ;;
@@ -49,29 +84,45 @@ measure() {
 exceeds() { awk -v offset="$offset" -v limit="$1" 'BEGIN { exit !(offset > limit || -offset > limit) }'; }
 size() { awk -v offset="$offset" 'BEGIN { s = offset < 0 ? -offset : offset; printf "%.1f s", s; if (s >= 3600) printf " (%.1f hours)", s / 3600 }'; }
 
-sources() { printf '%s\n' "$lines" | awk -v option="$1" 'tolower($0) ~ "^(server|pool|peer) .*" option { printf "%s%s", n++ ? " " : "", $2 }'; }
+# names PATTERN: the sources whose directive matches.
+names() { printf '%s\n' "$sources" | awk -v pattern="$1" '$0 ~ pattern { printf "%s%s", n++ ? " " : "", $2 }'; }
+
+unreachable_sources() {
+    unresolved='' silent=''
+    for name in $(names .); do
+        if printf '%s\n' "$resolved" | grep -qxF "unresolved $name"; then unresolved="$unresolved $name"; else silent="$silent $name"; fi
+    done
+    [ -z "$silent" ] || echo "no-response these time sources do not respond, or are not synchronized themselves:$silent"
+    [ -z "$unresolved" ] || echo "unresolved these time sources do not resolve:$unresolved"
+}
 
 # Prints why measure has failed. chrony also times out if it may not select a source that responds.
 no_source() {
-    nts=$(sources ' nts( |$)')
-    condition=$(printf '%s\n' "$lines" | grep -Eiow 'minsources [2-9]|require' | head -n 1)
-    if [ -n "$nts" ] && printf '%s\n' "$printed" | grep -Eq 'NTS-KE|TLS|Could not connect'; then
-        echo "the NTS key exchange with $nts on TCP port 4460 fails, and plain servers do not help while an NTS source is configured"
-    elif [ -n "$nts" ]; then
-        echo "the NTS source $nts does not resolve or respond, and plain servers do not help while it is configured"
+    authenticated=$(names ' (nts|key)( |$)')
+    if printf '%s\n' "$settings" | grep -qix 'authselectmode ignore'; then authenticated=; fi
+    condition=$(printf '%s\n' "$settings" "$sources" | grep -Eiow 'minsources [2-9]|(authselectmode )?require' | head -n 1)
+    if [ -z "$sources" ]; then
+        echo "unconfigured chrony has no time source"
+    elif [ -n "$authenticated" ] && printf '%s\n' "$printed" | grep -Eq 'NTS-KE|TLS|Could not connect'; then
+        echo "authenticated the NTS key exchange with $(names ' nts( |$)') on TCP port 4460 fails, and plain servers do not help while an NTS source is configured"
+    elif [ -n "$authenticated" ]; then
+        echo "authenticated the authenticated source $authenticated does not resolve or respond, and plain servers do not help while it is configured"
+    elif ! printf '%s\n' "$queried" | sntp 2>&1 | grep -q 'clock wrong by'; then
+        unreachable_sources
     elif [ -n "$condition" ]; then
-        echo "too few of its time sources respond ($(sources '')) to satisfy '$condition' in chrony's configuration"
+        echo "condition the time sources that respond do not satisfy '$condition' in chrony's configuration"
     else
-        echo "none of its time sources responds ($(sources ''))"
+        echo "rejected a time source responds, but chrony selects none of these: $(names .)"
     fi
 }
 
-# Prints why the clock would not be synchronized in time. chrony slews by at most 5 seconds per minute.
+# Prints why the clock would not be synchronized in time: on each line, a keyword for Obstacles.java and a sentence.
+# chrony slews by at most 5 seconds per minute.
 obstacle() {
     if ! measure; then
         no_source
     elif { is_member || ! may_step || ! exceeds "$threshold"; } && [ -n "$measured" ] && exceeds 15; then
-        printf 'it is wrong by %s, and chrony only slews it, by at most 5 seconds per minute' "$(size)"
+        printf 'offset the clock is wrong by %s, and chrony only slews it, by at most 5 seconds per minute' "$(size)"
         if is_member; then echo ', because the node is a cluster member'; else echo ', because its configuration has no makestep for that offset'; fi
     fi
 }

@@ -391,7 +391,32 @@ final class SynchronizedTest {
     void runningChronyIsNotFixedWithoutPolicyServers() {
         on(chrony(NOT_SYNCHRONIZED, ""))
                 .refusesToFix("the policy lists no others")
-                .advising("systemctl restart chrony");
+                .advising("list NTP servers");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            pool a.test iburst | ''                      | has not resolved a.test | getent hosts | port
+            pool a.test iburst | ^,?,192.0.2.1,0,6,0,9   | none of chrony's        | UDP port 123 | NTS
+            pool a.test iburst | ^,x,192.0.2.1,2,6,377,9 | does not use it         | selectdata   | port
+            server a.test nts  | ^,?,192.0.2.1,0,6,0,9   | NTS source a.test       | 4460         | policy
+            """)
+    void scanAdvisesOnlyOnTheCauseThatItFound(
+            String source, String polled, String why, String advice, String unrelated) {
+        on(chrony(NOT_SYNCHRONIZED, polled).replace("makestep 1 3", source))
+                .refusesToFix(why)
+                .advising(advice)
+                .notAdvising(unrelated);
+    }
+
+    @Test
+    void typoThatStoppedChronyIsNotBlamedOnTheNetwork() {
+        String broken = section(
+                "chrony-config", "Fatal error : Invalid directive at line 48 in file /etc/chrony/chrony.conf", 1);
+        on(node(Set.of()).replaceFirst("(?s)#: chrony-config.*?#= 0\n", broken))
+                .refusesToFix("line 48")
+                .advising("chronyd -p")
+                .notAdvising("UDP");
     }
 
     @Test
@@ -514,7 +539,67 @@ final class SynchronizedTest {
     private static ScriptNode measuring(Path root, String printed) {
         return new ScriptNode(root)
                 .program("chronyd", "case $1 in -p) echo 'makestep 1 3' ;; *) echo '%s' >&2 ;; esac".formatted(printed))
+                .program("getent", "")
                 .program("chronyc", "");
+    }
+
+    /**
+     * As chrony 4.6 behaves beside a source that does not respond: the working server 192.0.2.7 needs iburst, and a
+     * name delays the measurement until it times out.
+     */
+    private static ScriptNode withBlockedPool(Path root) {
+        return measuring(root, "").program("chronyd", """
+                [ $1 != -p ] || exec printf '%s\\n' 'pool pool.test iburst' 'sourcedir @ROOT@/etc/chrony/sources.d/' 'makestep 1 3'
+                printf '%s\\n' "$@" >@ROOT@/queried
+                if grep -q '192.0.2.7 .*iburst' @ROOT@/queried && ! grep -q pool.test @ROOT@/queried
+                then echo 'System clock wrong by 60.0 seconds (ignored)'
+                else echo 'Timeout reached'; fi""");
+    }
+
+    /** The fix after the plan's search for obstacles. */
+    private static Remedy planned(Path root) {
+        List<Remedy> result = new ArrayList<>();
+        on(chrony(NOT_SYNCHRONIZED, "")).under(TWO_SERVERS).fixedBy(steps -> {
+            Change.Precondition query = Queries.query(steps, OBSTACLE);
+            result.add(query.keeping().orElseThrow().apply(Queries.run(query.command(), root)));
+        });
+        return result.getFirst();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"echo 192.0.2.99 DGRAM", "exit 2", "exec sleep 600"})
+    void oneWorkingServerSufficesAndItsStepIsStillGuarded(String lookup, @TempDir Path root) {
+        ScriptNode node = withBlockedPool(root)
+                .program("getent", lookup)
+                .program("timeout", "shift; exec /usr/bin/timeout 0.5 \"$@\"");
+        assertThat(planned(root)).isInstanceOf(Remedy.Steps.class);
+        assertThat(found(root, STEP)).containsExactly("chrony will step it forward by 60.0 s");
+
+        node.file("/etc/corosync/corosync.conf", "");
+        assertThat(planned(root).advice())
+                .anyMatch(step -> step.endsWith("chronyc makestep 1 0"))
+                .noneMatch(step -> step.contains("port"));
+    }
+
+    @Test
+    void serverThatTheFixReplacesIsNotMeasured(@TempDir Path root) {
+        withBlockedPool(root)
+                .file(FILE, "server 192.0.2.66 iburst\n")
+                .file("/etc/chrony/sources.d/own.sources", "  Server\t192.0.2.8\n");
+        assertThat(planned(root)).isInstanceOf(Remedy.Steps.class);
+        assertThat(root.resolve("queried")).content().contains("192.0.2.8").doesNotContain("192.0.2.66");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"minsources 2, minsources 2", "rtcsync, selects none"})
+    void sourceThatRespondsIsNotCalledUnreachable(String setting, String why, @TempDir Path root) {
+        measuring(root, "")
+                .program("chronyd", "case $1 in -p) echo %s ;; *) echo 'Timeout reached' ;; esac".formatted(setting))
+                .program("perl", "echo 'clock wrong by 0.001 seconds'");
+        assertThat(planned(root)).isInstanceOfSatisfying(Remedy.Refused.class, refused -> {
+            assertThat(refused.why()).contains(why);
+            assertThat(refused.advice()).noneMatch(step -> step.contains("port"));
+        });
     }
 
     private static List<String> found(Path root, String query) {
@@ -558,8 +643,11 @@ final class SynchronizedTest {
     @Test
     void fixIsRefusedIfNoSourceResponds(@TempDir Path root) {
         measuring(root, "Timeout reached");
-        assertThat(found(root, OBSTACLE))
-                .containsExactly("none of its time sources responds (ntp1.example.org 192.0.2.7)");
+        assertThat(planned(root))
+                .isEqualTo(Remedy.refused(
+                        "these time sources do not respond, or are not synchronized themselves: 192.0.2.7; these time sources do not resolve: ntp1.example.org",
+                        "list a working server in time.servers, and allow UDP port 123 from the node to it",
+                        "correct the names or the node's DNS servers, or list IP addresses in time.servers"));
     }
 
     @Test
@@ -620,10 +708,10 @@ final class SynchronizedTest {
 
     @Test
     void sourcesAreQueriedBeforeChronyIsInstalled(@TempDir Path root) throws IOException {
-        ScriptNode files = new ScriptNode(root).program("getent", "[ $2 = lab ] && echo '127.0.0.1 DGRAM'");
+        ScriptNode files =
+                new ScriptNode(root).program("getent", "case $2 in lab | 127.0.0.1) echo '127.0.0.1 DGRAM' ;; esac");
         assertThat(found(root, OBSTACLE))
-                .containsExactly(
-                        "none of its time sources responds (ntp1.example.org 192.0.2.7 2.debian.pool.ntp.org)");
+                .anyMatch(line -> line.endsWith("do not resolve: 2.debian.pool.ntp.org ntp1.example.org"));
         try (DatagramSocket server = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             files.file("/etc/chrony/sources.d/lab.sources", "server lab port %d\n".formatted(server.getLocalPort()));
             Thread.startVirtualThread(() -> answerTwoHoursAhead(server));

@@ -50,12 +50,20 @@ final class RootSessionTest {
     }
 
     /** A connection whose commands end before they print anything. */
-    private record NoOutputConnection(String address, String user, boolean byKey, Optional<HostKey> hostKey, boolean isLost)
+    private record NoOutputConnection(
+            String address, String user, boolean byKey, Optional<HostKey> hostKey, boolean isLost)
             implements Connection {
         @Override
         public Execution execute(Command command) {
             return new Execution(
-                    OptionalInt.empty(), new byte[0], new byte[0], false, "ended early", 0, OptionalLong.empty(), isLost);
+                    OptionalInt.empty(),
+                    new byte[0],
+                    new byte[0],
+                    false,
+                    "ended early",
+                    0,
+                    OptionalLong.empty(),
+                    isLost);
         }
 
         @Override
