@@ -162,6 +162,46 @@ final class StepsTest {
         return sh("sh /var/lib/holdfast/%s/rollback %s".formatted(run, String.join(" ", mode)));
     }
 
+    @ParameterizedTest
+    @CsvSource({"5000, Read-only file system, ''", "0, I/O error, ': the disk is full'"})
+    void failedWriteBlamesTheDiskOnlyIfItIsFull(int freeBlocks, String error, String cause) throws IOException {
+        Path file = node.resolve("etc/new");
+        prepare(RUN, file);
+        program("base64", "echo %s >&2; exit 1".formatted(error));
+        program("stat", "[ $1 = -f ] || exec /usr/bin/stat \"$@\"; echo " + freeBlocks);
+
+        assertThat(Attempt.failureMessage(put(RUN, 0, file, Optional.of("a\n")).output()))
+                .isEqualTo("%s cannot be written%s: %s".formatted(file.getParent(), cause, error));
+    }
+
+    // ------------------------------------------------------------------ the locks of Proxmox VE
+
+    private Path firewallLock() throws IOException {
+        Path locks = Files.createDirectories(node.resolve("etc/pve/priv/lock"));
+        sh(MOUNT);
+        program("sleep", "");
+        return locks.resolve("firewall-cluster");
+    }
+
+    @Test
+    void lockThatIsReleasedDuringTheWaitDoesNotBecomeAFile() throws IOException {
+        Path lock = Files.createDirectory(firewallLock());
+        program("mkdir", "/bin/mkdir $1 || { rmdir $1; exit 1; }");
+
+        assertThat(sh(script(RUN).call("pve_take", "firewall-cluster"))).isEqualTo(new ShellResult(0, ""));
+        assertThat(lock).doesNotExist();
+    }
+
+    @Test
+    void lockThatIsAFileIsReportedWithItsRepair() throws IOException {
+        Path lock = Files.createFile(firewallLock());
+
+        assertThat(sh(script(RUN).call("pve_take", "firewall-cluster")).output())
+                .contains("'rm %s'".formatted(lock))
+                .doesNotContain("try again");
+        assertThat(lock).isRegularFile();
+    }
+
     // ------------------------------------------------------------------ an unmounted /etc/pve
 
     private static final String MOUNT = "ln -s . /etc/pve/local";
