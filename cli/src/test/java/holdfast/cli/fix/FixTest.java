@@ -533,12 +533,22 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    void loginThatStillFailsAfterTheRollbackGivesExitCode5() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
+            cluster.node(1).fault(new Fault.While("/var/lib/holdfast/*/activated", new Fault.RefuseLogins()));
+            assertThat(assertRolledBack(cluster, 5).out())
+                    .contains("systemctl restart ssh")
+                    .doesNotContain("ssh-copy-id");
+        }
+    }
+
+    @Test
     @Tag("exhaustive")
     void firewallStoppedByDoubleReloadIsRestarted() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             SimulatedNode node = cluster.node(1);
             node.file("/etc/pve/firewall/cluster.fw", disabledFirewall())
-                    .fault(new Fault.While("/var/lib/holdfast/*/activated", new Fault.RefuseLogins()));
+                    .fault(new Fault.While("/var/lib/holdfast/lock", new Fault.RefuseLogins()));
             Invocation run = fix(cluster, "--checks", "firewall.enabled");
             assertThat(run.code()).as(run.out() + run.err()).isEqualTo(4);
             assertThat(node.read("/etc/pve/firewall/cluster.fw")).isEqualTo(disabledFirewall());

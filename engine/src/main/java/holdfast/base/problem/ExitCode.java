@@ -18,7 +18,7 @@ public final class ExitCode {
     /** A change was not made or was rolled back, or a maintenance stopped. */
     public static final int CHANGE_FAILED = 4;
 
-    /** The outcome of a change is not confirmed, or its rollback has not restored an access. */
+    /** The outcome of a change is not confirmed, or its rollback has not restored access. */
     public static final int UNCONFIRMED = 5;
 
     public static final int PAUSED = 6;

@@ -15,6 +15,9 @@ public enum LoadAction {
     private static final Pattern RELOADS = Pattern.compile("(?:\\w+-)?reload(?:-or-.*)?|-?(?:SIG)?HUP");
     private static final Pattern RESTARTS = Pattern.compile("(?:try-|cond)?restart");
 
+    /** The SSH client, and the jail of that name. */
+    private static final Pattern NOT_SSHD = Pattern.compile("\\s*(?:ssh|fail2ban-client) ");
+
     /** Recognizes any command that has both the name of the service and such a verb. */
     public static LoadAction of(String script, Service service) {
         LoadAction found = NONE;
@@ -24,7 +27,8 @@ public enum LoadAction {
             if (service == Service.PVEPROXY && installsCertificate(words)) {
                 found = RELOAD;
             }
-            if (Collections.disjoint(words, service.names())) {
+            if (Collections.disjoint(words, service.names())
+                    || (service == Service.SSHD && NOT_SSHD.matcher(command).lookingAt())) {
                 continue;
             }
             if (has(words, RESTARTS) || (isStopped && words.contains("start"))) {

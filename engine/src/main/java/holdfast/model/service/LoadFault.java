@@ -12,7 +12,7 @@ import java.util.Map;
  *
  * @param loss what would end, such as "the SSH login of ops from 192.0.2.5"
  * @param cause the setting with its file, or the validator's error
- * @param files the files to correct; empty if the cause is a default value
+ * @param files the files to correct; empty if the cause is a removed line or file
  * @param needs the least action that has this effect
  */
 public record LoadFault(Service service, Kind kind, String loss, String cause, List<String> files, LoadAction needs) {
@@ -49,8 +49,7 @@ public record LoadFault(Service service, Kind kind, String loss, String cause, L
         return switch (kind) {
             case REJECTED -> "correct the error in " + Plural.list(files, 5);
             case CERTIFICATE -> "store a certificate and its own key in " + String.join(" and ", files);
-            case CONTROLLER, CLIENT ->
-                (files.isEmpty() ? "restore the setting that replaced " : "correct or remove ") + cause;
+            case CONTROLLER, CLIENT -> (files.isEmpty() ? "revert " : "correct or remove ") + cause;
         };
     }
 

@@ -78,10 +78,12 @@ record ProxyLoad(Sections output, List<String> changed, NextLoad.Clients clients
         List<Client> all = new ArrayList<>();
         Optional<Cidr> controller = Optional.empty();
         for (String[] row :
-                output.rows("clients", "(controller|member)\t\\S+\t\\S+").toList()) {
+                output.rows("clients", "(controller|member|local)\t\\S+\t\\S+").toList()) {
             Cidr source = Cidr.parse(row[1]).orElseThrow();
             if (row[0].equals("member")) {
                 all.add(new Client(Kind.CLIENT, "a cluster member", source, List.of(row[2])));
+            } else if (row[0].equals("local")) {
+                all.add(new Client(Kind.CLIENT, "a reverse proxy or tunnel on the node", source, List.of(row[2])));
             } else {
                 all.add(new Client(Kind.CONTROLLER, "this machine", source, List.of(row[2])));
                 controller = Optional.of(source);

@@ -68,12 +68,7 @@ public enum Service {
 
     /** Returns the probe of a scan, whose value is the input of {@link NextLoad#of}. */
     public Probe<Sections> probe(Policy policy) {
-        return probe(command(policy, LoadScope.CHANGED));
-    }
-
-    /** Returns the probe for a result of {@link #command}, which the caller may have wrapped. */
-    public Probe<Sections> probe(String command) {
-        return Probe.any("service." + label(), command, LIMIT, Service::parse);
+        return Probe.any("service." + label(), command(policy, LoadScope.CHANGED), LIMIT, Service::parse);
     }
 
     private static Reading<Sections> parse(Output output) {

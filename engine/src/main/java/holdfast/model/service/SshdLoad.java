@@ -1,5 +1,6 @@
 package holdfast.model.service;
 
+import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.LoginExceptions;
@@ -19,22 +20,20 @@ import java.util.Set;
 
 /**
  * Finds the logins that sshd's files would end, in the output of {@code sshd.pl}. A running sshd does not reveal its
- * settings, and only this machine's login is known to work. Any other counts unless an unchanged file refuses it.
+ * settings, so {@link #mayWorkNow} decides which logins have anything to lose.
  */
 record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients) {
 
     private static final String DEFAULTS = "/etc/default/ssh";
 
-    /** This machine's login can work with these: through a wrapper, or with a second factor. */
-    private static final Set<String> INCONCLUSIVE = Set.of("forcecommand", "authenticationmethods");
-
-    /** Returns the arguments of {@code sshd.pl}. An empty address is that of this machine. */
+    /** Returns the arguments of {@code sshd.pl}. An empty user or address is that of this machine's login. */
     static List<String> policyLogins(Policy policy) {
         Set<String> logins = new LinkedHashSet<>();
         for (String user : policy.loginUsers()) {
             logins.add(user + "/key/");
             policy.firewall().adminNetworks().forEach(network -> logins.add(user + "/key/" + network.sample()));
         }
+        policy.firewall().adminNetworks().forEach(network -> logins.add("/key/" + network.sample()));
         LoginExceptions exceptions = policy.sshd().exceptions();
         exceptions.rootFrom().forEach(network -> logins.add("root/key/" + network.sample()));
         for (LoginExceptions.Password entry : exceptions.passwords()) {
@@ -53,13 +52,43 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
                 continue;
             }
             SshdLogin login = SshdLogin.parse(text);
-            if (usesSshd || login.client().role() != Role.CONTROLLER) {
+            boolean isRelevant =
+                    login.client().role() == Role.CONTROLLER ? usesSshd : !isRepresentedByController(login.client());
+            if (isRelevant) {
                 faults.addAll(closedPorts(login));
                 faults.addAll(refusals(login));
                 lostHostKey(login).ifPresent(faults::add);
             }
         }
         return faults;
+    }
+
+    /** The first address of an admin network is only a guess, and this machine is a real client in it. */
+    private boolean isRepresentedByController(Client client) {
+        if (client.role() != Role.POLICY || isFromController(client) || isListedSource(client)) {
+            return false;
+        }
+        for (Cidr network : clients.policy().firewall().adminNetworks()) {
+            if (network.sample().equals(client.source())
+                    && controller().filter(network::covers).isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Optional<Cidr> controller() {
+        return Cidr.parse(output.text("controller").orElse(""));
+    }
+
+    private boolean isFromController(Client client) {
+        return controller().equals(Cidr.parse(client.source()));
+    }
+
+    private boolean isListedSource(Client client) {
+        LoginExceptions listed = clients.policy().sshd().exceptions();
+        List<Cidr> sources = client.user().equals("root") ? listed.rootSources() : listed.passwordFrom(client.user());
+        return sources.stream().anyMatch(source -> source.sample().equals(client.source()));
     }
 
     private List<LoadFault> closedPorts(SshdLogin login) {
@@ -99,13 +128,21 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
     private List<LoadFault> refusals(SshdLogin login) {
         Set<String> keywords = new LinkedHashSet<>(login.againstAccount());
         keywords.addAll(againstCredentials(login));
-        boolean isOwn = login.client().role() == Role.CONTROLLER;
-        if (isOwn) {
+        if (login.client().role() == Role.CONTROLLER) {
             keywords.addAll(ClientAlgorithms.withoutMatch(login::list));
+            if (Integer.parseInt(login.setting("maxauthtries"))
+                    <= clients.login().failedAttempts()) {
+                keywords.add("maxauthtries");
+            }
+        }
+        // This session runs through a forced command already, such as one that records it.
+        if (output.section("forced").isPresent()
+                && !login.setting("forcecommand").matches(".*(sftp.*|nologin|false)")) {
+            keywords.remove("forcecommand");
         }
         List<LoadFault> faults = new ArrayList<>();
         for (String keyword : keywords) {
-            if ((isOwn && !INCONCLUSIVE.contains(keyword)) || mayBeNew(login, keyword)) {
+            if (mayWorkNow(login, keyword)) {
                 faults.add(fault(login, keyword));
             }
         }
@@ -167,8 +204,27 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
         if (keyword.equals("hostkey") && !replaced.isEmpty()) {
             return Optional.of(fault(login.client(), "the new host key in " + Plural.list(replaced, 3), replaced));
         }
-        boolean isNew = login.client().role() == Role.CONTROLLER || mayBeNew(login, keyword);
-        return isNew ? Optional.of(fault(login, keyword)) : Optional.empty();
+        return mayWorkNow(login, keyword) ? Optional.of(fault(login, keyword)) : Optional.empty();
+    }
+
+    /**
+     * Whether the running sshd may accept a login that this setting refuses. The edit can also have removed an
+     * exception from a line in another file, so the logins that a node depends on always count.
+     */
+    private boolean mayWorkNow(SshdLogin login, String keyword) {
+        Client client = login.client();
+        if (client.role() != Role.POLICY) {
+            // A login with a password may have used a key too.
+            boolean mayUseSecondFactor = client.role() == Role.CONTROLLER
+                    && !clients.login().byKey()
+                    && keyword.equals("authenticationmethods");
+            return !mayUseSecondFactor || changedSource(login, keyword).isPresent();
+        }
+        boolean isBreakGlass =
+                isFromController(client) && clients.policy().sshd().breakGlass().contains(client.user());
+        // The allow lists of all files add up.
+        boolean mayHaveLostEntry = isListedSource(client) && keyword.startsWith("allow");
+        return isBreakGlass || mayHaveLostEntry || mayBeNew(login, keyword);
     }
 
     /** Whether a setting may differ from that of the running sshd. */
@@ -185,18 +241,20 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
 
     private LoadFault fault(SshdLogin login, String keyword) {
         Optional<Line> source = changedSource(login, keyword);
-        if (source.isEmpty() && changed.contains(DEFAULTS)) {
-            return fault(login.client(), "SSHD_OPTS in " + DEFAULTS, List.of(DEFAULTS));
-        }
-        source = source.or(() -> login.sources(keyword).stream().findFirst());
         if (source.isPresent()) {
             return fault(
                     login.client(),
                     source.get().describe(),
                     List.of(source.get().file()));
         }
-        String cause = "the default '%s %s' (after a change in %s)"
-                .formatted(keyword, Clean.line(login.setting(keyword), 80), Plural.list(changed, 3));
+        if (changed.contains(DEFAULTS)) {
+            return fault(login.client(), "SSHD_OPTS in " + DEFAULTS, List.of(DEFAULTS));
+        }
+        List<Line> unchanged = login.sources(keyword);
+        String rest = unchanged.isEmpty()
+                ? "the default '%s %s'".formatted(keyword, Clean.line(login.setting(keyword), 80))
+                : unchanged.getFirst().describe();
+        String cause = "the change in %s that leaves %s in effect".formatted(Plural.list(changed, 3), rest);
         return fault(login.client(), cause, List.of());
     }
 

@@ -37,7 +37,7 @@ sub sockets_of {
 # Returns the text of a file in /etc/pve, or an empty one while that hangs or is not mounted.
 sub cluster_file {
     my ($name) = @_;
-    local ($time_limit, $ENV{HOLDFAST_EXPECTS_TIMEOUT}) = (3, 1);
+    local ($time_limit, $ENV{HOLDFAST_EXPECTS_TIMEOUT}) = (5, 1);
     return (output(sub { print slurp("/etc/pve/$name") // "" }))[0];
 }
 

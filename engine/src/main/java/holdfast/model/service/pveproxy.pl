@@ -8,10 +8,19 @@ my ($folder) = cluster_file(".members") =~ /"nodename": *"([^"]+)"/ ? "/etc/pve/
 push @changed, found([map { ("$folder/$_-ssl.pem", "$folder/$_-ssl.key") } qw(pve pveproxy)], @since);
 finish("loaded") if !@changed && $scope eq "changed";
 section("changed", join "\n", @changed);
-section("sockets", join "\n", sockets_of($pid));
+my @sockets = sockets_of($pid);
+section("sockets", join "\n", @sockets);
 my ($client, undef, $local) = map { s/%.*//r } split ' ', $ENV{SSH_CONNECTION} // "";
 my ($own, @members) = members();
-section("clients", join "\n", $local ? "controller\t$client\t$local" : (), map { "member\t$_\t$own" } @members);
+section("clients", join "\n", $local ? "controller\t$client\t$local" : (), (map { "local\t$_\t$_" } local_clients()), map { "member\t$_\t$own" } @members);
 # pveproxy reads its files as this user.
-print must_run(qw(setpriv --reuid www-data --regid www-data --clear-groups perl -e), $trial, $folder);
+print must_run(qw(setpriv --reuid www-data --regid www-data --clear-groups --reset-env perl -e), $trial, $folder);
 finish("examined");
+
+# Returns the loopback addresses that a reverse proxy or a tunnel uses. holdfast's own test requests the list of realms.
+sub local_clients {
+    my @requests = grep { !m{/access/domains } } split /\n/, (output("tail", "-qn", 5000, map { "/var/log/pveproxy/$_" } "access.log.1", "access.log"))[0];
+    my %used = map { /^(?:::ffff:|\[)?(127\.[\d.]+|::1)[ :\]]/ ? ($1 => 1) : () } @sockets, @requests;
+    my @addresses = sort keys %used;
+    return @addresses;
+}

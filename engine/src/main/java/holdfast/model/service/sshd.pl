@@ -61,25 +61,40 @@ sub report_logins {
     section("sockets", join "\n", @sockets) if !grep { $of_systemd{$_} } @sockets;
     section("host-keys", join "\n", $general =~ /host key #\d+: (\S+ SHA256:\S+)/g);
     my ($client, undef, $local, $port) = split ' ', $ENV{SSH_CONNECTION} // "";
+    my $me = $ENV{SUDO_USER} // $ENV{USER} // "root";
+    section("controller", $client);
+    section("forced") if is_forced($$);
     my @logins;
     my $holders = $port ? must_run("ss", "-ltnpH", "sport = :$port") : "";
     my $is_other_server = $holders ne "" && $holders !~ /,pid=$pid,/;
-    push @logins, ["controller", $ENV{SUDO_USER} // $ENV{USER} // "root", "key", $client, $port, $local] if $port && !$is_other_server;
-    my ($own, @members) = members();
-    if (@members) {
-        push @logins, map { ["member", "root", "key", $_, 22, $own] } @members;
-        # This node's address in a migration network represents those of the members.
-        my @own = map { (output("ip", "-o", "addr", "show", "to", $_))[0] =~ / inet6? ([0-9a-f.:]+)/ } datacenter_networks(cluster_file("datacenter.cfg"));
-        push @logins, map { ["member", "root", "key", $_, 22, $_] } @own;
-        section("pinned", join "\n", map { (split ' ', fingerprint($_))[1] } cluster_file("local/ssh_known_hosts") =~ /^\S+ (\S+ \S+)/mg);
-    }
+    push @logins, ["controller", $me, "key", $client, $port, $local] if $port && !$is_other_server;
+    push @logins, member_logins();
     for my $entry (@listed) {
         my ($user, $method, $from) = split m{/}, $entry;
+        $user ||= $me;
         $from ||= $client or next;
         push @logins, ["policy", $user, $method, $from, $port // 22, $local // (), address_for($from)];
     }
     section("login $_", login(@{$logins[$_]})) for 0 .. $#logins;
     return;
+}
+
+# Whether a process runs below a forced command. sudo removes the variable, so only an ancestor may have it.
+sub is_forced {
+    my ($process) = @_;
+    return 1 if (slurp("/proc/$process/environ") // "") =~ /(?:^|\0)SSH_ORIGINAL_COMMAND=/;
+    my ($parent) = (slurp("/proc/$process/status") // "") =~ /^PPid:\s*(\d+)/m;
+    return $parent && is_forced($parent);
+}
+
+# Returns the logins of the other members, and prints the host key that they expect.
+sub member_logins {
+    my ($own, @members) = members();
+    return if !@members;
+    section("pinned", join "\n", map { (split ' ', fingerprint($_))[1] } cluster_file("local/ssh_known_hosts") =~ /^\S+ (\S+ \S+)/mg);
+    # This node's address in a migration network represents those of the members.
+    my @further = map { (output("ip", "-o", "addr", "show", "to", $_))[0] =~ / inet6? ([0-9a-f.:]+)/ } datacenter_networks(cluster_file("datacenter.cfg"));
+    return ((map { ["member", "root", "key", $_, 22, $own] } @members), map { ["member", "root", "key", $_, 22, $_] } grep { $_ ne $own } @further);
 }
 
 # Returns the rows that SshdLogin.java describes; none for an account that does not exist.

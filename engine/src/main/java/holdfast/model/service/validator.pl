@@ -8,5 +8,7 @@ section("changed", join "\n", sort @changed);
 # chronyd prints its entire configuration on standard output.
 my ($text, $status) = output("sh", "-c", "$validator >/dev/null");
 my ($error) = ($text =~ /^(?:[\d:, -]+\S+\s+\[\d+\]: )?(.*error.*)/mi, $text =~ /(.+)\s*\z/, "exit status $status");
+# fail2ban quotes a value that it cannot expand, which may be a secret.
+$error =~ s/,? (?:found|Raw value):.*|contains an interpolation key.*//;
 section("rejected", substr $error, 0, 300) if $status;
 finish("examined");

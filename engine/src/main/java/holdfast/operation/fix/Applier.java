@@ -174,6 +174,7 @@ final class Applier {
             attempt.healthy = plan.guarded()
                     ? health.before(attempt, session, note -> watcher.note(plan.target(), note))
                     : List.of();
+            attempt.breakGlass = verifier.workingBreakGlassUsers(plan, session.login());
             attempt.api = ApiState.read(
                     session,
                     plan.executor().policy(),

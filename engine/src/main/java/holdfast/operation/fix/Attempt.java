@@ -42,6 +42,7 @@ final class Attempt {
     /** What worked before the change, and must also work after its rollback. */
     List<Health.Baseline> healthy = List.of();
 
+    List<String> breakGlass = List.of();
     ApiState api = ApiState.UNKNOWN;
 
     /** Whether the node may have received the confirmation. */

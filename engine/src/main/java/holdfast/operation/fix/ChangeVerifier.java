@@ -7,6 +7,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Policy;
+import holdfast.model.service.Service;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Target;
 import holdfast.remote.node.ssh.LoginRefused;
@@ -17,6 +18,7 @@ import holdfast.remote.remedy.Change;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -114,12 +116,13 @@ final class ChangeVerifier {
         attempt.requireTimeLeft();
     }
 
-    /** The same credentials worked before the change, so advice about them would mislead. */
     private static String failedLogin(String node, NodeException e) {
-        return "a new login on %s failed: %s"
-                .formatted(
-                        node,
-                        Clean.line(e.getCause() instanceof LoginRefused refused ? refused.problem() : e.why(), 500));
+        return "a new login on %s failed: %s".formatted(node, loginError(e));
+    }
+
+    /** The same credentials worked before the change, so neither they nor advice about them would help. */
+    static String loginError(NodeException e) {
+        return Clean.line(e.getCause() instanceof LoginRefused refused ? refused.summary() : e.why(), 500);
     }
 
     /** Returns an error if this run's user or a break-glass user cannot log in to the node. */
@@ -145,6 +148,23 @@ final class ChangeVerifier {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the other break-glass users that can log in before a change that reloads sshd. */
+    List<String> workingBreakGlassUsers(TargetPlan plan, LoginUsed own) throws InterruptedException {
+        if (!ReloadGuard.services(plan).contains(Service.SSHD)) {
+            return List.of();
+        }
+        List<String> users = new ArrayList<>();
+        for (String user : plan.executor().policy().sshd().breakGlass()) {
+            boolean isOther = !user.equals("root") && !user.equals(own.user());
+            if (isOther
+                    && logins.breakGlass(plan.executor().target(), user, own.user(), System.nanoTime())
+                            .isEmpty()) {
+                users.add(user);
+            }
+        }
+        return users;
     }
 
     /** Re-runs the checks over new connections until all pass or time runs out. */

@@ -42,6 +42,8 @@ record FileOverlay(List<PlannedFile> files, Map<String, String> backups) {
             return Optional.empty();
         }
         String script = FUNCTIONS + String.join("\n", calls) + "\n" + command;
-        return Optional.of("unshare --mount --propagation slave /bin/sh -c " + Shell.quote(script) + "\n");
+        // An argument would show the files' content in the process list.
+        return Optional.of("printf '{ %s\\n} </dev/null' " + Shell.quote(script)
+                + " | unshare --mount --propagation slave /bin/sh");
     }
 }

@@ -11,7 +11,7 @@ import holdfast.model.service.Service;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.node.HostKey;
 import holdfast.remote.node.NodeException;
-import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
@@ -30,6 +30,8 @@ import java.util.stream.Stream;
  * rollback restores files, but not what the service had in memory, so it would load them too.
  */
 final class ReloadGuard {
+
+    private static final int OUTPUT_LIMIT = 4 << 20;
 
     private final TargetPlan plan;
     private final RootSession session;
@@ -230,11 +232,13 @@ final class ReloadGuard {
         if (service == Service.PVEPROXY && api.isDown()) {
             return Reading.known(NextLoad.NOTHING);
         }
-        Probe<Sections> probe = service.probe(command);
+        RootSession.ScriptResult result = session.query("(" + command + "\n)", Attempt.STEP_LIMIT, OUTPUT_LIMIT);
+        if (!result.ok()) {
+            return Reading.unknown("%s", new Output(result.exit(), "", result.output()).errorMessage());
+        }
         NextLoad.Clients clients =
                 new NextLoad.Clients(policy, session.login(), session.hostKey().map(HostKey::fingerprint));
-        return probe.read(session.read(probe.commands().toList()))
-                .then(output -> NextLoad.of(service, output, clients))
+        return NextLoad.of(service, Sections.parse(result.output()), clients)
                 .map(load -> new NextLoad(
                         load.changed(),
                         load.faults().stream().filter(this::applies).toList()));
@@ -254,7 +258,8 @@ final class ReloadGuard {
                 List.of("resolve that error, and try again"));
     }
 
-    static RefusalReason reason(List<LoadFault> faults) {
+    /** Explains the faults of one service. */
+    private static RefusalReason reason(List<LoadFault> faults) {
         List<String> steps = new ArrayList<>(LoadFault.corrections(faults));
         Service service = faults.getFirst().service();
         // Without this step, an intended restriction would block the service's fixes for good.
@@ -262,8 +267,9 @@ final class ReloadGuard {
                 .allMatch(fault -> fault.kind() == LoadFault.Kind.CLIENT
                         || (fault.kind() == LoadFault.Kind.CONTROLLER && fault.service() != Service.SSHD));
         if (mayBeIntended) {
-            steps.add("or, if that access is meant to end, make %s load the file yourself first"
-                    .formatted(service.label()));
+            steps.add(
+                    "or, if that access has ended already or is meant to end, load the files first: systemctl restart "
+                            + service.unit());
         }
         return new RefusalReason(LoadFault.describe(faults), steps);
     }

@@ -3,9 +3,11 @@ package holdfast.operation.fix;
 import holdfast.base.text.Clean;
 import holdfast.operation.journal.Entry.State;
 import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +57,7 @@ final class Rollback {
                         session = null;
                     }
                     if (System.nanoTime() > deadline) {
-                        return unknown(why, "the rollback could not be verified: " + Clean.line(e.why(), 300));
+                        return unreachable(why, e);
                     }
                 }
                 Thread.sleep(2000);
@@ -96,6 +98,21 @@ final class Rollback {
                 "%s; MANUAL INTERVENTION REQUIRED, because the rollback is incomplete%s. Inspect %s on the node, and roll back with 'sh %s/rollback'"
                         .formatted(
                                 why, failures.isEmpty() ? "" : ": " + Clean.line(failures, 300), directory, directory));
+    }
+
+    private Outcome unreachable(String why, NodeException problem) {
+        String error = ChangeVerifier.loginError(problem);
+        Outcome unknown =
+                unknown(why, "the rollback could not be verified" + (why.endsWith(error) ? "" : ": " + error));
+        if (problem.phase() != Phase.AUTHENTICATE) {
+            return unknown;
+        }
+        // The node responds, and still refuses the login after its timer has fired.
+        return unknown.losing(new Outcome.LostAccess(
+                List.of("the SSH login on %s no longer works".formatted(attempt.target.name())),
+                List.of(
+                        "complete the rollback: sh %s/%s/rollback".formatted(NodeScript.BASE, attempt.state()),
+                        "if the login still fails, find the cause: journalctl -n 30 -u ssh")));
     }
 
     private Outcome unknown(String why, String obstacle) {

@@ -1,11 +1,11 @@
 package holdfast.operation.fix;
 
-import holdfast.base.text.Clean;
 import holdfast.model.policy.Policy;
 import holdfast.model.service.LoadFault;
 import holdfast.model.service.Service;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Target;
+import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.session.RootSession;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +19,8 @@ final class RollbackVerifier {
 
     /** The firewall reads its files every ten seconds, and pveproxy replaces its workers one by one. */
     private static final Duration SETTLE = Duration.ofSeconds(30);
+
+    private static final String AWAIT_WORKERS = ScriptFile.beside(RollbackVerifier.class, "await-workers.sh");
 
     private final Logins logins;
     private final Health health;
@@ -42,9 +44,10 @@ final class RollbackVerifier {
     }
 
     /** Returns what worked before the change and does not work now. */
-    Optional<Outcome.LostAccess> lostAccess() throws InterruptedException {
+    Optional<Outcome.LostAccess> lostAccess() throws NodeException, InterruptedException {
         try (LoginRound round = new LoginRound(logins, deadline())) {
             RootSession working = logIn(round, attempt.target).orElse(session);
+            verifyBreakGlass();
             verifyApi(working);
             for (Health.Baseline before : attempt.healthy) {
                 if (before.node().name().equals(attempt.target.name())) {
@@ -55,9 +58,7 @@ final class RollbackVerifier {
             }
         } catch (NodeException e) {
             if (losses.isEmpty()) {
-                lose(
-                        "%s stopped responding (%s)".formatted(attempt.target.name(), Clean.line(e.why(), 300)),
-                        Service.SSHD);
+                throw e;
             }
         }
         return losses.isEmpty() ? Optional.empty() : Optional.of(new Outcome.LostAccess(losses, List.copyOf(repair)));
@@ -67,19 +68,43 @@ final class RollbackVerifier {
         return System.nanoTime() + session.scaled(SETTLE).toNanos();
     }
 
-    private Optional<RootSession> logIn(LoginRound round, Target node) throws InterruptedException {
+    private Optional<RootSession> logIn(LoginRound round, Target node) throws NodeException, InterruptedException {
         try {
             RootSession opened = round.on(node);
             Logins.requireRoot(opened);
             return Optional.of(opened);
         } catch (NodeException e) {
-            lose("the SSH login on %s no longer works".formatted(node.name()), Service.SSHD);
+            String loss =
+                    "the SSH login on %s no longer works (%s)".formatted(node.name(), ChangeVerifier.loginError(e));
+            if (node.name().equals(attempt.target.name())) {
+                lose(loss, Service.SSHD);
+            } else {
+                losses.add(loss);
+                repair.add("on %s, check that it has quorum, without which it keeps the changed files: pvecm status"
+                        .formatted(node.name()));
+            }
             return Optional.empty();
+        }
+    }
+
+    private void verifyBreakGlass() throws NodeException, InterruptedException {
+        for (String user : attempt.breakGlass) {
+            // Further failed logins could get this machine banned.
+            if (losses.isEmpty()
+                    && logins.breakGlass(attempt.target, user, session.login().user(), deadline())
+                            .isPresent()) {
+                lose(
+                        "the break-glass user %s can no longer log in to %s".formatted(user, attempt.target.name()),
+                        Service.SSHD);
+            }
         }
     }
 
     private void verifyApi(RootSession working) throws NodeException, InterruptedException {
         ApiState before = attempt.api;
+        if (before.works() && reloaded.contains(Service.PVEPROXY)) {
+            working.query(AWAIT_WORKERS, Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT);
+        }
         Policy policy = attempt.plan.executor().policy();
         long deadline = deadline();
         while (before.works()
@@ -112,25 +137,20 @@ final class RollbackVerifier {
         }
     }
 
-    private void lose(String loss, Service service) {
+    /** Adds a loss and its repair. If the old session is gone too, the network may be the cause, and this throws. */
+    private void lose(String loss, Service service) throws NodeException {
+        boolean isUnmounted = StoppedPmxcfs.isUnmounted(attempt.plan, session);
+        List<LoadFault> faults = new ReloadGuard(attempt.plan, session).loaded(service);
         losses.add(loss);
-        List<LoadFault> faults = List.of();
-        try {
-            if (StoppedPmxcfs.isUnmounted(attempt.plan, session)) {
-                repair.add("mount /etc/pve again: systemctl start pve-cluster");
-                return;
-            }
-            faults = new ReloadGuard(attempt.plan, session).loaded(service);
-        } catch (NodeException e) {
-            repair.add("check the node's network connection: ip -brief address");
+        if (isUnmounted) {
+            repair.add("mount /etc/pve again: systemctl start pve-cluster");
+            return;
         }
         repair.addAll(LoadFault.corrections(faults));
         if (faults.isEmpty()) {
             repair.add("find the cause, and correct it: journalctl -n 30 -u " + service.unit());
         }
-        repair.add(
-                service == Service.SSHD
-                        ? "then: systemctl restart ssh"
-                        : "then: systemctl restart pveproxy spiceproxy");
+        repair.add("then restart the service: systemctl restart "
+                + (service == Service.SSHD ? "ssh" : "pveproxy spiceproxy"));
     }
 }

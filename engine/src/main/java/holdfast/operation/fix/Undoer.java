@@ -57,7 +57,7 @@ public final class Undoer {
      * Creates a planner.
      *
      * @param journals all recorded runs, which show who was a member; read only if needed
-     * @param omitted receives what the undo leaves as it is because a member has left
+     * @param omitted receives what the undo leaves as it is, such as a member that has left
      */
     public Undoer(
             Sessions sessions,
@@ -224,6 +224,12 @@ public final class Undoer {
                 Optional<String> later = NodeScript.value(status.output(), "later");
                 if (outcome.equals("none")
                         || (outcome.equals("undone") && (later.isPresent() || !isInPlace(entry, status.output())))) {
+                    omitted.accept("%s has none of this run's changes: %s"
+                            .formatted(
+                                    entry.target(),
+                                    outcome.equals("none")
+                                            ? "they were not started"
+                                            : "the node has rolled them back"));
                     return Optional.empty();
                 }
                 requireUndoable(run, entry, status, outcome);

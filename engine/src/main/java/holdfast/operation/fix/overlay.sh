@@ -10,7 +10,7 @@ copy_directory() {
     directory=${1%/*}
     while [ ! -d "$directory" ]; do directory=${directory%/*}; done
     copy=$(mktemp -d -p /dev/shm)
-    cp -a "$directory/." "$copy"
+    cp -ax "$directory/." "$copy"
     show "$directory" "$copy"
 }
 

@@ -256,7 +256,7 @@ public sealed interface Entry {
         UNCHANGED,
         /** The change failed, and the rollback was completed and verified. */
         ROLLED_BACK,
-        /** The change failed, and the rollback could not be confirmed or has not restored an access. */
+        /** The change failed, and the rollback could not be confirmed or has not restored access. */
         UNCONFIRMED,
         /** A precondition failed, such as the lock, quorum or a modified file. Nothing was changed. */
         REFUSED,

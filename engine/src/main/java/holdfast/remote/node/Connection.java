@@ -46,6 +46,11 @@ public interface Connection extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** How many keys the server refused before the login succeeded. They count against its MaxAuthTries. */
+    default int failedAttempts() {
+        return 0;
+    }
+
     /** Whether a {@code ProxyCommand} carries the connection. */
     default boolean isTunneled() {
         return false;

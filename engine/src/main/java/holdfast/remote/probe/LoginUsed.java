@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param offered the algorithms that the server offered in the key exchange; empty for a local connection
  * @param refusedKeys after a password login, the fingerprints of this machine's keys, which identify the operator
  * @param isTunneled whether a {@code ProxyCommand} carries the connection
+ * @param failedAttempts how many keys the server refused first
  */
 public record LoginUsed(
         String user,
@@ -23,7 +24,8 @@ public record LoginUsed(
         List<String> refusedKeys,
         boolean isTunneled,
         boolean usesJumpHost,
-        boolean usesSecurityKey) {
+        boolean usesSecurityKey,
+        int failedAttempts) {
 
     public LoginUsed(
             String user,
@@ -33,7 +35,7 @@ public record LoginUsed(
             List<String> refusedKeys,
             boolean isTunneled,
             boolean usesJumpHost) {
-        this(user, byKey, key, offered, refusedKeys, isTunneled, usesJumpHost, false);
+        this(user, byKey, key, offered, refusedKeys, isTunneled, usesJumpHost, false, 0);
     }
 
     public LoginUsed(String user, boolean byKey, Optional<String> key, Optional<OfferedAlgorithms> offered) {

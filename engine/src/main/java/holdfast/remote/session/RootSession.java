@@ -242,7 +242,8 @@ public final class RootSession implements AutoCloseable {
                 connection.refusedKeys(),
                 connection.isTunneled(),
                 connection.usesJumpHost(),
-                publicKey().filter(key -> key.startsWith("sk-")).isPresent());
+                publicKey().filter(key -> key.startsWith("sk-")).isPresent(),
+                connection.failedAttempts());
     }
 
     /** See {@link Connection#refusedPublicKeys}. */

@@ -16,6 +16,7 @@ final class LoadActionTest {
             systemctl stop ssh; systemctl start ssh             # SSHD     # RESTART
             systemctl start ssh; systemctl stop ssh             # SSHD     # NONE
             systemctl enable ssh && systemctl daemon-reload     # SSHD     # NONE
+            fail2ban-client reload sshd                         # SSHD     # NONE
             systemctl restart sshguard                          # SSHD     # NONE
             systemctl try-reload-or-restart pvedaemon pveproxy  # PVEPROXY # RELOAD
             pvenode acme cert renew --force 1                   # PVEPROXY # RELOAD

@@ -27,6 +27,7 @@ final class NextLoadTest {
     private Policy policy = Policies.builtIn().base();
     private String hostKey = "SHA256:REI/jjW7ZScEJjms5rkMlRGCSfW9307d/+PAm59iJZg";
     private boolean byKey = true;
+    private int failedAttempts;
 
     private static String recorded(String name) {
         return Transcripts.read("unloaded/" + name + ".txt");
@@ -34,7 +35,8 @@ final class NextLoadTest {
 
     private Reading<NextLoad> read(Service service, String output) {
         OfferedAlgorithms server = new OfferedAlgorithms("OpenSSH_9.2p1", List.of(), List.of(), List.of(), List.of());
-        LoginUsed login = new LoginUsed("ops", byKey, Optional.of(KEY), Optional.of(server));
+        LoginUsed login = new LoginUsed(
+                "ops", byKey, Optional.of(KEY), Optional.of(server), List.of(), false, false, false, failedAttempts);
         return NextLoad.of(service, Sections.parse(output), new NextLoad.Clients(policy, login, Optional.of(hostKey)));
     }
 
@@ -176,5 +178,36 @@ final class NextLoadTest {
         assertThat(read(Service.SSHD, output.replace("setting\tmaxsessions 10\n", ""))
                         .isKnown())
                 .isFalse();
+    }
+
+    @Test
+    void limitOfAttemptsMustCoverTheKeysThatAreOfferedFirst() {
+        failedAttempts = 2;
+
+        assertThat(sshd(with("maxauthtries 3"))).isEmpty();
+        assertThat(sshd(with("maxauthtries 2"))).extracting(LoadFault::kind).containsExactly(Kind.CONTROLLER);
+    }
+
+    @Test
+    void removedExceptionEndsTheLoginsOfThisMachineAndTheMembers() {
+        String output = with("authenticationmethods publickey,password").replaceFirst(OWN, "/etc/ssh/sshd_config");
+
+        assertThat(LoadFault.describe(sshd(output)))
+                .singleElement()
+                .asString()
+                .contains("the change in /etc/ssh/sshd_config", OWN, "this machine", "members");
+    }
+
+    @Test
+    void wrapperThatThisSessionUsesIsNoFault() {
+        assertThat(sshd("#: forced\n#= 0\n" + recorded("sshd-match"))).isEmpty();
+    }
+
+    @Test
+    void accessListMustKeepALocalReverseProxy() {
+        String output =
+                recorded("pveproxy-harmless").replace("#: clients\n", "#: clients\nlocal\t127.0.0.1\t127.0.0.1\n");
+
+        assertThat(proxy(output)).singleElement().asString().contains("127.0.0.1");
     }
 }

@@ -10,13 +10,19 @@ public final class LoginRefused extends Exception {
 
     private final String user;
     private final String problem;
+    private final String details;
     private final String advice;
 
     LoginRefused(Exception cause, ConnectionContext context, String problem, String advice) {
+        this(cause, context, problem, "", advice);
+    }
+
+    LoginRefused(Exception cause, ConnectionContext context, String problem, String details, String advice) {
         super(cause);
         this.needsSecondFactor = context.needsSecondFactor();
         this.user = context.host.user();
         this.problem = problem;
+        this.details = details;
         this.advice = advice;
     }
 
@@ -25,6 +31,11 @@ public final class LoginRefused extends Exception {
     }
 
     public String problem() {
+        return details.isEmpty() ? problem : "%s (%s)".formatted(problem, details);
+    }
+
+    /** Returns the problem without the offered credentials. */
+    public String summary() {
         return problem;
     }
 

@@ -229,6 +229,17 @@ final class SshConnection implements Connection {
                 .toList();
     }
 
+    @Override
+    public int failedAttempts() {
+        if (!byKey()) {
+            return context.identities.size();
+        }
+        List<String> offered = context.identities.stream()
+                .map(identity -> Blobs.fingerprint(identity.offered()))
+                .toList();
+        return Math.max(0, offered.indexOf(key().orElse("")));
+    }
+
     private static String line(byte[] blob) {
         return Blobs.typeOf(blob) + " " + Base64.getEncoder().encodeToString(blob);
     }

@@ -641,9 +641,9 @@ public final class SshConnector implements Connector, HostKeyScanner {
         return new LoginRefused(
                 problem,
                 context,
-                "%s: permission denied (%s; %s%s)"
+                host.login() + ": permission denied",
+                "%s; %s%s"
                         .formatted(
-                                host.login(),
                                 what,
                                 accepts,
                                 ended == null || ended.contains("No more authentication methods") ? "" : "; " + ended),
