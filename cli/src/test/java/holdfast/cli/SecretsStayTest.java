@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.token.TokenNodes;
 import holdfast.lab.access.LargeAccess;
+import holdfast.lab.embedded.CertificateAuthority;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import holdfast.lab.embedded.SimulatedNode.Exchange;
@@ -41,13 +42,13 @@ final class SecretsStayTest {
             Map.entry("/etc/pve/priv/storage/keys.enc", "{\"data\":\"%s\"}\n"),
             Map.entry("/etc/pve/priv/realm/ldap.pw", "%s\n"),
             Map.entry("/etc/pve/priv/authkey.key", "-----BEGIN RSA PRIVATE KEY-----\n%s\n"),
-            Map.entry("/etc/pve/priv/pve-root-ca.key", "-----BEGIN PRIVATE KEY-----\n%s\n"),
+            Map.entry("/etc/pve/priv/pve-root-ca.key", CertificateAuthority.MATCHING_KEY + "%s\n"),
             Map.entry("/etc/pve/priv/notifications.cfg", "smtp: mail\n\tpassword %s\n"),
             Map.entry(
                     "/etc/pve/notifications.cfg",
                     "webhook: chat\n\turl https://chat.example.invalid/%1$s\n\theader name=Key,value=%1$s\n\nmatcher: all\n\ttarget chat\n"),
             Map.entry("/etc/pve/priv/acme/default", "{\"key\":\"%s\"}\n"),
-            Map.entry("/etc/pve/local/pve-ssl.key", "-----BEGIN PRIVATE KEY-----\n%s\n"),
+            Map.entry("/etc/pve/local/pve-ssl.key", CertificateAuthority.MATCHING_KEY + "%s\n"),
             Map.entry("/etc/fstab", "curlftpfs#ftp://backup:%s@nas.example.invalid /mnt/ftp fuse nofail 0 0\n"),
             Map.entry("/etc/apt/auth.conf.d/pve.conf", "machine enterprise.proxmox.com login key password %s\n"),
             Map.entry(

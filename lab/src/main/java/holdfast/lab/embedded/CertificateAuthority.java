@@ -25,6 +25,12 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 /** A cluster CA that uses the same distinguished names as Proxmox VE. */
 public final class CertificateAuthority {
 
+    /** A key file that belongs to its certificate, for the stand-in of openssl. */
+    public static final String MATCHING_KEY = "-----BEGIN PRIVATE KEY-----\nmatching\n";
+
+    /** A key file that belongs to no certificate. */
+    public static final String OTHER_KEY = "-----BEGIN PRIVATE KEY-----\nother\n";
+
     private static final Duration BACKDATED = Duration.ofDays(1);
 
     private final KeyPair key = newKey();

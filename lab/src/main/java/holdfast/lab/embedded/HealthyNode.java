@@ -69,6 +69,8 @@ final class HealthyNode {
                 .file("/etc/pve/pve-root-ca.pem", authority.pem())
                 .link("/etc/pve/local", "nodes/" + name)
                 .file("/etc/pve/local/pve-ssl.pem", certificate)
+                .file("/etc/pve/local/pve-ssl.key", CertificateAuthority.MATCHING_KEY)
+                .file("/etc/pve/priv/pve-root-ca.key", CertificateAuthority.MATCHING_KEY)
                 .file("/state/served.pem", certificate)
                 .file("/state/http", "200 OK")
                 .file("/state/renewed.pem", authority.issue(name, Duration.ofDays(730)))

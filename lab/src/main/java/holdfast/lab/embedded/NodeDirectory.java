@@ -28,6 +28,7 @@ final class NodeDirectory {
     private static final List<String> STAND_INS = List.of(
             "apt-cache",
             "apt-get",
+            "bash",
             "chage",
             "chown",
             "chronyc",
@@ -93,7 +94,6 @@ final class NodeDirectory {
             "awk",
             "base64",
             "basename",
-            "bash",
             "cat",
             "chmod",
             "cmp",
