@@ -22,6 +22,7 @@ import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -48,6 +49,13 @@ public final class CheckBench {
     private static final int SAMPLES = 40;
 
     private static final Policy BASELINE = Policies.builtIn().base();
+
+    /** The probes that a check reads only to explain or fix a failure. */
+    private static final Map<String, List<String>> FOR_FAILURES = Map.of(
+            "certificate.names", List.of(KeyOutput.PROBE),
+            "pveproxy.tls", List.of(KeyOutput.PROBE),
+            "pveproxy.listening",
+                    List.of(KeyOutput.PROBE, "proxmox.certificates", "cluster.corosync-conf", "cluster.members"));
 
     private final Check<?> check;
     private final List<FakeSource> members;
@@ -346,7 +354,7 @@ public final class CheckBench {
             FakeSource source = members.get(i).cachingCopy();
             for (ProbeCommand command :
                     check.probe(policy).commands().distinct().toList()) {
-                if (!supplementary(check.probe(policy)).contains(command.name())) {
+                if (!supplementary(check, policy).contains(command.name())) {
                     corrupted(replaced, source, command, positions);
                 }
             }
@@ -357,7 +365,9 @@ public final class CheckBench {
     }
 
     /** The commands that only add evidence, and those that a check reads only from the other members' sources. */
-    static List<String> supplementary(Probe<?> probe) {
+    static List<String> supplementary(Check<?> check, Policy policy) {
+        Probe<?> probe = check.probe(policy);
+        List<String> forFailures = FOR_FAILURES.getOrDefault(check.id(), List.of());
         List<String> own = probe.inputs()
                 .filter(input -> !(input instanceof Probe.Members))
                 .flatMap(Probe::commands)
@@ -365,7 +375,7 @@ public final class CheckBench {
                 .toList();
         return probe.commands()
                 .map(ProbeCommand::name)
-                .filter(name -> !own.contains(name) || name.equals("sshd.refused-keys"))
+                .filter(name -> !own.contains(name) || forFailures.contains(name) || name.equals("sshd.refused-keys"))
                 .toList();
     }
 

@@ -62,7 +62,7 @@ public final class Mutator {
                 subject.probe()
                         .commands()
                         .filter(command ->
-                                !CheckBench.supplementary(check.probe(policy)).contains(command.name()))
+                                !CheckBench.supplementary(check, policy).contains(command.name()))
                         .distinct()
                         .forEach(command -> readers.computeIfAbsent(command, key -> new ArrayList<>())
                                 .add(subject));

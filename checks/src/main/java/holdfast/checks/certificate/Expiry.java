@@ -13,8 +13,12 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.Waiver;
+import holdfast.model.proxmox.CertificateKeys.Key;
+import holdfast.model.proxmox.CertificateKeys.State;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
+import holdfast.model.proxmox.NodeCertificates;
+import holdfast.model.proxmox.Reissue;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Remedy;
@@ -23,11 +27,13 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Checks that every certificate that the node uses is readable and stays valid beyond the policy's limits. */
+/** Checks that every certificate that the node uses is readable, has its key, and stays valid long enough. */
 @CheckInfo(
         id = "certificate.expiry",
         title = "No API or cluster CA certificate has expired or expires soon",
@@ -39,9 +45,7 @@ import java.util.stream.Stream;
             "pve-manager bin/pveupdate",
             "HomeSecExplorer Proxmox Hardening Guide 2.3.2"
         })
-public final class Expiry implements Check.OfNode<Expiry.Facts> {
-
-    record Facts(Certificates certificates, Instant now) {}
+public final class Expiry implements Check.OfNode<NodeCertificates> {
 
     /** pveupdate renews certificates once a day, at a random time between 1:00 and 6:00. */
     private static final Duration RENEWAL_GRACE = Duration.ofHours(36);
@@ -119,13 +123,13 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
     }
 
     @Override
-    public Probe<Facts> probe(Policy policy) {
-        return Probe.both(Certificates.PROBE, new Probe.Now(), Facts::new);
+    public Probe<NodeCertificates> probe(Policy policy) {
+        return NodeCertificates.PROBE;
     }
 
     @Override
-    public Verdict evaluate(Facts facts, Policy policy) {
-        Certificates certificates = facts.certificates();
+    public Verdict evaluate(NodeCertificates facts, Policy policy) {
+        Certificates certificates = facts.files();
         Instant now = facts.now();
         List<CertificateFile> certificateFiles = new ArrayList<>();
         certificateFiles.add(CertificateFile.of("pve-ssl.pem", certificates.node(), renewedBelow(certificates), now));
@@ -158,23 +162,48 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
         List<CertificateFile> failing = byExpiry.stream()
                 .filter(one -> one.fails(now, Math.max(failDays, warnDays)))
                 .toList();
-        if (!failing.isEmpty()) {
-            CertificateFile worst = failing.getFirst();
-            Verdict.Fail fail = Faults.of(
-                            failing.stream().map(one -> one.fault(now, failDays)),
-                            id -> failing.stream()
-                                    .anyMatch(
-                                            one -> one.fault(now, failDays).id().equals(id)
-                                                    && remedy(List.of(one), facts) instanceof Remedy.Steps))
-                    .expected("readable certificates with more than %s left (a warning below %d)"
+        List<Key> wrongKeys = wrongKeys(facts);
+        if (!failing.isEmpty() || !wrongKeys.isEmpty()) {
+            List<FaultMessage> faults = new ArrayList<>();
+            Map<FaultId, Remedy> remedies = new HashMap<>();
+            for (Key key : wrongKeys) {
+                FaultId id = FaultId.of("key-unusable", key.certificate());
+                faults.add(new FaultMessage(id, key.fault().orElseThrow()));
+                remedies.put(id, remedy(List.of(), List.of(key), facts));
+            }
+            for (CertificateFile one : failing) {
+                FaultMessage fault = one.fault(now, failDays);
+                faults.add(fault);
+                remedies.put(fault.id(), remedy(List.of(one), List.of(), facts));
+            }
+            Verdict.Fail fail = Faults.of(faults.stream(), id -> remedies.get(id) instanceof Remedy.Steps)
+                    .expected("readable certificates with matching keys and more than %s left (a warning below %d)"
                             .formatted(Plural.count(failDays, "day"), warnDays))
                     .evidence(evidence)
-                    .remedy(remedy(failing, facts));
+                    .alsoEvidence(certificates.authorityNote().map("pve-root-ca.pem: "::concat).stream()
+                            .toList())
+                    .remedy(remedy(failing, wrongKeys, facts));
             fail = FaultId.addTo(fail, Stream.of(FaultId.of("limit-days", failDays, warnDays)));
-            return worst.expired(now) || worst.daysLeft() < failDays ? fail : fail.severity(Severity.LOW);
+            boolean isUrgent = !wrongKeys.isEmpty()
+                    || failing.getFirst().expired(now)
+                    || failing.getFirst().daysLeft() < failDays;
+            return isUrgent ? fail : fail.severity(Severity.LOW);
         }
-        CertificateFile soonest = byExpiry.getFirst();
-        return pass(
+        return passed(facts, certificateFiles, byExpiry.getFirst());
+    }
+
+    private static Verdict passed(
+            NodeCertificates facts, List<CertificateFile> certificateFiles, CertificateFile soonest) {
+        List<String> matching = new ArrayList<>();
+        for (Key key : facts.keys().all()) {
+            if (key.unread().isPresent()) {
+                return new Verdict.Unknown(key.unread().get());
+            }
+            if (key.is(State.MATCHES)) {
+                matching.add(key.name());
+            }
+        }
+        Verdict.Pass pass = pass(
                         "the next certificate to expire is %s, in %s",
                         soonest.file(), Plural.count(soonest.daysLeft(), "day"))
                 .evidence(
@@ -185,7 +214,28 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                                                 .atOffset(ZoneOffset.UTC)
                                                 .toLocalDate())
                                 .toList(),
-                        "pvenode cert info");
+                        "pvenode cert info")
+                .evidence("keys that match their certificates", matching, "openssl pkey -pubout");
+        return facts.files()
+                .authorityNote()
+                .map(note -> pass.evidence(note, "/etc/pve/pve-root-ca.pem"))
+                .orElse(pass);
+    }
+
+    /** Omits the key of an unusable certificate, which is a fault of its own. */
+    private static List<Key> wrongKeys(NodeCertificates facts) {
+        List<Key> keys = new ArrayList<>();
+        if (facts.files().node().isKnown()) {
+            keys.add(facts.keys().node());
+        }
+        if (facts.files().custom().filter(Reading::isKnown).isPresent()) {
+            keys.add(facts.keys().custom());
+        }
+        if (facts.files().authority().isKnown()) {
+            keys.add(facts.keys().authority());
+        }
+        keys.removeIf(key -> key.fault().isEmpty());
+        return keys;
     }
 
     /** Proxmox VE renews only certificates that the cluster CA has signed. */
@@ -199,17 +249,25 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
     }
 
     /** Covers every failing certificate, because the check would otherwise still fail after the fix. */
-    private static Remedy remedy(List<CertificateFile> failing, Facts facts) {
-        List<String> files = failing.stream().map(CertificateFile::file).toList();
+    private static Remedy remedy(List<CertificateFile> failing, List<Key> wrongKeys, NodeCertificates facts) {
+        if (wrongKeys.contains(facts.keys().authority())) {
+            return Reissue.authorityKeyRefused(facts.keys()).orElseThrow();
+        }
+        List<String> files = new ArrayList<>();
+        failing.forEach(one -> files.add(one.file()));
+        // A wrong key is no reason to replace a custom certificate: the renewal is refused for it.
+        if (wrongKeys.contains(facts.keys().node())) {
+            files.add("pve-ssl.pem");
+        }
         if (!FILES.containsAll(files)) {
             return Remedy.refused(
                     "only the issuing CA can provide a chain that stays valid",
-                    facts.certificates().acme()
+                    facts.files().acme()
                             ? "order a new certificate: pvenode acme cert renew --force 1"
                             : "replace that CA's certificate in the chain with a renewed one, then: pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1",
                     "if it is a cross-signature that clients do not need, remove it, or name their root CA in certificates.ca_file");
         }
-        return Reissue.of(files, facts.certificates(), facts.now());
+        return facts.renew(files);
     }
 
     private static String describe(CertificateFile one) {

@@ -14,6 +14,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
+import holdfast.model.proxmox.NodeCertificates;
 import holdfast.model.proxmox.NodeNames;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -21,7 +22,6 @@ import holdfast.remote.remedy.Remedy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,7 +43,15 @@ import java.util.stream.Stream;
         })
 public final class Names implements Check.OfNode<Names.Facts> {
 
-    record Facts(Certificates files, ApiEndpoint endpoint, Instant now) {
+    record Facts(NodeCertificates disk, ApiEndpoint endpoint) {
+
+        Certificates files() {
+            return disk.files();
+        }
+
+        Instant now() {
+            return disk.now();
+        }
 
         Certificate served() {
             return endpoint.chain().get(0);
@@ -51,7 +59,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
 
         /** Whether the cluster CA issued the served certificate. If so, its contents and how to renew it are known. */
         boolean isIssuedByClusterCa() {
-            return files.authority().matches(authority -> authority.subject().equals(served().issuer()));
+            return files().authority().matches(authority -> authority.subject().equals(served().issuer()));
         }
     }
 
@@ -64,10 +72,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
-                Probe.both(
-                        Certificates.PROBE, ApiEndpoint.probe(policy.pveproxy().port()), Map::entry),
-                new Probe.Now(),
-                (served, now) -> new Facts(served.getKey(), served.getValue(), now));
+                NodeCertificates.PROBE, ApiEndpoint.probe(policy.pveproxy().port()), Facts::new);
     }
 
     @Override
@@ -105,10 +110,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
                     .expected("a certificate chain that is valid for a TLS server")
                     .actual(defects)
                     .evidence(evidence(facts))
-                    .advice(
-                            facts.isIssuedByClusterCa()
-                                    ? "check the node's clock, then: pvecm updatecerts --force && systemctl reload pveproxy"
-                                    : "have the issuing CA correct the certificate or its chain, then " + UPLOAD);
+                    .advice(invalidChainAdvice(facts));
         }
         if (facts.files().authority() instanceof Reading.Unknown<Certificate>(var why)) {
             return unknown("cannot determine whether the cluster CA issued the certificate on port %d: %s", port, why);
@@ -138,6 +140,15 @@ public final class Names implements Check.OfNode<Names.Facts> {
                                 "openssl s_client -connect %s:%d"
                                         .formatted(facts.endpoint().host(), port));
         };
+    }
+
+    private static String invalidChainAdvice(Facts facts) {
+        if (!facts.isIssuedByClusterCa()) {
+            return "have the issuing CA correct the certificate or its chain, then " + UPLOAD;
+        }
+        return facts.disk().renew(List.of("pve-ssl.pem")) instanceof Remedy.Steps steps
+                ? "check the node's clock, then: " + steps.advice().getLast()
+                : "the node certificate cannot be renewed yet: see certificate.expiry";
     }
 
     private static Verdict failed(Facts facts, int port, List<String> missing, boolean chainIncomplete) {
@@ -201,7 +212,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
                     "see certificate.served");
         }
         if (chainIncomplete && facts.files().servedFile().equals("pve-ssl.pem")) {
-            return Reissue.of(List.of("pve-ssl.pem"), facts.files(), facts.now());
+            return facts.disk().renew(List.of("pve-ssl.pem"));
         }
         if (chainIncomplete) {
             return Remedy.refused(
@@ -213,7 +224,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
             if (facts.files()
                     .names()
                     .matches(names -> missing.stream().allMatch(name -> isIncludedByProxmox(names, name)))) {
-                return Reissue.of(List.of("pve-ssl.pem"), facts.files(), facts.now());
+                return facts.disk().renew(List.of("pve-ssl.pem"));
             }
             return Remedy.refused(
                     "the certificate that Proxmox VE generates can contain only the node's name, domain and address",

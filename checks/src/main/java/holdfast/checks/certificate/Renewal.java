@@ -17,6 +17,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.AcmeOrders;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
+import holdfast.model.proxmox.Reissue;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Remedy;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Checks that an ACME certificate is renewed automatically: the timer runs, and the last order succeeded. */
@@ -48,8 +50,8 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 AcmeOrders.PROBE,
-                Probe.both(Certificates.PROBE, new Probe.Now(), Expiry.Facts::new),
-                (orders, known) -> new Facts(orders, known.certificates(), known.now()));
+                Probe.both(Certificates.PROBE, new Probe.Now(), Map::entry),
+                (orders, known) -> new Facts(orders, known.getKey(), known.getValue()));
     }
 
     @Override

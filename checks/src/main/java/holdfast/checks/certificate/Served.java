@@ -13,11 +13,12 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ApiEndpoint;
+import holdfast.model.proxmox.CertificateKeys.Key;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
+import holdfast.model.proxmox.NodeCertificates;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -38,27 +39,28 @@ import java.util.Optional;
         })
 public final class Served implements Check.OfNode<Served.Facts> {
 
-    record Facts(Certificates files, ApiEndpoint endpoint, Reading<List<ReverseProxy>> proxies, Instant now) {}
+    record Facts(NodeCertificates disk, ApiEndpoint endpoint, Reading<List<ReverseProxy>> proxies) {
+
+        Certificates files() {
+            return disk.files();
+        }
+
+        Instant now() {
+            return disk.now();
+        }
+    }
 
     private static final Remedy.Steps RELOAD = Remedy.steps(ApiEndpoint.RELOAD).settlingWithin(ApiEndpoint.SETTLE);
-
-    private static final String STORE_KEY =
-            "store the certificate's key outside /etc/ssl/private, with the group www-data and mode 640, and name it in TLS_KEY_FILE;"
-                    + " then: chmod a+r /etc/default/pveproxy && systemctl reload pveproxy";
-
-    private static final Change.Precondition KEY_READABLE = new Change.Precondition(
-            "! grep -qs '^[^#]*TLS_KEY_FILE=.' /etc/default/pveproxy || setpriv --reuid www-data --regid www-data --clear-groups"
-                    + " bash -c '. /etc/default/pveproxy && [ -r \"${TLS_KEY_FILE:-/dev/null}\" ]' >/dev/null 2>&1",
-            "pveproxy runs as www-data, which cannot read /etc/default/pveproxy or the key in its TLS_KEY_FILE",
-            STORE_KEY);
 
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 Probe.both(
-                        Certificates.PROBE, ApiEndpoint.probe(policy.pveproxy().port()), Map::entry),
-                Probe.both(Probe.attempt(ReverseProxy.PROBE), new Probe.Now(), Map::entry),
-                (api, others) -> new Facts(api.getKey(), api.getValue(), others.getKey(), others.getValue()));
+                        NodeCertificates.PROBE,
+                        ApiEndpoint.probe(policy.pveproxy().port()),
+                        Map::entry),
+                Probe.attempt(ReverseProxy.PROBE),
+                (api, proxies) -> new Facts(api.getKey(), api.getValue(), proxies));
     }
 
     @Override
@@ -115,6 +117,30 @@ public final class Served implements Check.OfNode<Served.Facts> {
     /** The fix reloads only pveproxy. */
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
+        Verdict result = compare(facts, policy);
+        Key key = facts.disk().keys().served();
+        if (key.fault().isEmpty()
+                || !facts.files().served().isKnown()
+                || facts.endpoint().listeners().isEmpty()) {
+            return result instanceof Verdict.Pass && key.unread().isPresent()
+                    ? unknown("%s", key.unread().get())
+                    : result;
+        }
+        String fault = key.fault().get();
+        Verdict.Fail wrongKey = fail("%s, so pveproxy cannot load its certificate", fault)
+                .expected("the private key of " + key.certificate())
+                .actual(fault)
+                .evidence(List.of(fault))
+                .remedy(repair(facts, policy));
+        FaultId id = FaultId.of("key-unusable", key.certificate());
+        if (result instanceof Verdict.Fail other) {
+            // The other failure keeps its fingerprint, but its advice could load the key.
+            return id.recordIn(Faults.merged(List.of(wrongKey, other))).remedy(repair(facts, policy));
+        }
+        return wrongKey.comparedOn(id.key(), id.value());
+    }
+
+    private static Verdict compare(Facts facts, Policy policy) {
         int port = policy.pveproxy().port();
         if (facts.endpoint().chain().isEmpty()) {
             return unknown("port %d serves no certificate to the node itself: see pveproxy.listening", port);
@@ -129,10 +155,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .expected("the certificate in " + file)
                         .actual(served.subject())
                         .evidence(List.of("served: " + describe(served)))
-                        .remedy(Remedy.refused(
-                                "reloading pveproxy would load an unusable certificate and take the API down",
-                                "fix %s: see certificate.expiry".formatted(file),
-                                "then: systemctl reload pveproxy"));
+                        .remedy(repair(facts, policy));
             case Reading.Known<Certificate>(var disk)
             when !disk.fingerprint().equals(served.fingerprint())
                     && facts.endpoint().foreign().isPresent() ->
@@ -194,6 +217,21 @@ public final class Served implements Check.OfNode<Served.Facts> {
         };
     }
 
+    /** A fix after which this check still fails would be rolled back, together with that of certificate.expiry. */
+    private static Remedy repair(Facts facts, Policy policy) {
+        Remedy repair = facts.disk().repairServed();
+        boolean isListening = facts.endpoint().foreign().isEmpty();
+        if (repair instanceof Remedy.Refused
+                || (isListening && !policy.certificates().requireTrusted())) {
+            return repair;
+        }
+        return Remedy.refused(
+                isListening
+                        ? "the policy does not accept a certificate from the cluster CA"
+                        : "pveproxy is not listening on its port",
+                "repair the node certificate first: holdfast fix --checks certificate.expiry,pveproxy.listening");
+    }
+
     /** No undo can bring back the certificate that pveproxy has in memory. */
     private static Remedy reload(Facts facts, Policy policy) {
         String file = facts.files().servedFile();
@@ -202,13 +240,11 @@ public final class Served implements Check.OfNode<Served.Facts> {
                     "reloading pveproxy would load an expired certificate",
                     "fix %s: see certificate.expiry".formatted(file));
         }
-        if (facts.files().keyUnusable()) {
-            return Remedy.refused(
-                    "reloading pveproxy could take the API down: its user www-data cannot read /etc/default/pveproxy or the key in TLS_KEY_FILE, or that key belongs to another certificate",
-                    STORE_KEY);
+        Optional<String> unread = facts.disk().keys().served().unread();
+        if (unread.isPresent()) {
+            return Remedy.refused(unread.get(), "scan again");
         }
-        Remedy.Steps steps = RELOAD.noting("undo cannot restore the certificate that pveproxy has loaded now");
-        return file.equals("pve-ssl.pem") ? steps : steps.given(KEY_READABLE);
+        return RELOAD.noting("undo cannot restore the certificate that pveproxy has loaded now");
     }
 
     /** The fingerprint as OpenSSL and Proxmox VE print it. */

@@ -12,9 +12,13 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.ApiDaemon;
 import holdfast.model.proxmox.ApiEndpoint;
+import holdfast.model.proxmox.Membership;
+import holdfast.model.proxmox.NodeCertificates;
 import holdfast.model.proxmox.ServiceState;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Remedy;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -42,17 +46,15 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
 
     private static final Set<String> WILDCARDS = Set.of("*", "0.0.0.0", "[::]");
 
-    private static final Remedy LISTEN_IP = Remedy.refused(
-            "an administrator must choose the API's listen address: changing it requires a restart, and clients and members may depend on it",
-            "if the address is intended, as behind a reverse proxy, list it in the policy: pveproxy: { addresses: [ADDRESS] }",
-            "otherwise, set or remove LISTEN_IP in /etc/default/pveproxy, over SSH; the administrators and all members must be able to reach that address",
-            "make sure that the user www-data can read that file",
-            "then restart pveproxy (without quorum, the API is down for 93 seconds): systemctl restart pveproxy");
+    private static final Remedy HUNG_DAEMON = Remedy.refused(
+            "restarting pvedaemon ends its running tasks and consoles, and does not help if it waits for a storage",
+            "journalctl -u pvedaemon -n 50",
+            "check that /etc/pve and the storages respond: timeout 5 ls /etc/pve && timeout 30 pvesm status",
+            "then: systemctl restart pvedaemon");
 
     private static final Remedy UNKNOWN_CAUSE = Remedy.refused(
             "the services are running but the API does not respond: the cause must be found first, because a restart could make it worse",
             "journalctl -u pveproxy -n 50",
-            "check the certificate (pve-ssl.pem if there is no custom one): openssl x509 -in /etc/pve/local/pveproxy-ssl.pem -noout -subject -enddate",
             "check that /etc/pve is available: timeout 5 ls /etc/pve");
 
     /**
@@ -60,14 +62,47 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
      *
      * @param endpoint what responds on the port
      * @param services the units behind it
+     * @param disk the certificates, which can explain a failure
+     * @param standalone whether the node is known to be in no cluster
      */
-    record Facts(ApiEndpoint endpoint, Map<String, ServiceState> services) {}
+    record Facts(
+            ApiEndpoint endpoint,
+            Map<String, ServiceState> services,
+            Reading<ApiDaemon> daemon,
+            Reading<NodeCertificates> disk,
+            boolean standalone) {
+
+        /** Returns why pveproxy cannot load its certificate. */
+        Optional<String> certificateFault() {
+            return disk.toOptional().flatMap(NodeCertificates::servedFault);
+        }
+
+        /** Returns a remark about quorum, or nothing on a standalone node. */
+        String inCluster(String remark) {
+            return standalone ? "" : remark;
+        }
+    }
+
+    private record Api(ApiEndpoint endpoint, Map<String, ServiceState> services) {}
+
+    private record Node(Reading<NodeCertificates> disk, Reading<Membership> membership) {}
 
     private static final List<String> SERVICES = List.of("pveproxy.service", "pvedaemon.service");
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return Probe.both(ApiEndpoint.probe(policy.pveproxy().port()), ServiceState.PROBE, Facts::new);
+        Probe<Api> api = Probe.both(ApiEndpoint.probe(policy.pveproxy().port()), ServiceState.PROBE, Api::new);
+        Probe<Node> node =
+                Probe.both(Probe.attempt(NodeCertificates.PROBE), Probe.attempt(Membership.PROBE), Node::new);
+        return Probe.both(
+                Probe.both(api, node, Map::entry),
+                Probe.attempt(ApiDaemon.PROBE),
+                (read, daemon) -> facts(read.getKey(), read.getValue(), daemon));
+    }
+
+    private static Facts facts(Api api, Node node, Reading<ApiDaemon> daemon) {
+        boolean standalone = node.membership().matches(membership -> !membership.clustered());
+        return new Facts(api.endpoint(), api.services(), daemon, node.disk(), standalone);
     }
 
     @Override
@@ -96,7 +131,8 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                     .actual("no listener")
                     .evidence(evidence)
                     .remedy(Remedy.refused(
-                            "pveproxy is running but not listening on this port: a restart would hide the cause, and takes 93 seconds without quorum",
+                            "pveproxy is running but not listening on this port: a restart would hide the cause"
+                                    + facts.inCluster(", and takes 93 seconds without quorum"),
                             "journalctl -u pveproxy -n 50",
                             "check that pveproxy.port in the policy (%d) is correct".formatted(port)));
         }
@@ -113,8 +149,8 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 .anyMatch(listener -> listener.processes().isEmpty())) {
             return unknown("ss did not report which process listens on port %d", port);
         }
-        Verdict response = response(endpoint, port, evidence);
-        return addresses(endpoint, policy, evidence)
+        Verdict response = response(facts, port, evidence);
+        return addresses(facts, policy, evidence)
                 .map(first -> FaultId.withFurther(first, response))
                 .orElse(response);
     }
@@ -131,7 +167,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 .expected("pveproxy and pvedaemon active")
                 .actual(service.describe())
                 .evidence(evidence)
-                .remedy(ServicesFix.of(facts.services(), holders(facts.endpoint()), port));
+                .remedy(ServicesFix.of(facts, holders(facts.endpoint()), port));
     }
 
     /** Returns the other programs on the port, with their process IDs. */
@@ -144,7 +180,8 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     }
 
     /** Checks the listen addresses. Without a list in the policy, it expects all addresses or the one in LISTEN_IP. */
-    private static Optional<Verdict> addresses(ApiEndpoint endpoint, Policy policy, List<String> evidence) {
+    private static Optional<Verdict> addresses(Facts facts, Policy policy, List<String> evidence) {
+        ApiEndpoint endpoint = facts.endpoint();
         List<String> bound =
                 endpoint.listeners().stream().map(ApiEndpoint.Listener::address).toList();
         Optional<String> listenIp = endpoint.settings().stream()
@@ -177,7 +214,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                     .expected(wanted)
                     .actual(String.join(", ", bound))
                     .evidence(evidence)
-                    .remedy(LISTEN_IP));
+                    .remedy(listenAddressRefused(facts)));
         }
         boolean loopback =
                 bound.stream().map(Listening::bare).allMatch(ip -> ip.startsWith("127.") || ip.equals("::1"));
@@ -189,9 +226,21 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                     .expected("a non-loopback address")
                     .actual(String.join(", ", bound))
                     .evidence(evidence)
-                    .remedy(LISTEN_IP));
+                    .remedy(listenAddressRefused(facts)));
         }
         return Optional.empty();
+    }
+
+    private static Remedy listenAddressRefused(Facts facts) {
+        return Remedy.refused(
+                "an administrator must choose the API's listen address: changing it requires a restart, and clients and members may depend on it",
+                "if the address is intended, as behind a reverse proxy, list it in the policy: pveproxy: { addresses: [ADDRESS] }",
+                "otherwise, set or remove LISTEN_IP in /etc/default/pveproxy, over SSH; the administrators and all members must be able to reach that address",
+                "make sure that the user www-data can read that file",
+                facts.certificateFault().isPresent()
+                        ? "before you restart pveproxy, fix its certificate: see certificate.expiry"
+                        : "then restart pveproxy%s: systemctl restart pveproxy"
+                                .formatted(facts.inCluster(" (without quorum, the API is down for 93 seconds)")));
     }
 
     /** An address has several notations, and {@code ::} is shown as {@code *}. */
@@ -205,7 +254,8 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         return address.replaceAll("[\\[\\]]", "").replaceFirst("%.*", "");
     }
 
-    private static Verdict response(ApiEndpoint endpoint, int port, List<String> evidence) {
+    private static Verdict response(Facts facts, int port, List<String> evidence) {
+        ApiEndpoint endpoint = facts.endpoint();
         if (endpoint.status().isPresent()) {
             String status = endpoint.status().get();
             if (status.startsWith("5")) {
@@ -217,10 +267,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                         .remedy(UNKNOWN_CAUSE);
             }
             return status.startsWith("200") || status.startsWith("401")
-                    ? pass("pveproxy responds on port %d over TLS (%s)", port, status)
-                            .evidence(
-                                    "HTTP " + status,
-                                    "curl -ki https://%s:%d/api2/json/access/domains".formatted(endpoint.host(), port))
+                    ? daemonResponse(facts, port, status, evidence)
                     : Verdict.unrecognized(List.of("GET /api2/json/access/domains: " + status));
         }
         if (endpoint.connected() && endpoint.chain().isEmpty() && ProxyAccess.isRestrictive(endpoint.settings())) {
@@ -235,7 +282,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                                 "in /etc/default/pveproxy, list the administrators' and the nodes' networks in ALLOW_FROM, with DENY_FROM=\"all\" and POLICY=\"allow\"",
                                 "then: systemctl reload pveproxy spiceproxy");
             }
-            if (!endpoint.error().isEmpty()) {
+            if (!endpoint.error().isEmpty() && facts.certificateFault().isEmpty()) {
                 return unknown(
                         "the API could not be tested: pveproxy closes connections from all of the node's addresses; add one to ALLOW_FROM in /etc/default/pveproxy (%s), then: systemctl reload pveproxy spiceproxy",
                         settings);
@@ -251,17 +298,42 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                     .evidence(evidence)
                     .remedy(UNKNOWN_CAUSE);
         }
+        Optional<String> cause = endpoint.chain().isEmpty() ? facts.certificateFault() : Optional.empty();
         return fail(
                         endpoint.chain().isEmpty()
                                 ? "port %d accepts connections, but the TLS handshake does not complete: %s"
                                 : "port %d completes the TLS handshake, but did not respond to an HTTP request: %s",
                         port,
-                        errorOrTimeout(endpoint))
+                        cause.orElseGet(() -> errorOrTimeout(endpoint)))
                 .comparedOn(endpoint.chain().isEmpty() ? "no-handshake" : "no-response", port)
                 .expected("HTTP 200 for the list of realms, which requires no login")
                 .actual(endpoint.chain().isEmpty() ? "no TLS handshake" : "no HTTP response")
                 .evidence(evidence)
-                .remedy(UNKNOWN_CAUSE);
+                .remedy(cause.isPresent() ? facts.disk().orThrow().repairServed() : UNKNOWN_CAUSE);
+    }
+
+    /** pveproxy has responded with this status, for which it does not need pvedaemon. */
+    private static Verdict daemonResponse(Facts facts, int port, String status, List<String> evidence) {
+        if (facts.daemon() instanceof Reading.Unknown<ApiDaemon>(var why)) {
+            return unknown("pvedaemon could not be tested: %s", why);
+        }
+        Optional<String> fault = facts.daemon().orThrow().fault();
+        if (fault.isPresent()) {
+            return fail("%s, so logins and changes through the API fail", fault.get())
+                    .comparedOn("no-daemon-response")
+                    .expected("HTTP 200 from pvedaemon for the list of realms, which requires no login")
+                    .actual(fault.get())
+                    .evidence(evidence)
+                    .remedy(HUNG_DAEMON);
+        }
+        return pass("pveproxy responds on port %d over TLS (%s)", port, status)
+                .evidence(
+                        "HTTP " + status,
+                        "curl -ki https://%s:%d/api2/json/access/domains"
+                                .formatted(facts.endpoint().host(), port))
+                .evidence(
+                        "pvedaemon responds",
+                        "curl -i http://%s/api2/json/access/domains".formatted(ApiDaemon.ADDRESS));
     }
 
     private static String errorOrTimeout(ApiEndpoint endpoint) {
@@ -281,6 +353,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                         .formatted(listener.address(), port, String.join(", ", listener.processes()))));
         facts.endpoint().status().ifPresent(status -> lines.add("GET /api2/json/access/domains: " + status));
         lines.addAll(facts.endpoint().settings());
+        facts.certificateFault().ifPresent(lines::add);
         return lines;
     }
 

@@ -1,12 +1,14 @@
 package holdfast.checks.pveproxy;
 
+import holdfast.model.proxmox.CertificateKeys.State;
+import holdfast.model.proxmox.NodeCertificates;
+import holdfast.model.proxmox.Reissue;
 import holdfast.model.proxmox.ServiceState;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The fix that starts the services behind the API. It does not try to repair a running service that fails to respond.
@@ -25,14 +27,15 @@ final class ServicesFix {
      *
      * @param holders other programs on the API port
      */
-    static Remedy of(Map<String, ServiceState> services, List<String> holders, int port) {
+    static Remedy of(Listening.Facts facts, List<String> holders, int port) {
         if (!holders.isEmpty()) {
             return portInUse(holders, port);
         }
         List<Change> changes = new ArrayList<>();
+        boolean startsProxy = false;
         // pveproxy forwards privileged requests to pvedaemon.
         for (String id : List.of("pvedaemon.service", "pveproxy.service")) {
-            ServiceState service = services.get(id);
+            ServiceState service = facts.services().get(id);
             if (service == null) {
                 continue;
             }
@@ -51,16 +54,39 @@ final class ServicesFix {
             }
             if (service.unit(id).isChanging()) {
                 return Remedy.refused(
-                        "%s is currently %s, which takes 93 seconds without quorum".formatted(name, service.active()),
+                        "%s is currently %s%s"
+                                .formatted(
+                                        name,
+                                        service.active(),
+                                        facts.inCluster(", which takes 93 seconds without quorum")),
                         "scan again in two minutes");
             }
             if (!service.isActive()) {
                 changes.add(service.unit(id).start(START));
+                startsProxy |= name.equals("pveproxy");
             }
         }
-        return Remedy.steps(changes.toArray(Change[]::new))
-                .settlingWithin(SETTLE)
-                .noting("pveproxy waits for quorum when it starts, which takes up to 93 seconds if there is none");
+        if (startsProxy && facts.disk().matches(ServicesFix::startReplacesAuthority)) {
+            return Reissue.authorityKeyRefused(facts.disk().orThrow().keys()).orElseThrow();
+        }
+        if (facts.endpoint().chain().isEmpty() && facts.certificateFault().isPresent()) {
+            switch (facts.disk().orThrow().repairServed()) {
+                case Remedy.Steps repair -> changes.addAll(0, repair.changes());
+                case Remedy.Refused refused -> {
+                    return refused.then(Remedy.steps(changes.toArray(Change[]::new)));
+                }
+            }
+        }
+        Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new)).settlingWithin(SETTLE);
+        return startsProxy && !facts.standalone()
+                ? steps.noting(
+                        "pveproxy waits for quorum when it starts, which takes up to 93 seconds if there is none")
+                : steps;
+    }
+
+    /** "pvecm updatecerts" overwrites the certificate of a CA that has no key. */
+    private static boolean startReplacesAuthority(NodeCertificates disk) {
+        return disk.files().authority().isKnown() && disk.keys().authority().is(State.MISSING);
     }
 
     static Remedy portInUse(List<String> holders, int port) {

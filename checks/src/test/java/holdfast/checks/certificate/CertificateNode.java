@@ -5,6 +5,7 @@ import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.KeyOutput;
 import holdfast.testkit.Pem;
 import java.time.Duration;
 import java.time.Instant;
@@ -158,6 +159,7 @@ final class CertificateNode {
     FakeSource source() {
         ApiEndpointOutput api = new ApiEndpointOutput().listeners(listeners).serves(served);
         return new FakeSource()
+                .outputs(KeyOutput.PROBE, KeyOutput.of("matches", customKey ? "matches" : "unused", "matches"))
                 .outputs("proxmox.reverse-proxies", proxies + section("tested", proxies.isEmpty() ? "0" : "1"))
                 .outputs(
                         "proxmox.certificates",

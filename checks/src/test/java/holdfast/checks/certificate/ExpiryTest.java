@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
 import holdfast.model.proxmox.ApiEndpoint;
+import holdfast.model.proxmox.Reissue;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.FixRisk;
 import holdfast.testkit.CheckBench;
@@ -118,7 +119,7 @@ final class ExpiryTest {
         on(node().authority(GARBAGE))
                 .fails("pve-root-ca.pem cannot be used")
                 .advising("restore /etc/pve/pve-root-ca.pem from a backup")
-                .advising("pvecm updatecerts --force");
+                .advising("replace the CA");
     }
 
     @Test
@@ -172,7 +173,7 @@ final class ExpiryTest {
     @Test
     void fixRenewsNodeCertificateAndReloadsWithoutRestart() {
         on(node().node(Pem.node(in(-3)))).fixedBy(steps -> {
-            assertThat(steps.changes()).containsExactly(UPDATECERTS, ApiEndpoint.RELOAD);
+            assertThat(steps.changes()).containsExactly(Reissue.AUTHORITY_KEY, UPDATECERTS, ApiEndpoint.RELOAD);
             assertThat(steps.risk()).isEqualTo(FixRisk.SAFE);
         });
         assertThat(ApiEndpoint.RELOAD.command())
@@ -220,7 +221,8 @@ final class ExpiryTest {
     @Test
     void bothCertificatesAreRenewedWithOneReload() {
         on(node().node(Pem.node(in(3))).custom(Pem.node(in(3))).ordersFromAcme())
-                .fixedBy(steps -> assertThat(steps.changes()).containsExactly(UPDATECERTS, ORDER, ApiEndpoint.RELOAD));
+                .fixedBy(steps -> assertThat(steps.changes())
+                        .containsExactly(Reissue.AUTHORITY_KEY, UPDATECERTS, ORDER, ApiEndpoint.RELOAD));
     }
 
     @Test

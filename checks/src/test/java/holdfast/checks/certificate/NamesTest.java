@@ -55,7 +55,7 @@ final class NamesTest {
                 .fails("the certificate on port 8006 is not valid for 192.0.2.11")
                 .showing("node names: pve1, pve1.example.com, 192.0.2.11")
                 .advising("pvecm updatecerts --force")
-                .fixedBy(steps -> assertThat(steps.changes()).hasSize(2).contains(ApiEndpoint.RELOAD));
+                .fixedBy(steps -> assertThat(steps.changes()).hasSize(3).contains(ApiEndpoint.RELOAD));
     }
 
     @Test

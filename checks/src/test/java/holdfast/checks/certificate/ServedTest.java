@@ -5,8 +5,7 @@ import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.proxmox.ApiEndpoint;
-import holdfast.model.proxmox.Certificates;
-import holdfast.remote.probe.ProbeCommand;
+import holdfast.model.proxmox.NodeCertificates;
 import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
@@ -116,8 +115,8 @@ final class ServedTest {
     }
 
     @Test
-    void unusableCertificateIsNotReloaded() {
-        on(node().withoutNode()).refusesToFix("take the API down");
+    void unusableCertificateIsReissuedBeforeTheReload() {
+        on(node().withoutNode()).advising("pvecm updatecerts --force && systemctl reload pveproxy");
     }
 
     @Test
@@ -129,12 +128,11 @@ final class ServedTest {
     @Tag("integration")
     void reloadIsAdvisedOnlyIfTheNamedKeyIsReadableAndMatches(@TempDir Path root) {
         Pem.Holder own = Pem.holder("CN=pve1");
-        ProbeCommand probe = Certificates.PROBE.commands().findFirst().orElseThrow();
         ScriptNode files = new ScriptNode(root)
                 .program("setpriv", "shift 5; exec \"$@\"")
                 .file("/etc/default/pveproxy", "TLS_KEY_FILE='@ROOT@/own.key' # ours\n")
                 .file("/etc/pve/local/pveproxy-ssl.pem", own.signs(own, in(80)));
-        Supplier<CheckBench> scan = () -> bench(new Served(), node().source().gives(probe.name(), files.run(probe)));
+        Supplier<CheckBench> scan = () -> bench(new Served(), withFiles(files));
         scan.get().refusesToFix("TLS_KEY_FILE");
 
         files.file("/own.key", own.privateKey());
@@ -142,5 +140,11 @@ final class ServedTest {
 
         files.file("/own.key", Pem.holder("CN=other").privateKey());
         scan.get().refusesToFix("TLS_KEY_FILE");
+    }
+
+    private static FakeSource withFiles(ScriptNode files) {
+        FakeSource source = node().source();
+        NodeCertificates.PROBE.commands().forEach(probe -> source.gives(probe.name(), files.run(probe)));
+        return source;
     }
 }

@@ -9,6 +9,7 @@ import holdfast.remote.remedy.FixRisk;
 import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.KeyOutput;
 import holdfast.testkit.Pem;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ListeningTest {
 
     private static final String CERTIFICATE = Pem.node(FakeSource.NOW.plusSeconds(86_400L * 300));
+
+    private static FakeSource source() {
+        return new FakeSource()
+                .outputs("proxmox.api-daemon", section("response", "HTTP/1.1 200 OK"))
+                .unavailable("proxmox.certificates", "not read")
+                .unavailable(KeyOutput.PROBE, "not read")
+                .unavailable("cluster.corosync-conf", "not read")
+                .unavailable("cluster.members", "not read");
+    }
 
     private static ApiEndpointOutput api() {
         return new ApiEndpointOutput().serves(CERTIFICATE);
@@ -31,8 +41,7 @@ final class ListeningTest {
     private static CheckBench on(ApiEndpointOutput api, String... units) {
         return bench(
                 new Listening(),
-                new FakeSource()
-                        .outputs("proxmox.api-endpoint", api.text())
+                source().outputs("proxmox.api-endpoint", api.text())
                         .outputs(
                                 "proxmox.services",
                                 section("uptime", "100000.00") + section("units", String.join("\n\n", units))));
@@ -213,7 +222,7 @@ final class ListeningTest {
         on(new ApiEndpointOutput().tls("CONNECTED(00000003)"))
                 .fails(
                         "port 8006 accepts connections, but the TLS handshake does not complete: no response within the time limit")
-                .advising("openssl x509 -in /etc/pve/local/pveproxy-ssl.pem");
+                .advising("journalctl -u pveproxy");
     }
 
     @Test
@@ -259,8 +268,7 @@ final class ListeningTest {
     void missingSsIsUnknown() {
         bench(
                         new Listening(),
-                        new FakeSource()
-                                .fails("proxmox.api-endpoint", 127, "ss is not installed (package iproute2)")
+                        source().fails("proxmox.api-endpoint", 127, "ss is not installed (package iproute2)")
                                 .outputs("proxmox.services", ""))
                 .isUnknown("ss is not installed");
     }
@@ -276,8 +284,7 @@ final class ListeningTest {
                 .replaceFirst("UnitFileState=.*", "UnitFileState=" + unitFile);
         return bench(
                 new Listening(),
-                new FakeSource()
-                        .outputs("proxmox.api-endpoint", api().listeners("").text())
+                source().outputs("proxmox.api-endpoint", api().listeners("").text())
                         .outputs(
                                 "proxmox.services",
                                 section("uptime", "100000.00")

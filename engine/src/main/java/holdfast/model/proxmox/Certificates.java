@@ -33,8 +33,9 @@ import java.util.stream.Stream;
  * @param custom {@code /etc/pve/local/pveproxy-ssl.pem}, uploaded or from ACME; empty if absent
  * @param customKey whether {@code pveproxy-ssl.key} exists or {@code TLS_KEY_FILE} names another key; without one,
  *     pveproxy ignores the certificate
- * @param keyUnusable whether pveproxy cannot read the key in {@code TLS_KEY_FILE}, or it does not match {@code custom}
  * @param authority {@code /etc/pve/pve-root-ca.pem}
+ * @param authorityNote why some clients reject that CA; see {@link #strictClientNote}
+ * @param standalone whether the node is known to be in no cluster
  * @param nodeName the node's directory name in {@code /etc/pve/nodes}; empty if it could not be read
  * @param names the node's names and addresses
  * @param acme whether Proxmox VE orders this node's certificate automatically through ACME
@@ -44,8 +45,9 @@ public record Certificates(
         Reading<Certificate> node,
         Optional<Reading<Certificate>> custom,
         boolean customKey,
-        boolean keyUnusable,
         Reading<Certificate> authority,
+        Optional<String> authorityNote,
+        boolean standalone,
         Optional<String> nodeName,
         Reading<NodeNames> names,
         boolean acme,
@@ -91,8 +93,13 @@ public record Certificates(
                         ? Optional.empty()
                         : Optional.of(sections.text("pveproxy-ssl.pem").then(text -> first("pveproxy-ssl.pem", text))),
                 hasKey,
-                !absent && sections.section("unusable-key").isPresent(),
                 sections.text("pve-root-ca.pem").then(text -> first("pve-root-ca.pem", text)),
+                chain(sections.text("pve-root-ca.pem").orElse("")).stream()
+                        .findFirst()
+                        .flatMap(Certificates::strictClientNote),
+                sections.text("members")
+                        .then(NodeNames::members)
+                        .matches(members -> members.clusterName().isEmpty()),
                 name,
                 name.map(own -> NodeNames.of(own, sections))
                         .orElseGet(() -> Reading.unknown("could not determine the node name from /etc/pve/local")),
@@ -101,6 +108,13 @@ public record Certificates(
                         sections.text(!absent && hasKey ? "pveproxy-ssl.pem" : "pve-ssl.pem")
                                 .orElse(""),
                         sections.text("roots").orElse("")));
+    }
+
+    /** Returns a note for a CA without a key usage, as pve-cluster created them before version 9.1.2. */
+    public static Optional<String> strictClientNote(X509Certificate authority) {
+        return authority.getKeyUsage() == null
+                ? Optional.of("the CA has no keyUsage extension, so Python 3.13 and later reject it by default")
+                : Optional.empty();
     }
 
     /** Returns the certificate that pveproxy should serve: the custom one if its key exists. */

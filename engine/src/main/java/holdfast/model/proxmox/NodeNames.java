@@ -46,7 +46,7 @@ public record NodeNames(String name, Optional<String> qualified, Optional<String
                                 .map(resolver -> of(name, members, hosts.orElse(""), resolver.orElse("")))));
     }
 
-    private static Reading<Membership.Members> members(String text) {
+    static Reading<Membership.Members> members(String text) {
         try {
             return Reading.known(Membership.Members.parse(text));
         } catch (IllegalArgumentException e) {

@@ -43,13 +43,7 @@ sub lines { my ($wanted) = @_; return sub { join "\n", grep { $_ =~ $wanted } sp
 contents("members", "/etc/pve/.members");
 contents("hosts", "/etc/hosts", lines(qr/\s\Q$name\E(?:\s|$)/i));
 contents("resolv.conf", "/etc/resolv.conf", lines(qr/^(?:search|domain)\s/));
-my $named = ((slurp("/etc/default/pveproxy") // "") =~ /^[ \t]*(?:export[ \t]+)?TLS_KEY_FILE=(.+)/mg)[-1];
-# pveproxy reads both files as www-data. A path that needs a shell is left to the fix's precondition.
-if (($named // "") =~ m{^(["']?)(/[\w./+-]+)\1(?:\s|$)}) {
-    my ($public) = output(qw(setpriv --reuid www-data --regid www-data --clear-groups sh -c),
-        '[ -r "/etc/default/pveproxy" ] && openssl pkey -pubout -passin pass: -in "$0"', "$2");
-    section("unusable-key") if $public ne (output(qw(openssl x509 -noout -pubkey -in), "/etc/pve/local/pveproxy-ssl.pem"))[0];
-}
+my $named = ((slurp("/etc/default/pveproxy") // "") =~ /^[ \t]*(?:export[ \t]+)?TLS_KEY_FILE=["']*([^"'\s]*)/mg)[-1];
 
 # The root CAs that OpenSSL finds for a chain from another CA.
 my @chain = map { pem_blocks(slurp("/etc/pve/local/$_-ssl.pem") // "") } qw(pveproxy pve);
