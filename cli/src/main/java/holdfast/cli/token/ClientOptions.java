@@ -11,6 +11,7 @@ import holdfast.remote.session.Parallel;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,11 +84,23 @@ final class ClientOptions {
         }
     }
 
+    private List<X509Certificate> authorities() {
+        try {
+            return caFile == null ? List.of() : TlsTrust.read(caFile);
+        } catch (NotifyException e) {
+            throw new UsageError("--ca-file: " + e.getMessage());
+        }
+    }
+
     List<Diagnosis.Step> diagnose(List<Endpoint> endpoints, Clock clock, Principal token, Optional<Secret> secret)
             throws InterruptedException {
         SSLContext trust = trust();
+        List<X509Certificate> authorities = authorities();
         List<Diagnosis.Step> steps = new ArrayList<>();
-        Parallel.map(16, endpoints, to -> ClientDiagnosis.of(to.host(), to.port(), trust, clock, token, secret))
+        Parallel.map(
+                        16,
+                        endpoints,
+                        to -> ClientDiagnosis.of(to.host(), to.port(), trust, authorities, clock, token, secret))
                 .forEach(steps::addAll);
         steps.add(ClientDiagnosis.header(token));
         return steps;

@@ -383,6 +383,16 @@ final class TokenCommandTest extends OwnState {
     }
 
     @Test
+    void diagnoseNamesCaWithoutKeyUsageButFailsOnlyForHungDaemon() throws IOException {
+        try (SimulatedCluster cluster = TokenNodes.start(1)) {
+            output(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
+            assertThat(output(cluster, 0, "diagnose", ID)).contains("keyUsage");
+            cluster.node(1).file("/state/pvedaemon.hung", "");
+            assertThat(output(cluster, 1, "diagnose", ID)).contains("127.0.0.1:85");
+        }
+    }
+
+    @Test
     void diagnoseIgnoresVerificationRequests() throws IOException {
         try (SimulatedCluster cluster = TokenNodes.start(2)) {
             output(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));

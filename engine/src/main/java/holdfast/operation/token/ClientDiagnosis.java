@@ -2,6 +2,7 @@ package holdfast.operation.token;
 
 import holdfast.base.text.Reasons;
 import holdfast.model.access.Principal;
+import holdfast.model.proxmox.Certificates;
 import holdfast.operation.token.Diagnosis.State;
 import holdfast.operation.token.Diagnosis.Step;
 import holdfast.remote.node.Secret;
@@ -35,24 +36,33 @@ public final class ClientDiagnosis {
     private final String host;
     private final int port;
     private final SSLContext trust;
+    private final List<X509Certificate> authorities;
     private final Clock clock;
     private final List<Step> steps = new ArrayList<>();
 
-    private ClientDiagnosis(String host, int port, SSLContext trust, Clock clock) {
+    private ClientDiagnosis(String host, int port, SSLContext trust, List<X509Certificate> authorities, Clock clock) {
         this.host = host;
         this.port = port;
         this.trust = trust;
+        this.authorities = List.copyOf(authorities);
         this.clock = clock;
     }
 
     /**
      * Tests DNS, TCP, TLS and the clock, and then the secret if the server's certificate was verified.
      *
+     * @param authorities the CAs that the operator added to {@code trust}
      * @param token as returned by {@link holdfast.model.access.UserConfig#nativeForm}
      */
     public static List<Step> of(
-            String host, int port, SSLContext trust, Clock clock, Principal token, Optional<Secret> secret) {
-        ClientDiagnosis diagnosis = new ClientDiagnosis(host, port, trust, clock);
+            String host,
+            int port,
+            SSLContext trust,
+            List<X509Certificate> authorities,
+            Clock clock,
+            Principal token,
+            Optional<Secret> secret) {
+        ClientDiagnosis diagnosis = new ClientDiagnosis(host, port, trust, authorities, clock);
         diagnosis.authenticate(diagnosis.reach().filter(diagnosis::verify), token, secret);
         return List.copyOf(diagnosis.steps);
     }
@@ -144,8 +154,27 @@ public final class ClientDiagnosis {
                     "the issuer is not trusted on this machine: " + certificate.getIssuerX500Principal(),
                     "give the client that CA's certificate, and pass it with --ca-file; the cluster's own CA is /etc/pve/pve-root-ca.pem");
         }
+        noteStrictClients(certificate);
         compareClocks(client, pinned);
         return named && trusted;
+    }
+
+    /** Adds evidence to the last step. Java accepts CAs that the token's client may reject. */
+    private void noteStrictClients(X509Certificate certificate) {
+        for (X509Certificate authority : authorities) {
+            boolean isIssuer = !authority.equals(certificate)
+                    && authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal());
+            Optional<String> note = Certificates.strictClientNote(authority);
+            if (isIssuer && note.isPresent()) {
+                Step step = steps.removeLast();
+                steps.add(new Step(
+                        step.name(),
+                        step.state(),
+                        step.because(),
+                        List.of(note.get() + Diagnosis.SEE_STRICT_CLIENTS),
+                        step.next()));
+            }
+        }
     }
 
     private boolean handshake(

@@ -13,6 +13,7 @@ import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Grant;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.access.UserConfig.User;
+import holdfast.model.proxmox.ApiDaemon;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.ServiceState;
@@ -39,6 +40,8 @@ public final class Diagnosis {
 
     /** With a larger offset, a valid ticket or certificate can appear invalid. */
     private static final double MAX_CLOCK_OFFSET_MILLIS = 60_000;
+
+    static final String SEE_STRICT_CLIENTS = "; see docs/guides/access-and-tokens.md";
 
     /** The result of one step. */
     public enum State {
@@ -108,6 +111,8 @@ public final class Diagnosis {
     public static List<Probe<?>> probes(Query query, int port) {
         return List.of(
                 ApiEndpoint.probe(port),
+                ApiDaemon.PROBE,
+                Certificates.PROBE,
                 ServiceState.PROBE,
                 AuthenticationLog.PROBE,
                 Trace.probe(query.token()),
@@ -212,11 +217,18 @@ public final class Diagnosis {
                     }
                 }
             }
+            switch (read(data, ApiDaemon.PROBE)) {
+                case Reading.Unknown<ApiDaemon>(var why) ->
+                    findings.unknown.add("%s: pvedaemon could not be tested: %s".formatted(node, why));
+                case Reading.Known<ApiDaemon>(var daemon) ->
+                    daemon.fault().ifPresent(fault -> findings.failed.add(node + ": " + fault));
+            }
         });
         return findings.step(
                 "services",
                 "pveproxy, pvedaemon and pve-cluster are running",
-                "systemctl status pveproxy pvedaemon pve-cluster");
+                "systemctl status pveproxy pvedaemon pve-cluster",
+                "holdfast scan --checks pveproxy.listening");
     }
 
     private Optional<ClusterAccess> known() {
@@ -534,11 +546,17 @@ public final class Diagnosis {
     }
 
     private Step certificate() {
+        Set<String> notes = new TreeSet<>();
         Findings findings = new Findings();
         members.forEach((node, data) -> {
             if (read(data, ApiEndpoint.probe(port)) instanceof Reading.Known<ApiEndpoint>(var api)
                     && !api.chain().isEmpty()) {
                 Certificates.Certificate leaf = api.chain().get(0);
+                if (read(data, Certificates.PROBE) instanceof Reading.Known<Certificates>(var files)
+                        && files.authority()
+                                .matches(authority -> authority.subject().equals(leaf.issuer()))) {
+                    files.authorityNote().ifPresent(notes::add);
+                }
                 long days = leaf.daysLeft(now);
                 (days < 0 ? findings.failed : findings.passed)
                         .add("%s: the certificate on port %d %s"
@@ -552,6 +570,7 @@ public final class Diagnosis {
                 findings.unknown.add("%s: no certificate was served".formatted(node));
             }
         });
+        notes.forEach(note -> findings.passed.add(note + SEE_STRICT_CLIENTS));
         return findings.step(
                 "certificate", "the served certificates are valid", "holdfast scan --checks 'certificate.*'");
     }

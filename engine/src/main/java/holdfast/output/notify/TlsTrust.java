@@ -13,6 +13,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
@@ -32,18 +33,7 @@ public final class TlsTrust {
      * @throws NotifyException if the file cannot be read or contains no certificate
      */
     public static SSLContext with(Path file) throws NotifyException {
-        Collection<? extends Certificate> added;
-        try (InputStream input = Files.newInputStream(file)) {
-            added = CertificateFactory.getInstance("X.509").generateCertificates(input);
-        } catch (IOException e) {
-            throw new NotifyException(
-                    "cannot read %s; specify a file that contains the CA certificate in PEM format", file);
-        } catch (CertificateException e) {
-            throw new NotifyException("%s contains no PEM certificate", file);
-        }
-        if (added.isEmpty()) {
-            throw new NotifyException("%s contains no PEM certificate", file);
-        }
+        List<X509Certificate> added = read(file);
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
@@ -92,5 +82,22 @@ public final class TlsTrust {
             }
         }
         return new X509Certificate[0];
+    }
+
+    /** Returns the certificates in a file, which must have at least one. */
+    public static List<X509Certificate> read(Path file) throws NotifyException {
+        Collection<? extends Certificate> added;
+        try (InputStream input = Files.newInputStream(file)) {
+            added = CertificateFactory.getInstance("X.509").generateCertificates(input);
+        } catch (IOException e) {
+            throw new NotifyException(
+                    "cannot read %s; specify a file that contains the CA certificate in PEM format", file);
+        } catch (CertificateException e) {
+            throw new NotifyException("%s contains no PEM certificate", file);
+        }
+        if (added.isEmpty()) {
+            throw new NotifyException("%s contains no PEM certificate", file);
+        }
+        return added.stream().map(X509Certificate.class::cast).toList();
     }
 }

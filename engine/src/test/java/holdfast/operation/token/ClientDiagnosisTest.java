@@ -9,14 +9,19 @@ import holdfast.operation.token.Diagnosis.State;
 import holdfast.operation.token.Diagnosis.Step;
 import holdfast.output.notify.TlsTrust;
 import holdfast.remote.node.Secret;
+import holdfast.testkit.Pem;
+import java.io.ByteArrayInputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -92,6 +97,7 @@ final class ClientDiagnosisTest {
                 host,
                 port,
                 trust,
+                List.of(),
                 Clock.offset(Clock.systemUTC(), ahead),
                 Principal.token("ci@pve!run"),
                 Optional.of(Secret.of(SECRET.toCharArray())));
@@ -145,5 +151,23 @@ final class ClientDiagnosisTest {
     void headerEscapesNamesOutsideAscii() {
         assertThat(ClientDiagnosis.header(Principal.token("jørn@pve!run")).because())
                 .isEqualTo("Authorization: PVEAPIToken=j%F8rn@pve!run=SECRET");
+    }
+
+    @Test
+    void issuerWithoutKeyUsageIsNamedButIsNoProblem() throws Exception {
+        byte[] pem =
+                Pem.certificate("CN=localhost", "CN=localhost", Instant.now()).getBytes(StandardCharsets.UTF_8);
+        var issuer = (X509Certificate)
+                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem));
+        assertThat(ClientDiagnosis.of(
+                        "localhost",
+                        server.getAddress().getPort(),
+                        trusting,
+                        List.of(issuer),
+                        Clock.systemUTC(),
+                        Principal.token("ci@pve!run"),
+                        Optional.empty()))
+                .anyMatch(step -> step.state() == State.RIGHT
+                        && step.evidence().toString().contains("keyUsage"));
     }
 }
