@@ -219,6 +219,10 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
                     .guarded()
                     .needing(Remedy.Need.EVERY_MEMBER)
                     .on(suspect.node())
+                    .given(new Change.Precondition(
+                            "test -e /etc/pve/priv/pve-root-ca.key",
+                            "the key of the cluster CA is missing, so 'pvecm updatecerts' would replace the CA",
+                            "restore that key first: see certificate.expiry"))
                     .advising(List.of("on %s: pvecm updatecerts".formatted(suspect.node())));
         }
         return refused(

@@ -11,9 +11,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ApiEndpoint;
-import holdfast.model.proxmox.CertificateKeys.Key;
 import holdfast.model.proxmox.Certificates;
-import holdfast.model.proxmox.NodeCertificates;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
@@ -37,12 +35,7 @@ import java.util.stream.Stream;
         })
 public final class Tls implements Check.OfNode<Tls.Facts> {
 
-    record Facts(ApiEndpoint endpoint, Reading<NodeCertificates> disk) {
-
-        Reading<Certificates> files() {
-            return disk.map(NodeCertificates::files);
-        }
-    }
+    record Facts(ApiEndpoint endpoint, Reading<Certificates> files) {}
 
     private static final String FILE = "/etc/default/pveproxy";
 
@@ -55,8 +48,7 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return Probe.both(
-                ApiEndpoint.probe(policy.pveproxy().port()), Probe.attempt(NodeCertificates.PROBE), Facts::new);
+        return Probe.both(ApiEndpoint.probe(policy.pveproxy().port()), Probe.attempt(Certificates.PROBE), Facts::new);
     }
 
     @Override
@@ -125,11 +117,6 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
             return Remedy.refused(
                     "a reload would replace the certificate being served with a different one, so the certificate must be fixed first",
                     "see certificate.served");
-        }
-        Key key = facts.disk().orThrow().keys().served();
-        Optional<String> keyProblem = key.fault().or(key::unread);
-        if (keyProblem.isPresent()) {
-            return Remedy.refused("a reload could take the API down: " + keyProblem.get(), "see certificate.served");
         }
         List<Change> changes = new ArrayList<>();
         // Without such a line, pveproxy has not been reloaded since the line was removed.

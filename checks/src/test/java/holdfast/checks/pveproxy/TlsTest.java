@@ -14,7 +14,6 @@ import holdfast.remote.remedy.FixRisk;
 import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
-import holdfast.testkit.KeyOutput;
 import holdfast.testkit.Pem;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -42,14 +41,9 @@ final class TlsTest {
      * @param disk the certificate that a reload would read
      */
     private static CheckBench on(ApiEndpointOutput response, String disk) {
-        return on(response, disk, KeyOutput.HEALTHY);
-    }
-
-    private static CheckBench on(ApiEndpointOutput response, String disk, String keys) {
         return bench(
                 new Tls(),
                 new FakeSource()
-                        .outputs(KeyOutput.PROBE, keys)
                         .outputs("proxmox.api-endpoint", response.text())
                         .outputs(
                                 "proxmox.certificates",
@@ -137,11 +131,5 @@ final class TlsTest {
             })
     void complexCiphersLineIsRejected(String text) {
         assertThatThrownBy(() -> edited(text)).isInstanceOf(EditException.class);
-    }
-
-    @Test
-    void wrongKeyPreventsTheReload() {
-        on(api().outdated(OLD), CERTIFICATE, KeyOutput.of("differs", "unused", "matches"))
-                .refusesToFix("pve-ssl.key does not match");
     }
 }

@@ -95,7 +95,7 @@ public record TypedCommand(
                 ? command
                 : program
                         + command.substring("holdfast".length())
-                        + (command.matches("holdfast (approve|history)\\b.*") ? "" : targetOptions)
+                        + (command.matches("holdfast (approve|checks|history)\\b.*") ? "" : targetOptions)
                         + (command.matches("holdfast (scan|fix)\\b.*") ? checkOptions() : "")
                         // A fix must not change more than was scanned.
                         + (command.equals("holdfast fix") ? matches(SELECTION) : "")

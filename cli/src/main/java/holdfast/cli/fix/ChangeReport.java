@@ -134,7 +134,9 @@ final class ChangeReport {
             if (!applied.isEmpty()
                     || options.verbose()
                     || options.all
-                    || done.outcomes().stream().noneMatch(outcome -> outcome.state() == State.ROLLED_BACK)) {
+                    || done.outcomes().stream()
+                            .noneMatch(outcome ->
+                                    outcome.state() == State.ROLLED_BACK || outcome.state() == State.UNCONFIRMED)) {
                 screen.out().println();
                 view().afterFix(run, applied);
             }
