@@ -72,7 +72,8 @@ sub report_logins {
     for my $entry (@listed) {
         my ($user, $method, $from) = split m{/}, $entry;
         $user ||= $me;
-        $from ||= $client or next;
+        $from ||= $client;
+        next if !$from;
         push @logins, ["policy", $user, $method, $from, $port // 22, $local // (), address_for($from)];
     }
     section("login $_", login(@{$logins[$_]})) for 0 .. $#logins;
