@@ -13,7 +13,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.Waiver;
-import holdfast.model.proxmox.CertificateKeys.Key;
+import holdfast.model.proxmox.CertificateKeys;
 import holdfast.model.proxmox.CertificateKeys.State;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
@@ -162,11 +162,11 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
         List<CertificateFile> failing = byExpiry.stream()
                 .filter(one -> one.fails(now, Math.max(failDays, warnDays)))
                 .toList();
-        List<Key> wrongKeys = wrongKeys(facts);
+        List<CertificateKeys.Key> wrongKeys = wrongKeys(facts);
         if (!failing.isEmpty() || !wrongKeys.isEmpty()) {
             List<FaultMessage> faults = new ArrayList<>();
             Map<FaultId, Remedy> remedies = new HashMap<>();
-            for (Key key : wrongKeys) {
+            for (CertificateKeys.Key key : wrongKeys) {
                 FaultId id = FaultId.of("key-unusable", key.certificate());
                 faults.add(new FaultMessage(id, key.fault().orElseThrow()));
                 remedies.put(id, remedy(List.of(), List.of(key), facts));
@@ -195,7 +195,7 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
     private static Verdict passed(
             NodeCertificates facts, List<CertificateFile> certificateFiles, CertificateFile soonest) {
         List<String> matching = new ArrayList<>();
-        for (Key key : facts.keys().all()) {
+        for (CertificateKeys.Key key : facts.keys().all()) {
             if (key.unread().isPresent()) {
                 return new Verdict.Unknown(key.unread().get());
             }
@@ -223,8 +223,8 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
     }
 
     /** Omits the key of an unusable certificate, which is a fault of its own. */
-    private static List<Key> wrongKeys(NodeCertificates facts) {
-        List<Key> keys = new ArrayList<>();
+    private static List<CertificateKeys.Key> wrongKeys(NodeCertificates facts) {
+        List<CertificateKeys.Key> keys = new ArrayList<>();
         if (facts.files().node().isKnown()) {
             keys.add(facts.keys().node());
         }
@@ -249,7 +249,8 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
     }
 
     /** Covers every failing certificate, because the check would otherwise still fail after the fix. */
-    private static Remedy remedy(List<CertificateFile> failing, List<Key> wrongKeys, NodeCertificates facts) {
+    private static Remedy remedy(
+            List<CertificateFile> failing, List<CertificateKeys.Key> wrongKeys, NodeCertificates facts) {
         if (wrongKeys.contains(facts.keys().authority())) {
             return Reissue.authorityKeyRefused(facts.keys()).orElseThrow();
         }

@@ -13,7 +13,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ApiEndpoint;
-import holdfast.model.proxmox.CertificateKeys.Key;
+import holdfast.model.proxmox.CertificateKeys;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
 import holdfast.model.proxmox.NodeCertificates;
@@ -118,7 +118,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
         Verdict result = compare(facts, policy);
-        Key key = facts.disk().keys().served();
+        CertificateKeys.Key key = facts.disk().keys().served();
         if (key.fault().isEmpty()
                 || !facts.files().served().isKnown()
                 || facts.endpoint().listeners().isEmpty()) {

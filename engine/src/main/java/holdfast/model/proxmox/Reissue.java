@@ -1,7 +1,6 @@
 package holdfast.model.proxmox;
 
 import holdfast.base.text.Plural;
-import holdfast.model.proxmox.CertificateKeys.Key;
 import holdfast.model.proxmox.CertificateKeys.State;
 import holdfast.model.proxmox.Certificates.Certificate;
 import holdfast.remote.probe.Reading;
@@ -65,7 +64,7 @@ public final class Reissue {
      * if the key is missing, and with --force it empties the node certificate if the key is wrong.
      */
     public static Optional<Remedy> authorityKeyRefused(CertificateKeys keys) {
-        Key key = keys.authority();
+        CertificateKeys.Key key = keys.authority();
         if (key.fault().isEmpty()) {
             return key.unread().map(why -> Remedy.refused(why, "scan again"));
         }

@@ -4,7 +4,6 @@ import holdfast.base.text.Cidr;
 import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PrivateService;
-import holdfast.model.service.LoadFault.Kind;
 import holdfast.remote.probe.Sections;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +19,7 @@ record ProxyLoad(Sections output, List<String> changed, NextLoad.Clients clients
      *
      * @param destination the node's address that it connects to; empty if that is not known
      */
-    private record Client(Kind kind, String name, Cidr source, List<String> destination) {
+    private record Client(LoadFault.Kind kind, String name, Cidr source, List<String> destination) {
 
         LoadFault refusedBy(String setting, LoadAction needs) {
             return new LoadFault(
@@ -40,7 +39,7 @@ record ProxyLoad(Sections output, List<String> changed, NextLoad.Clients clients
             List<String> lines = output.required("pair").lines().toList();
             faults.add(new LoadFault(
                     Service.PVEPROXY,
-                    Kind.CERTIFICATE,
+                    LoadFault.Kind.CERTIFICATE,
                     "the API",
                     lines.get(2),
                     lines.subList(0, 2),
@@ -81,24 +80,27 @@ record ProxyLoad(Sections output, List<String> changed, NextLoad.Clients clients
                 output.rows("clients", "(controller|member|local)\t\\S+\t\\S+").toList()) {
             Cidr source = Cidr.parse(row[1]).orElseThrow();
             if (row[0].equals("member")) {
-                all.add(new Client(Kind.CLIENT, "a cluster member", source, List.of(row[2])));
+                all.add(new Client(LoadFault.Kind.CLIENT, "a cluster member", source, List.of(row[2])));
             } else if (row[0].equals("local")) {
-                all.add(new Client(Kind.CLIENT, "a reverse proxy or tunnel on the node", source, List.of(row[2])));
+                all.add(new Client(
+                        LoadFault.Kind.CLIENT, "a reverse proxy or tunnel on the node", source, List.of(row[2])));
             } else {
-                all.add(new Client(Kind.CONTROLLER, "this machine", source, List.of(row[2])));
+                all.add(new Client(LoadFault.Kind.CONTROLLER, "this machine", source, List.of(row[2])));
                 controller = Optional.of(source);
             }
         }
         Policy policy = clients.policy();
         for (Cidr network : policy.firewall().adminNetworks()) {
-            Kind kind = controller.filter(network::covers).isPresent() ? Kind.CONTROLLER : Kind.CLIENT;
+            LoadFault.Kind kind =
+                    controller.filter(network::covers).isPresent() ? LoadFault.Kind.CONTROLLER : LoadFault.Kind.CLIENT;
             all.add(new Client(kind, "firewall.admin_networks", network, List.of()));
         }
         String port = Integer.toString(policy.pveproxy().port());
         for (PrivateService service : policy.firewall().privateServices()) {
             if (service.protocol().equals("tcp") && service.ports().contains(port)) {
                 service.from()
-                        .forEach(source -> all.add(new Client(Kind.CLIENT, PrivateService.KEY, source, List.of())));
+                        .forEach(source ->
+                                all.add(new Client(LoadFault.Kind.CLIENT, PrivateService.KEY, source, List.of())));
             }
         }
         return all;

@@ -5,9 +5,8 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
-import holdfast.model.service.LoadFault.Kind;
+import holdfast.model.service.SshdLogin.AuthorizedKey;
 import holdfast.model.service.SshdLogin.Client;
-import holdfast.model.service.SshdLogin.Key;
 import holdfast.model.service.SshdLogin.Line;
 import holdfast.model.service.SshdLogin.Role;
 import holdfast.remote.node.ssh.ClientAlgorithms;
@@ -116,7 +115,7 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
                             ? fault
                             : new LoadFault(
                                     Service.SSHD,
-                                    Kind.CLIENT,
+                                    LoadFault.Kind.CLIENT,
                                     "SSH on port " + port,
                                     fault.cause(),
                                     fault.files(),
@@ -163,7 +162,7 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
 
     private List<String> againstOwnKey(SshdLogin login) {
         Optional<String> fingerprint = clients.login().key();
-        List<Key> own = login.keys().stream()
+        List<AuthorizedKey> own = login.keys().stream()
                 .filter(key -> fingerprint.equals(Optional.of(key.fingerprint())))
                 .toList();
         List<String> keywords = new ArrayList<>(login.againstKeys(own));
@@ -264,7 +263,7 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
             case MEMBER -> "the members' root logins";
             case POLICY -> "the login of %s from %s".formatted(client.user(), client.source());
         };
-        Kind kind = client.role() == Role.CONTROLLER ? Kind.CONTROLLER : Kind.CLIENT;
+        LoadFault.Kind kind = client.role() == Role.CONTROLLER ? LoadFault.Kind.CONTROLLER : LoadFault.Kind.CLIENT;
         return new LoadFault(Service.SSHD, kind, loss, cause, files, LoadAction.RELOAD);
     }
 }

@@ -24,7 +24,7 @@ record SshdLogin(
         boolean isLocked,
         Map<String, String> settings,
         List<Line> lines,
-        List<Key> keys) {
+        List<AuthorizedKey> keys) {
 
     /** Why a login must keep working. */
     enum Role {
@@ -58,7 +58,7 @@ record SshdLogin(
      * @param type such as {@code ssh-rsa}, or {@code authority} for a certificate authority
      * @param obstacle the keyword because of which sshd does not read or accept it
      */
-    record Key(String type, int bits, String fingerprint, Optional<String> obstacle) {}
+    record AuthorizedKey(String type, int bits, String fingerprint, Optional<String> obstacle) {}
 
     /** Parses a section of {@code sshd.pl}. Its first row is the client. */
     static SshdLogin parse(String text) {
@@ -76,7 +76,7 @@ record SshdLogin(
         boolean isLocked = false;
         Map<String, String> settings = new HashMap<>();
         List<Line> lines = new ArrayList<>();
-        List<Key> keys = new ArrayList<>();
+        List<AuthorizedKey> keys = new ArrayList<>();
         for (List<String> row : rows.subList(1, rows.size())) {
             String[] pair = row.getLast().split(" ", 2);
             switch (row.getFirst()) {
@@ -86,7 +86,7 @@ record SshdLogin(
                     settings.merge(pair[0].toLowerCase(Locale.ROOT), pair[1], (one, more) -> one + " " + more);
                 case "line" -> lines.add(new Line(row.get(1), Integer.parseInt(row.get(2)), pair[0], pair[1]));
                 case "key" ->
-                    keys.add(new Key(
+                    keys.add(new AuthorizedKey(
                             row.get(1),
                             Integer.parseInt(row.get(2)),
                             row.get(3),
@@ -177,7 +177,7 @@ record SshdLogin(
     }
 
     /** Returns the keywords that refuse a login with only one of these keys. */
-    List<String> againstKeys(List<Key> candidates) {
+    List<String> againstKeys(List<AuthorizedKey> candidates) {
         List<String> keywords = new ArrayList<>();
         if (client.user.equals("root")
                 && (is("permitrootlogin", "no") || is("permitrootlogin", "forced-commands-only"))) {
@@ -207,7 +207,7 @@ record SshdLogin(
         return Stream.of(setting("authenticationmethods").split(" ")).anyMatch(list -> list.matches("any|" + method));
     }
 
-    private Optional<String> obstacle(Key key) {
+    private Optional<String> obstacle(AuthorizedKey key) {
         if (key.obstacle.isPresent() || key.type.equals("authority")) {
             return key.obstacle;
         }

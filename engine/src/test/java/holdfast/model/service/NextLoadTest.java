@@ -6,7 +6,6 @@ import holdfast.base.problem.Problems;
 import holdfast.base.yaml.Yaml;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
-import holdfast.model.service.LoadFault.Kind;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.OfferedAlgorithms;
 import holdfast.remote.probe.Reading;
@@ -73,7 +72,7 @@ final class NextLoadTest {
             host-key       | HostKey /etc/ssh/ssh_host_ed25519_key | CLIENT     | the members' root logins
             root-login     | PermitRootLogin prohibit-password     | CLIENT     | the login of root from 192.0.2.5
             """)
-    void harmfulLineIsNamedWithItsFile(String name, String line, Kind kind, String loss) {
+    void harmfulLineIsNamedWithItsFile(String name, String line, LoadFault.Kind kind, String loss) {
         List<LoadFault> faults = sshd(recorded("sshd-" + name));
 
         assertThat(faults.getFirst().kind()).isEqualTo(kind);
@@ -98,7 +97,7 @@ final class NextLoadTest {
     void settingEndsThisMachinesLogin(String line) {
         LoadFault fault = sshd(with(line)).getFirst();
 
-        assertThat(fault.kind()).isEqualTo(Kind.CONTROLLER);
+        assertThat(fault.kind()).isEqualTo(LoadFault.Kind.CONTROLLER);
         assertThat(fault.cause()).contains(line);
     }
 
@@ -106,11 +105,11 @@ final class NextLoadTest {
     void loginMethodDecidesWhetherPasswordsMatter() {
         assertThat(sshd(with("passwordauthentication no")))
                 .extracting(LoadFault::kind)
-                .containsExactly(Kind.CLIENT);
+                .containsExactly(LoadFault.Kind.CLIENT);
         byKey = false;
         assertThat(sshd(with("passwordauthentication no")))
                 .extracting(LoadFault::kind)
-                .contains(Kind.CONTROLLER);
+                .contains(LoadFault.Kind.CONTROLLER);
     }
 
     @Test
@@ -144,7 +143,7 @@ final class NextLoadTest {
 
         assertThat(proxy(output))
                 .extracting(LoadFault::kind)
-                .containsExactly(Kind.CONTROLLER, Kind.CLIENT, Kind.CLIENT);
+                .containsExactly(LoadFault.Kind.CONTROLLER, LoadFault.Kind.CLIENT, LoadFault.Kind.CLIENT);
         assertThat(proxy(output.replace("/etc/default/pveproxy", "/etc/pve/nodes/pve1/pve-ssl.pem")))
                 .isEmpty();
     }
@@ -185,7 +184,7 @@ final class NextLoadTest {
         failedAttempts = 2;
 
         assertThat(sshd(with("maxauthtries 3"))).isEmpty();
-        assertThat(sshd(with("maxauthtries 2"))).extracting(LoadFault::kind).containsExactly(Kind.CONTROLLER);
+        assertThat(sshd(with("maxauthtries 2"))).extracting(LoadFault::kind).containsExactly(LoadFault.Kind.CONTROLLER);
     }
 
     @Test
