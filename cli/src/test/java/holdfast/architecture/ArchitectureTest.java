@@ -69,6 +69,7 @@ final class ArchitectureTest {
                     "holdfast.model.proxmox",
                     "holdfast.model.record",
                     "holdfast.model.quorum",
+                    "holdfast.model.service",
                     "holdfast.model.vulnerability",
                     "holdfast.base.text",
                     "java.lang..",

@@ -103,7 +103,13 @@ final class PerlScriptsTest {
     }
 
     private Result compile(Path script) throws IOException, InterruptedException {
-        return run("perl", "-Mstrict", "-wc", assembled(script));
+        // Only nodes have these modules.
+        for (String module : List.of("Net/SSLeay.pm", "PVE/APIServer/Utils.pm")) {
+            Path file = directory.resolve(module);
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, "1;\n");
+        }
+        return run("perl", "-I" + directory, "-Mstrict", "-wc", assembled(script));
     }
 
     /** The violations in the scripts themselves. The shared code is exempt. */

@@ -270,12 +270,12 @@ class FixFaultsTest {
                     "sshd.root-login would still fail",
                     DROP_INS + "/00-a-first.conf:1"),
             fault(
-                    "a broken line between validation and reload, for a moment",
+                    "a broken line between validation and reload",
                     "reload",
                     "echo 'Nonsense yes' >" + DROP_INS + "/zz-broken.conf",
                     "rm -f " + DROP_INS + "/zz-broken.conf",
-                    "reload: ",
-                    "could not be reloaded"),
+                    DROP_INS + "/zz-broken.conf",
+                    "Nonsense"),
             fault(
                     "new connections are dropped",
                     "verify a new login",
@@ -344,10 +344,6 @@ class FixFaultsTest {
             // An unresponsive node is retried until shortly before the timer expires.
             run.within(RealFix.SHORT);
         }
-        if (fault.step().equals("reload")) {
-            // The rollback has to reload sshd too.
-            run.at("roll back", () -> node.sh(fault.cleanup()));
-        }
         run.at(fault.step(), () -> node.sh("set -e; " + filled(fault.fault(), run)));
         Outcome outcome;
         try {
@@ -356,7 +352,10 @@ class FixFaultsTest {
             node.sh("set -e; " + filled(fault.cleanup(), run));
         }
         String what = "%s: %s %s".formatted(fault.name(), outcome.state(), outcome.message());
-        assertThat(outcome.state()).as(what).isEqualTo(State.ROLLED_BACK);
+        // These faults block a login until the cleanup, so the rollback cannot restore it.
+        boolean endsLogin = List.of("verify a new login", "health check/2").contains(fault.step());
+        assertThat(outcome.state()).as(what).isEqualTo(endsLogin ? State.UNCONFIRMED : State.ROLLED_BACK);
+        assertThat(outcome.lostAccess().isPresent()).as(what).isEqualTo(endsLogin);
         assertThat(outcome.message()).contains(fault.words());
         assertUnchanged(node, what);
     }
@@ -376,8 +375,11 @@ class FixFaultsTest {
         } finally {
             node.sh("mv ~noisy/away ~noisy/.ssh/authorized_keys");
         }
-        assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.ROLLED_BACK);
-        assertThat(outcome.message()).contains("noisy");
+        assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.UNCONFIRMED);
+        assertThat(outcome.lostAccess().orElseThrow().losses())
+                .singleElement()
+                .asString()
+                .contains("noisy");
         assertUnchanged(node, outcome.message());
     }
 
@@ -391,7 +393,8 @@ class FixFaultsTest {
         try {
             outcome = run.one(plan(node));
             assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.UNCONFIRMED);
-            assertThat(outcome.message()).contains(run.directory());
+            assertThat(outcome.message()).contains("timer");
+            assertThat(outcome.lostAccess()).isEmpty();
             before(node).assertStillOn(node, outcome.message());
         } finally {
             node.sh("iptables-legacy -D " + drop);
@@ -475,8 +478,9 @@ class FixFaultsTest {
                 fill(node, "/etc/ssh");
                 node.sh("mv ~ops/.ssh/authorized_keys ~ops/.ssh/away");
             });
+            run.at("roll back", () -> node.sh("mv ~ops/.ssh/away ~ops/.ssh/authorized_keys"));
             Outcome outcome = run.one(plan);
-            node.sh("rm /etc/ssh/fill; mv ~ops/.ssh/away ~ops/.ssh/authorized_keys");
+            node.sh("rm /etc/ssh/fill");
             assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.ROLLED_BACK);
             moved.assertStillOn(node, outcome.message());
         } finally {

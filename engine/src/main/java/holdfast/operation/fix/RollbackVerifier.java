@@ -148,7 +148,8 @@ final class RollbackVerifier {
         }
         repair.addAll(LoadFault.corrections(faults));
         if (faults.isEmpty()) {
-            repair.add("find the cause, and correct it: journalctl -n 30 -u " + service.unit());
+            repair.add(
+                    "look for the cause in the firewall rules and in the log:  journalctl -n 30 -u " + service.unit());
         }
         repair.add("then restart the service: systemctl restart "
                 + (service == Service.SSHD ? "ssh" : "pveproxy spiceproxy"));
