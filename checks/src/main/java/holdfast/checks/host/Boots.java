@@ -305,7 +305,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 String.join("; ", LoadFault.describe(faults)),
                 Severity.HIGH,
                 refused(
-                        "holdfast cannot determine which sshd settings were intended",
+                        "the next reload of sshd would lock you out, and only you know which settings were intended",
                         LoadFault.corrections(faults).toArray(String[]::new))));
     }
 

@@ -27,8 +27,14 @@ final class ReloadState {
      * Why the daemon may differ from its files.
      *
      * @param future the files whose date is in the future, which no reload can catch up with
+     * @param isEdit whether the cause is an ordinary edit, which the next reload loads
      */
-    record Stale(String why, List<String> future) {
+    record Stale(String why, List<String> future, boolean isEdit) {
+
+        Stale(String why, List<String> future) {
+            this(why, future, false);
+        }
+
         String command(String reload) {
             return future.isEmpty()
                     ? reload
@@ -117,7 +123,9 @@ final class ReloadState {
                 // A new file has the same time as its directory.
                 .max(Map.Entry.<String, Long>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
                 .map(file -> new Stale(
-                        "%s was changed after sshd last loaded its configuration".formatted(file.getKey()), List.of()));
+                        "%s was changed after sshd last loaded its configuration".formatted(file.getKey()),
+                        List.of(),
+                        true));
     }
 
     private static Optional<Double> number(String text) {

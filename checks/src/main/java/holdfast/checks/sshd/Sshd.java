@@ -17,6 +17,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
+import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -511,10 +512,19 @@ record Sshd(
         return verdict instanceof Verdict.Fail ? FaultId.withFurther(verdict, fail) : fail;
     }
 
-    /** Turns a result that is based on the files into unknown if the daemon has not loaded them. */
+    /**
+     * Turns a result that is based on the files into unknown if the daemon has not loaded them. A fixable failure
+     * remains, because the next reload brings it, and its fix loads the files.
+     */
     Verdict ifLoaded(Verdict written) {
         if (stale.isEmpty() || written instanceof Verdict.Unknown) {
             return written;
+        }
+        if (stale.get().isEdit()
+                && written instanceof Verdict.Fail fixable
+                && fixable.remedy().orElse(null) instanceof Remedy.Steps) {
+            return fixable.and("; this applies from the next reload at the latest, because "
+                    + stale.get().why());
         }
         return written instanceof Verdict.Fail fail
                 ? Verdict.unknown(

@@ -127,7 +127,9 @@ final class RootLoginTest {
     @Test
     void adviceRestartsSocketActivatedSshd() {
         on(installed().socketActivated()).advising("sshd -t && systemctl try-restart ssh");
-        on(installed().socketActivated().changedSecondsAfterStart(60)).isUnknown("run 'systemctl try-restart ssh'");
+        on(installed().socketActivated().changedSecondsAfterStart(60))
+                .fails("from the next reload at the latest")
+                .advising("sshd -t && systemctl try-restart ssh");
         on(node().socketActivated().changedSecondsAfterStart(60)).isUnknown("run 'systemctl try-restart ssh'");
     }
 

@@ -164,4 +164,18 @@ class UnloadedEditRealTest {
                 .startsWith("/etc/pve is not mounted on pve1")
                 .contains("systemctl start pve-cluster");
     }
+
+    @Test
+    @Tag("exhaustive")
+    void fixOfRootLoginOverridesAnEditThatWouldRefuseTheMembers() {
+        // The sshd checks compare times in whole seconds.
+        node.await("loaded earlier", "[ $(($(date +%s) - $(stat -c %Y /run/sshd.pid))) -gt 3 ]");
+        node.writeFile(OWN, "PermitRootLogin no\n");
+
+        Invocation run = fix("sshd.root-login");
+
+        assertThat(run.code()).as(run.out()).isZero();
+        assertThat(run.out()).contains(OWN, "changed:     pve1");
+        assertLoginWorks();
+    }
 }

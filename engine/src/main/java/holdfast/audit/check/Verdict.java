@@ -143,6 +143,11 @@ public sealed interface Verdict {
             identity = identity.stream().distinct().sorted().toList();
         }
 
+        /** Returns a copy with text appended to the message. */
+        public Fail and(String more) {
+            return new Fail(because + more, expected, actual, evidence, severity, advice, remedy, identity);
+        }
+
         public Fail expected(String wanted) {
             return new Fail(because, wanted, actual, evidence, severity, advice, remedy, identity);
         }
