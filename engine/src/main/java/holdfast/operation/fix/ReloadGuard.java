@@ -23,6 +23,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -68,7 +69,15 @@ final class ReloadGuard {
 
     /** Returns the services that the plan or its rollback reloads or restarts. */
     static List<Service> services(TargetPlan plan) {
-        String script = script(plan);
+        return namedIn(script(plan));
+    }
+
+    /** Returns the services that load the plan's final files. A command may instead stop one, as in an undo. */
+    private List<Service> reloadedLast() {
+        return namedIn(plan.reloads().stream().map(Change.Reload::command).collect(Collectors.joining("\n")));
+    }
+
+    private static List<Service> namedIn(String script) {
         return Stream.of(Service.values())
                 .filter(service -> LoadAction.of(script, service) != LoadAction.NONE)
                 .toList();
@@ -169,7 +178,7 @@ final class ReloadGuard {
      */
     List<String> againstRestoring(Map<String, String> backups) throws NodeException {
         List<String> reasons = new ArrayList<>();
-        for (Service service : services(plan)) {
+        for (Service service : reloadedLast()) {
             for (LoadFault fault :
                     planned(service, backups).orElse(NextLoad.NOTHING).faults()) {
                 boolean closesApi = service == Service.PVEPROXY
@@ -195,7 +204,7 @@ final class ReloadGuard {
         // A command of a check file can write any file.
         boolean knowsOwnFiles = plan.commands().isEmpty();
         List<LoadFault> faults = new ArrayList<>();
-        for (Service service : services(plan)) {
+        for (Service service : reloadedLast()) {
             NextLoad load =
                     read(service, service.command(policy, LoadScope.VALIDATED)).orElse(NextLoad.NOTHING);
             for (LoadFault fault : load.faults()) {
