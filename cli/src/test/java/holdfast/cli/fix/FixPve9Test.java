@@ -37,8 +37,8 @@ class FixPve9Test {
 
             RealFix.Run shut =
                     fix.run().at("verify a new login", () -> node.sh("mv ~ops/.ssh/authorized_keys ~ops/.ssh/away"));
+            shut.at("roll back", () -> node.sh("mv ~ops/.ssh/away ~ops/.ssh/authorized_keys"));
             Outcome outcome = shut.one(plan);
-            node.sh("mv ~ops/.ssh/away ~ops/.ssh/authorized_keys");
             assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.ROLLED_BACK);
             before.assertStillOn(node, outcome.message());
 
