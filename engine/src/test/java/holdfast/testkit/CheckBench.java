@@ -52,10 +52,14 @@ public final class CheckBench {
 
     /** The probes that a check reads only to explain or fix a failure. */
     private static final Map<String, List<String>> FOR_FAILURES = Map.of(
-            "certificate.names", List.of(KeyOutput.PROBE),
-            "pveproxy.tls", List.of(KeyOutput.PROBE),
+            "cluster.config",
+            List.of("cluster.members"),
+            "certificate.names",
+            List.of(KeyOutput.PROBE),
+            "pveproxy.tls",
+            List.of(KeyOutput.PROBE),
             "pveproxy.listening",
-                    List.of(KeyOutput.PROBE, "proxmox.certificates", "cluster.corosync-conf", "cluster.members"));
+            List.of(KeyOutput.PROBE, "proxmox.certificates", "cluster.corosync-conf", "cluster.members"));
 
     private final Check<?> check;
     private final List<FakeSource> members;

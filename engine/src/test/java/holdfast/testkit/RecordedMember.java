@@ -29,6 +29,7 @@ public final class RecordedMember {
         FakeSource source = new FakeSource()
                 .outputs("cluster.corosync-conf", section("corosync.conf", conf) + section("nodename", name))
                 .outputs("node.system-state", "running\n")
+                .outputs("cluster.corosync-start", validStart())
                 .outputs("cluster.peer-states", finished())
                 .outputs("cluster.members", members(conf, name, quorate))
                 .outputs(
@@ -60,6 +61,18 @@ public final class RecordedMember {
                                         device.orElse("corosync-qdevice-tool: Can't connect to QDevice socket"),
                                         device.isPresent() ? 0 : 3)
                                 + finished());
+    }
+
+    /** The output of the probe of corosync's next start on a healthy member. */
+    public static String validStart() {
+        return section("local", "accepted")
+                + section("shared", "accepted")
+                + section("at-boot", "shared")
+                + section("key", "/etc/corosync/authkey\t" + "0123abcd".repeat(8) + "\tloaded")
+                + section("names", "")
+                + section("unused-ports", "")
+                + section("transport", "as reported")
+                + finished();
     }
 
     private static String members(String conf, String name, boolean quorate) {

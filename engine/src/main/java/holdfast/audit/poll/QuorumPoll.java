@@ -7,6 +7,7 @@ import holdfast.audit.scan.NodeReader;
 import holdfast.audit.scan.Progress;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.CorosyncStart;
 import holdfast.model.proxmox.LinkStatistics;
 import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.proxmox.Membership;
@@ -14,8 +15,11 @@ import holdfast.model.proxmox.RunningCorosync;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.ClusterState.MemberView;
 import holdfast.model.quorum.ClusterState.QueryFailure;
+import holdfast.model.quorum.HostObstacles;
 import holdfast.model.quorum.MemberState;
+import holdfast.model.quorum.Rejoin;
 import holdfast.remote.node.Phase;
+import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.session.Sessions;
@@ -53,6 +57,7 @@ public final class QuorumPoll {
     private final Sessions sessions;
     private final int forks;
     private final boolean passwordLogin;
+    private final Probe<HostObstacles> host;
     private final List<ProbeCommand> commands;
     private final Progress progress;
 
@@ -68,19 +73,29 @@ public final class QuorumPoll {
      */
     private record Refusal(QueriedNode result, Duration pause, Instant until) {}
 
+    /** Creates a poll that reads nothing of the next boot but corosync's part. */
+    public QuorumPoll(Sessions sessions, int forks, boolean passwordLogin, Progress progress) {
+        this(sessions, forks, passwordLogin, progress, Probe.constant(HostObstacles.NONE));
+    }
+
     /**
      * Creates a poll.
      *
      * @param forks how many nodes are queried in parallel, at least 1
      * @param passwordLogin whether password authentication is used
      * @param progress receives each node's phases
+     * @param host finds what else would keep a member from rejoining after a reboot
      */
-    public QuorumPoll(Sessions sessions, int forks, boolean passwordLogin, Progress progress) {
+    public QuorumPoll(
+            Sessions sessions, int forks, boolean passwordLogin, Progress progress, Probe<HostObstacles> host) {
+        this.host = host;
         this.sessions = sessions;
         this.forks = forks;
         this.passwordLogin = passwordLogin;
         this.commands = Stream.of(
                         MemberState.PROBE.commands(),
+                        CorosyncStart.PROBE.commands(),
+                        host.commands(),
                         Machine.PROBE.commands(),
                         MemberLoad.WITH_MIGRATION.commands(),
                         LinkStatistics.PROBE.commands())
@@ -126,8 +141,9 @@ public final class QuorumPoll {
      *
      * @param name its corosync name
      * @param id the SHA-256 of its CA certificate; empty if no member could read it
-     * @param policy the policy of its first member
+     * @param policy the strictest policy of its members
      * @param state what its members report
+     * @param rejoin whether they would rejoin after a restart
      * @param loads the load of each queried member, by ID
      * @param links the link statistics of the members that report them, by ID
      */
@@ -136,6 +152,7 @@ public final class QuorumPoll {
             Optional<String> id,
             Policy policy,
             ClusterState state,
+            Rejoin rejoin,
             Map<Integer, Reading<MemberLoad>> loads,
             Map<Integer, LinkStatistics> links) {
         public Polled {
@@ -155,16 +172,20 @@ public final class QuorumPoll {
     private record QueriedNode(
             Assignment assignment,
             Reading<MemberState> state,
+            Reading<CorosyncStart> start,
+            Reading<HostObstacles> host,
             Reading<MemberLoad> load,
             Reading<LinkStatistics> links,
             Optional<Machine> machine,
             QueryFailure failure)
             implements Placement.Queried {
 
-        static QueriedNode of(NodeReader.NodeReading reading) {
+        static QueriedNode of(NodeReader.NodeReading reading, Probe<HostObstacles> host) {
             return new QueriedNode(
                     reading.assignment(),
                     reading.data().then(done -> MemberState.PROBE.read(done.readings())),
+                    reading.source().then(CorosyncStart.PROBE::read),
+                    reading.source().then(host::read),
                     reading.data().then(done -> MemberLoad.WITH_MIGRATION.read(done.readings())),
                     reading.data().then(done -> LinkStatistics.PROBE.read(done.readings())),
                     Machine.of(reading.assignment().target(), reading.data()),
@@ -275,11 +296,26 @@ public final class QuorumPoll {
                 group.members().stream()
                         .sorted(Comparator.comparing(QueriedNode::name))
                         .map(node -> node.assignment().policy())
-                        .max(Comparator.comparingInt(policy -> policy.cluster().minMargin()))
+                        .max(Comparator.comparingInt(
+                                        (Policy policy) -> policy.cluster().minMargin())
+                                .thenComparingInt(policy -> policy.cluster().minLinks()))
                         .orElseThrow(),
                 state,
+                rejoin(state, cluster.nodes()),
                 loads,
                 links);
+    }
+
+    private static Rejoin rejoin(ClusterState state, List<QueriedNode> nodes) {
+        Map<String, Reading<CorosyncStart>> starts = new HashMap<>();
+        nodes.forEach(node -> starts.put(node.name(), node.start()));
+        Rejoin rejoin = Rejoin.of(state, starts);
+        for (QueriedNode node : nodes) {
+            boolean isMember =
+                    state.queried().stream().anyMatch(view -> view.node().equals(node.name()));
+            rejoin = isMember ? rejoin.with(node.name(), node.host()) : rejoin;
+        }
+        return rejoin;
     }
 
     private List<QueriedNode> results(List<Assignment> assignments) throws InterruptedException {
@@ -322,7 +358,7 @@ public final class QuorumPoll {
     }
 
     private QueriedNode result(NodeReader.NodeReading reading, @Nullable Refusal before, Instant now) {
-        QueriedNode result = QueriedNode.of(reading);
+        QueriedNode result = QueriedNode.of(reading, host);
         Optional<Phase> refusedIn = reading.failure()
                 .map(NodeResult.NodeError::phase)
                 .filter(phase -> phase == Phase.AUTHENTICATE || phase == Phase.BECOME);
@@ -343,7 +379,7 @@ public final class QuorumPoll {
      * Abandons pending connections once enough other members have responded. They get twice the typical response time,
      * so that a busy controller does not report nodes as unreachable.
      */
-    private static void abandonSlowNodes(
+    private void abandonSlowNodes(
             List<Assignment> due, Collection<NodeReader.NodeReading> done, Stragglers stragglers) {
         try {
             Thread.sleep(SHORTEST_WAIT);
@@ -368,14 +404,16 @@ public final class QuorumPoll {
     }
 
     /** Returns the pending nodes of clusters in which enough members have responded. */
-    private static List<String> dispensable(List<Assignment> due, List<NodeReader.NodeReading> responses) {
+    private List<String> dispensable(List<Assignment> due, List<NodeReader.NodeReading> responses) {
         Map<String, QueriedNode> results = new HashMap<>();
-        responses.forEach(reading -> results.put(reading.assignment().target().name(), QueriedNode.of(reading)));
+        responses.forEach(reading -> results.put(reading.assignment().target().name(), QueriedNode.of(reading, host)));
         List<QueriedNode> all = due.stream()
                 .map(assignment -> results.getOrDefault(
                         assignment.target().name(),
                         new QueriedNode(
                                 assignment,
+                                Reading.unknown("no response yet"),
+                                Reading.unknown("no response yet"),
                                 Reading.unknown("no response yet"),
                                 Reading.unknown("no response yet"),
                                 Reading.unknown("no response yet"),

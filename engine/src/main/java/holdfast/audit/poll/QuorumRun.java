@@ -53,8 +53,10 @@ public record QuorumRun(
      * @param allPresent whether every configured vote must be present
      * @param plan whether to compute a maintenance order for all members
      * @param guests whether the guests of the lost members must fit elsewhere
+     * @param isForMaintenance whether the links and the next start are left to checks, whose failures can be waived
      */
-    public record Request(List<String> without, boolean allPresent, boolean plan, boolean guests) {
+    public record Request(
+            List<String> without, boolean allPresent, boolean plan, boolean guests, boolean isForMaintenance) {
         public Request {
             without = List.copyOf(without);
         }
@@ -247,7 +249,12 @@ public record QuorumRun(
                                 lost,
                                 request.allPresent(),
                                 cluster.policy().cluster().minMargin(),
-                                cluster.policy().time().maxSkewMs()))
+                                request.isForMaintenance()
+                                        ? 0
+                                        : cluster.policy().cluster().minLinks(),
+                                !request.isForMaintenance(),
+                                cluster.policy().time().maxSkewMs()),
+                        cluster.rejoin())
                 .noting(slowLinks(cluster));
         Optional<Headroom> headroom =
                 lost.isEmpty() ? Optional.empty() : Optional.of(headroom(cluster, lost, Optional.empty()));

@@ -66,6 +66,9 @@ public final class Candidates {
         return switch (seen.get().membership()) {
             case Reading.Unknown<Membership>(var why) -> new Unclear(why);
             case Reading.Known<Membership>(var membership) -> {
+                if (membership.parseError().isPresent()) {
+                    yield new Unclear(membership.parseError().get());
+                }
                 if (!membership.clustered()) {
                     boolean proxmox =
                             node.get().facts().map(NodeFacts::isProxmox).orElse(true);

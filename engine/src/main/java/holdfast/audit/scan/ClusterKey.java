@@ -19,6 +19,6 @@ public record ClusterKey(Optional<String> authority, Optional<String> name) {
                         .then(Certificates::authority)
                         .toOptional()
                         .map(Certificates.Certificate::fingerprint),
-                source.then(Membership.PROBE::read).toOptional().flatMap(Membership::clusterName));
+                source.then(Membership.EVEN_IF_INVALID::read).toOptional().flatMap(Membership::clusterName));
     }
 }

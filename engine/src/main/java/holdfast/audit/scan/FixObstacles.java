@@ -24,6 +24,9 @@ public final class FixObstacles {
 
     private static final Pattern SSHD_FILES = Pattern.compile("/etc/ssh/|/etc/pam\\.d/sshd|authorized_keys");
 
+    /** The files that Proxmox VE applies by itself to corosync, the firewall, the network or HA. */
+    private static final Pattern VOTE_FILES = Pattern.compile("/etc/pve/(?:corosync\\.conf|.*\\.fw|(?:sdn|ha)/.*)");
+
     public static final String DECLARE_VOTE =
             "if the check file's run and reload steps affect neither corosync, pve-cluster nor the network, add 'keeps_vote: true' to them";
 
@@ -144,6 +147,18 @@ public final class FixObstacles {
 
     /** Whether a change of this file can cost a member its vote. */
     public static boolean risksVote(String path) {
-        return path.startsWith("/etc/pve/");
+        return VOTE_FILES.matcher(path).matches();
+    }
+
+    /** Whether a file lists the keys for SSH logins. */
+    public static boolean isKeyFile(String path) {
+        return path.endsWith("/authorized_keys") || path.endsWith("/authorized_keys2");
+    }
+
+    /** Whether the steps only edit such files. That needs quorum, but no vote to spare. */
+    public static boolean onlyEditsKeys(Remedy.Steps steps) {
+        return steps.changes().stream()
+                .allMatch(change -> change instanceof Change.Precondition
+                        || (change instanceof Change.EditFile edit && isKeyFile(edit.path())));
     }
 }

@@ -29,6 +29,7 @@ final class RefusalForecast {
             boolean isGuarded,
             boolean changesSshd,
             boolean isShared,
+            boolean onlyEditsKeys,
             boolean risksVote,
             boolean risksVoteOfCluster,
             boolean lacksVoteKey) {}
@@ -55,6 +56,7 @@ final class RefusalForecast {
                         steps.risk() == FixRisk.GUARDED,
                         FixObstacles.changesSshd(steps),
                         FixObstacles.isForCluster(steps),
+                        FixObstacles.onlyEditsKeys(steps),
                         FixObstacles.needsSpareVote(steps, false),
                         FixObstacles.needsSpareVote(steps, true),
                         steps.changes().stream().anyMatch(FixObstacles::lacksVoteKey)));
@@ -71,7 +73,11 @@ final class RefusalForecast {
                                         .or(() -> byMembers(fix, finding.check(), home))
                                         .or(() -> bySize(fix, node, home, ofCluster))
                                         .or(() -> byQuorum(
-                                                fix, node, home, !fix.isGuarded() && (ofCluster || fix.isShared()))))
+                                                fix,
+                                                node,
+                                                home,
+                                                fix.onlyEditsKeys()
+                                                        || (!fix.isGuarded() && (ofCluster || fix.isShared())))))
                                 .map(refusal -> interner.intern(
                                         finding.refusedInAdvance(Clean.line(refusal.why(), 1000), refusal.instead())))
                                 .orElse(finding))

@@ -53,7 +53,7 @@ final class ScannedNode {
         this.millis = reading.millis();
         Reading<Source> source = reading.source();
         this.facts = source.then(NodeFacts.PROBE::read).map(known -> shared(known, interner));
-        this.membership = source.then(Membership.PROBE::read).map(known -> shared(known, interner));
+        this.membership = source.then(Membership.EVEN_IF_INVALID::read).map(known -> shared(known, interner));
         this.machine = Machine.of(assignment.target(), reading.data());
         this.cluster = interner.intern(ClusterKey.of(source));
         Optional<NodeData> collected = reading.data().toOptional();

@@ -1,6 +1,7 @@
 package holdfast.model.proxmox;
 
 import holdfast.remote.probe.Memo;
+import holdfast.remote.probe.Reading;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -24,6 +25,7 @@ import java.util.regex.Pattern;
  * @param expectedVotes {@code quorum.expected_votes}, which overrides the sum of the votes (votequorum(5))
  * @param rules the votequorum options
  * @param protection how cluster traffic is protected
+ * @param hasVotequorum whether {@code quorum.provider} is the one that counts votes
  */
 public record CorosyncConf(
         String clusterName,
@@ -32,13 +34,17 @@ public record CorosyncConf(
         Optional<Device> device,
         OptionalInt expectedVotes,
         Rules rules,
-        Protection protection) {
+        Protection protection,
+        boolean hasVotequorum) {
 
     /** The maximum number of members (PROCESSOR_COUNT_MAX in corosync's totem.h). */
     public static final int MEMBER_LIMIT = 384;
 
     /** The maximum length of a section path (ICMAP_KEYNAME_MAXLEN in corosync's icmap.h), which every key repeats. */
     private static final int PATH_LIMIT = 255;
+
+    private static final Pattern VERSION = Pattern.compile("config_version\\s*+:\\s*+(\\d{1,18})");
+    private static final Pattern CLUSTER_NAME = Pattern.compile("(?m)^[ \t]*+cluster_name[ \t]*+:[ \t]*+(\\S+)");
 
     /** Cached, because each member returns two copies of the same file in otherwise different output. */
     private static final Memo<String, CorosyncConf> PARSED = new Memo<>();
@@ -130,6 +136,26 @@ public record CorosyncConf(
         return PARSED.get(text, () -> parseUncached(text));
     }
 
+    /** Like {@link #parse}, but unknown for an invalid file. */
+    public static Reading<CorosyncConf> read(String text) {
+        try {
+            return Reading.known(parse(text));
+        } catch (IllegalArgumentException e) {
+            return new Reading.Unknown<>(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns the version that pmxcfs finds in a file, which need not be valid; 0 if there is none. */
+    public static long versionOf(String text) {
+        Matcher version = VERSION.matcher(text);
+        return version.find() ? Long.parseLong(version.group(1)) : 0;
+    }
+
+    /** Returns the cluster's name in a file that need not be valid. */
+    static Optional<String> clusterNameOf(String text) {
+        return CLUSTER_NAME.matcher(text).results().map(name -> name.group(1)).findFirst();
+    }
+
     private static CorosyncConf parseUncached(String text) {
         Deque<String> path = new ArrayDeque<>();
         Map<String, String> flat = new HashMap<>();
@@ -186,10 +212,14 @@ public record CorosyncConf(
             "quorum\\.provider \\S+ = corosync_votequorum",
             "quorum\\.(?:(?:expected_)?votes|expected_votes_tracking|two_node|(?:cancel_)?wait_for_all|allow_downscale) \\S+ = \\d+",
             "quorum\\.(?:last_man_standing(?:_window)?|auto_tie_breaker(?:_node)?|device\\.\\S+) \\S+ =.*",
+            "(?:config\\.reload_status|runtime\\.config\\.totem\\.(?:consensus|token\\w*)) \\S+ = \\d+",
             "runtime\\.votequorum\\.\\S+ \\S+ =.*");
 
     /** The lines of corosync.conf; corosync refuses a file with any other. */
     public static final String FILE_LINES = "#.*|[^{}]+\\{|[^:]+:.*|\\}";
+
+    /** The result of the last reload that got past the parser; 1 is a success (corosync, exec/cfg.c). */
+    static final String RELOAD_STATUS = "config.reload_status";
 
     private static final Pattern MAP_NODE = Pattern.compile("nodelist\\.node\\.(\\d{1,5})\\.(.+)");
 
@@ -208,7 +238,8 @@ public record CorosyncConf(
                         .put(node.group(2), value);
             }
         });
-        if (nodes.isEmpty() || !flat.containsKey("nodelist.local_node_pos")) {
+        // A refused reload removes the position of the local node.
+        if (nodes.isEmpty() || !(flat.containsKey("nodelist.local_node_pos") || flat.containsKey(RELOAD_STATUS))) {
             throw new IllegalArgumentException("corosync-cmapctl returned no node list");
         }
         if (nodes.size() > MEMBER_LIMIT) {
@@ -254,7 +285,8 @@ public record CorosyncConf(
                         is(flat, "quorum.auto_tie_breaker"),
                         flat.getOrDefault("quorum.auto_tie_breaker_node", "lowest"),
                         is(flat, "quorum.allow_downscale")),
-                protection(flat));
+                protection(flat),
+                flat.getOrDefault("quorum.provider", "").equals("corosync_votequorum"));
     }
 
     private static Optional<Device> device(Map<String, String> flat, List<ConfNode> nodes) {

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  *
  * @param nodeName the node's name in the cluster; empty if neither source has it
  * @param corosyncText the local corosync.conf without secrets; empty on a standalone node
- * @param corosync its parsed form
+ * @param corosync its parsed form; empty for an invalid file, which only {@link #EVEN_IF_INVALID} returns
  * @param members pmxcfs's view, or why there is none
  */
 public record Membership(
@@ -41,15 +41,20 @@ public record Membership(
     private static final String FILES_NAME = "cluster.corosync-conf";
     private static final Duration FILES_LIMIT = Duration.ofSeconds(5);
 
+    private static final Probe<Sections> LOCAL_FILES =
+            Probe.command(FILES_NAME, FILES, FILES_LIMIT, output -> Sections.parse(output.stdout()));
+
+    private static final Probe<Reading<Members>> MEMBERS = Probe.attempt(Probe.command(
+            "cluster.members",
+            "cat /etc/pve/.members",
+            Duration.ofSeconds(4),
+            output -> Members.parse(output.stdout())));
+
     /** Reads each file with its own timeout: a hung pmxcfs must not hide corosync.conf. */
-    public static final Probe<Membership> PROBE = Probe.both(
-            Probe.command(FILES_NAME, FILES, FILES_LIMIT, output -> Sections.parse(output.stdout())),
-            Probe.attempt(Probe.command(
-                    "cluster.members",
-                    "cat /etc/pve/.members",
-                    Duration.ofSeconds(4),
-                    output -> Members.parse(output.stdout()))),
-            Membership::of);
+    public static final Probe<Membership> PROBE = Probe.both(LOCAL_FILES, MEMBERS, Membership::of);
+
+    /** Also known if corosync.conf is invalid, so that the node keeps its place in the cluster and that file is reported. */
+    public static final Probe<Membership> EVEN_IF_INVALID = Probe.both(LOCAL_FILES, MEMBERS, Membership::evenIfInvalid);
 
     /**
      * The membership without pmxcfs's view, for checks that need only corosync. Shares its command with the full probe.
@@ -61,6 +66,14 @@ public record Membership(
             output -> of(Sections.parse(output.stdout()), Reading.unknown("pmxcfs was not queried")));
 
     static Membership of(Sections files, Reading<Members> members) {
+        Membership membership = evenIfInvalid(files, members);
+        if (membership.parseError().isPresent()) {
+            throw new IllegalArgumentException(membership.parseError().get());
+        }
+        return membership;
+    }
+
+    private static Membership evenIfInvalid(Sections files, Reading<Members> members) {
         String uname = files.section("nodename")
                 .filter(section -> section.ok() && section.text().strip().matches("\\S+"))
                 .map(Sections.Section::text)
@@ -76,7 +89,8 @@ public record Membership(
                         && !known.nodeName().isEmpty()
                 ? known.nodeName()
                 : shortName;
-        Membership membership = new Membership(name, conf, conf.map(CorosyncConf::parse), members);
+        Membership membership = new Membership(
+                name, conf, conf.flatMap(text -> CorosyncConf.read(text).toOptional()), members);
         int listed = Math.max(
                 membership.memberNames().size(),
                 membership.corosync().map(known -> known.nodes().size()).orElse(0));
@@ -87,9 +101,19 @@ public record Membership(
         return membership;
     }
 
+    /** Returns why the local corosync.conf is invalid. */
+    public Optional<String> parseError() {
+        return corosync.isEmpty()
+                        && corosyncText.isPresent()
+                        && CorosyncConf.read(corosyncText.get()) instanceof Reading.Unknown<CorosyncConf>(var why)
+                ? Optional.of(why)
+                : Optional.empty();
+    }
+
     /** Whether the node is a member of a cluster. */
     public boolean clustered() {
         return corosync.isPresent()
+                || corosyncText.isPresent()
                 || members.matches(known -> known.clusterName().isPresent());
     }
 
@@ -97,7 +121,8 @@ public record Membership(
     public Optional<String> clusterName() {
         return corosync.flatMap(
                         conf -> conf.clusterName().isEmpty() ? Optional.empty() : Optional.of(conf.clusterName()))
-                .or(() -> members.toOptional().flatMap(Members::clusterName));
+                .or(() -> members.toOptional().flatMap(Members::clusterName))
+                .or(() -> corosyncText.flatMap(CorosyncConf::clusterNameOf));
     }
 
     /** The names of all configured members, this node's among them, in their order; empty when standalone. */

@@ -26,8 +26,18 @@ public record RunningCorosync(
      * @param waitingForAll no quorum until all members have been seen once ({@code wait_for_all})
      * @param lowestId the lowest member ID when this member was last quorate by its votes
      * @param highestId the highest member ID at that time
+     * @param isReloadRefused whether corosync refused its last reload, although it could parse the file
+     * @param token how long corosync waits for a lost token, in milliseconds
+     * @param consensus how long it then waits for the members to agree on a new membership
      */
-    public record Settings(CorosyncConf conf, boolean waitingForAll, OptionalInt lowestId, OptionalInt highestId) {
+    public record Settings(
+            CorosyncConf conf,
+            boolean waitingForAll,
+            OptionalInt lowestId,
+            OptionalInt highestId,
+            boolean isReloadRefused,
+            OptionalInt token,
+            OptionalInt consensus) {
 
         /**
          * Parses cmap output.
@@ -40,11 +50,14 @@ public record RunningCorosync(
                     CorosyncConf.parseMap(text),
                     flat.getOrDefault("runtime.votequorum.wait_for_all_status", "0")
                             .equals("1"),
-                    id(flat.get("runtime.votequorum.lowest_node_id")),
-                    id(flat.get("runtime.votequorum.highest_node_id")));
+                    number(flat.get("runtime.votequorum.lowest_node_id")),
+                    number(flat.get("runtime.votequorum.highest_node_id")),
+                    !flat.getOrDefault(CorosyncConf.RELOAD_STATUS, "1").equals("1"),
+                    number(flat.get("runtime.config.totem.token")),
+                    number(flat.get("runtime.config.totem.consensus")));
         }
 
-        private static OptionalInt id(@org.jspecify.annotations.Nullable String text) {
+        private static OptionalInt number(@org.jspecify.annotations.Nullable String text) {
             return text == null || !text.matches("\\d{1,9}")
                     ? OptionalInt.empty()
                     : OptionalInt.of(Integer.parseInt(text));
@@ -61,7 +74,7 @@ public record RunningCorosync(
     private static final Probe<RunningCorosync> STATE = Probe.command(
             "cluster.corosync",
             Sections.SHELL + """
-                    section map corosync-cmapctl totem.c totem.secauth totem.transport nodelist. quorum. runtime.votequorum.
+                    section map corosync-cmapctl totem.c totem.secauth totem.transport nodelist. quorum. runtime.votequorum. runtime.config.totem.token runtime.config.totem.consensus config.reload_status
                     section links corosync-cfgtool -s
                     addresses() { ip -o addr show || return; for pid in $servers; do nsenter -t "$pid" -n ip -o addr show || return; done; }
                     if command -v corosync-qdevice-tool >/dev/null; then

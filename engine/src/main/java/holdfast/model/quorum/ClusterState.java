@@ -407,6 +407,30 @@ public final class ClusterState {
         return addresses;
     }
 
+    /** Whether a member is in the partition of the reference member. */
+    boolean isPresent(String node) {
+        OptionalInt id = idOf(node);
+        return id.isPresent()
+                && referenceMember()
+                        .filter(member -> member.sees().contains(id.getAsInt()))
+                        .isPresent();
+    }
+
+    /** Returns the address at which the other members log in to one: that of its host name, or else of its first link. */
+    String loginAddress(String node) {
+        String name = idOf(node).stream()
+                .mapToObj(id -> names.getOrDefault(id, node))
+                .findFirst()
+                .orElse(node);
+        return states().flatMap(state -> state.membership().members().stream())
+                .flatMap(members ->
+                        Optional.ofNullable(members.nodes().get(name)).flatMap(Membership.MemberNode::ip).stream())
+                .findFirst()
+                .or(() -> addresses.getOrDefault(name.toLowerCase(Locale.ROOT), Set.of()).stream()
+                        .findFirst())
+                .orElse(name);
+    }
+
     /** Returns the member with this ID, if it was queried. */
     public Optional<MemberView> queried(int id) {
         String name = names().getOrDefault(id, "");
@@ -458,21 +482,20 @@ public final class ClusterState {
                 views.add(new ConfigView(
                         view.node(),
                         state.settings().map(settings -> settings.conf()),
-                        Reading.known(state.membership()
-                                .corosync()
-                                .flatMap(conf ->
-                                        state.membership().corosyncText().map(text -> new Copy(conf, text)))),
-                        state.files().then(ClusterFiles::corosyncConf).then(ClusterState::copy)));
+                        copy(StartingMember.LOCAL_FILE, state.membership().corosyncText()),
+                        state.files()
+                                .then(ClusterFiles::corosyncConf)
+                                .then(text -> copy(StartingMember.SHARED_FILE, text))));
             }
         }
         return views;
     }
 
-    private static Reading<Optional<Copy>> copy(Optional<String> text) {
+    private static Reading<Optional<Copy>> copy(String file, Optional<String> text) {
         try {
             return Reading.known(text.map(known -> new Copy(CorosyncConf.parse(known), known)));
         } catch (IllegalArgumentException e) {
-            return new Reading.Unknown<>("/etc/pve/corosync.conf: " + e.getMessage());
+            return new Reading.Unknown<>(file + ": " + e.getMessage());
         }
     }
 
@@ -519,17 +542,18 @@ public final class ClusterState {
 
     private static Optional<String> divergence(ConfigView view) {
         Optional<CorosyncConf> running = value(view.running());
-        Optional<Optional<Copy>> read = value(view.local());
         Optional<Optional<Copy>> sharedRead = value(view.shared());
-        if (read.isEmpty()) {
-            return Optional.empty();
+        // The text of the local file is always known, so only parsing can have failed.
+        if (view.local() instanceof Reading.Unknown<Optional<Copy>>(var why)) {
+            return Optional.of(why);
         }
-        if (read.get().isEmpty()) {
+        Optional<Copy> read = view.local().orThrow();
+        if (read.isEmpty()) {
             return running.map(conf ->
                     "corosync is running configuration version %d, but /etc/corosync/corosync.conf does not exist: corosync would fail to restart"
                             .formatted(conf.configVersion()));
         }
-        Copy local = read.get().get();
+        Copy local = read.get();
         if (running.isPresent() && running.get().configVersion() != local.conf().configVersion()) {
             return Optional.of(
                     "corosync is running configuration version %d, but /etc/corosync/corosync.conf is version %d: a restart would load a different configuration"
@@ -548,10 +572,14 @@ public final class ClusterState {
                 .flatMap(shared -> shared)
                 .filter(shared -> !shared.sameAs(local))
                 .map(shared ->
-                        "/etc/corosync/corosync.conf (version %d) differs from /etc/pve/corosync.conf (version %d): a restart would load a different configuration"
+                        "/etc/corosync/corosync.conf (version %d) differs from /etc/pve/corosync.conf (version %d): %s"
                                 .formatted(
                                         local.conf().configVersion(),
-                                        shared.conf().configVersion()));
+                                        shared.conf().configVersion(),
+                                        shared.conf().configVersion()
+                                                        < local.conf().configVersion()
+                                                ? "pmxcfs does not apply an older version"
+                                                : "a restart would load a different configuration"));
     }
 
     private static <T> Optional<T> value(Reading<T> reading) {
@@ -657,6 +685,23 @@ public final class ClusterState {
     /** Returns all guests of the cluster, from the first member that can report them. */
     public Reading<List<Guest>> guests() {
         return first(files -> files.guests());
+    }
+
+    /** Returns the text of {@code /etc/pve/corosync.conf}, which is the same on all quorate members. Without them, it is the newest one. */
+    Reading<Optional<String>> sharedText() {
+        Reading<Optional<String>> best = first(ClusterFiles::corosyncConf);
+        if (responding.stream().anyMatch(member -> member.count().quorate())) {
+            return best;
+        }
+        for (MemberState state : states().toList()) {
+            Reading<Optional<String>> own = state.files().then(ClusterFiles::corosyncConf);
+            best = version(own) > version(best) ? own : best;
+        }
+        return best;
+    }
+
+    private static long version(Reading<Optional<String>> file) {
+        return CorosyncConf.versionOf(file.orElse(Optional.empty()).orElse(""));
     }
 
     /** Returns the HA state, from the first member that can report it. */

@@ -6,7 +6,6 @@ import holdfast.model.quorum.ClusterState.MemberView;
 import holdfast.model.quorum.ClusterState.RespondingMember;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +41,7 @@ final class FormerMembers {
         return former.size() == responded ? List.of() : former;
     }
 
-    /** Without quorum no member is authoritative, so the most common configuration is used; the newest on a tie. */
+    /** Without quorum no member is authoritative, so the most common configuration is used; the newest on a tie, and none of two equally new ones. */
     private static Optional<CorosyncConf> shared(List<MemberView> queried) {
         Map<CorosyncConf, Integer> holders = new HashMap<>();
         for (MemberView view : queried) {
@@ -50,14 +49,13 @@ final class FormerMembers {
                     .ifKnown(state ->
                             state.membership().corosync().ifPresent(conf -> holders.merge(conf, 1, Integer::sum)));
         }
-        return holders.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Collections.max(
-                                holders.entrySet(),
-                                Comparator.comparingInt(Map.Entry<CorosyncConf, Integer>::getValue)
-                                        .thenComparingLong(
-                                                entry -> entry.getKey().configVersion()))
-                        .getKey());
+        Comparator<Map.Entry<CorosyncConf, Integer>> weight = Map.Entry.<CorosyncConf, Integer>comparingByValue()
+                .thenComparingLong(entry -> entry.getKey().configVersion());
+        return holders.entrySet().stream()
+                .filter(one -> holders.entrySet().stream()
+                        .allMatch(other -> other.equals(one) || weight.compare(one, other) > 0))
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     /** A node that has just joined has the new configuration before the others load it. */

@@ -36,7 +36,7 @@ public record MemberState(
 
     /** Reads each part separately, so that a hung {@code /etc/pve} or a stopped corosync does not hide the others. */
     public static final Probe<MemberState> PROBE = Probe.both(
-            Probe.both(Membership.PROBE, Probe.attempt(Quorum.PROBE), Map::entry),
+            Probe.both(Membership.EVEN_IF_INVALID, Probe.attempt(Quorum.PROBE), Map::entry),
             Probe.both(
                     Probe.both(Probe.attempt(RunningCorosync.PROBE), Probe.attempt(ClusterFiles.PROBE), Map::entry),
                     Probe.both(Probe.attempt(new Probe.Clock()), Probe.attempt(SystemState.PROBE), Map::entry),

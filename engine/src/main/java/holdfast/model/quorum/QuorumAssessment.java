@@ -28,21 +28,23 @@ public final class QuorumAssessment {
     private final ClusterState cluster;
     private final QuorumQuery query;
     private final DecisionDetails facts;
+    private final ConfigAssessment config;
     private final List<String> against = new ArrayList<>();
     private final List<String> unknown = new ArrayList<>();
     private final Set<String> next = new LinkedHashSet<>();
     private final Set<String> notes = new LinkedHashSet<>();
     private boolean missingReported;
 
-    private QuorumAssessment(ClusterState cluster, QuorumQuery query) {
+    private QuorumAssessment(ClusterState cluster, QuorumQuery query, Rejoin rejoin) {
         this.cluster = cluster;
         this.query = query;
         this.facts = new DecisionDetails(cluster, query.without());
+        this.config = new ConfigAssessment(cluster, query, rejoin);
     }
 
     /** Decides whether the queried operation is safe on this cluster now. */
-    public static QuorumDecision on(ClusterState cluster, QuorumQuery query) {
-        return new QuorumAssessment(cluster, query).decide();
+    public static QuorumDecision on(ClusterState cluster, QuorumQuery query, Rejoin rejoin) {
+        return new QuorumAssessment(cluster, query, rejoin).decide();
     }
 
     /**
@@ -83,7 +85,8 @@ public final class QuorumAssessment {
         }
         QuorumAssessment alone = new QuorumAssessment(
                 new ClusterState(List.of(new ClusterState.MemberView(member.name(), Reading.known(member)))),
-                new QuorumQuery(Set.of(), false, 0, 0));
+                new QuorumQuery(Set.of(), false, 0, 0, false, 0),
+                Rejoin.NOT_EXAMINED);
         // A single member's report does not show what happened to the others.
         alone.missingReported = true;
         alone.notQuorate();
@@ -151,6 +154,7 @@ public final class QuorumAssessment {
         List<String> arithmetic = new ArrayList<>();
         if (reference.isEmpty()) {
             noVoteCount();
+            configurations();
         } else {
             notQuorate();
             partitions();
@@ -247,6 +251,7 @@ public final class QuorumAssessment {
                                             .map(unresponsive -> unresponsive.node() + ": " + unresponsive.why())
                                             .collect(Collectors.joining("; "))));
         }
+        stopped.removeIf(config::repairs);
         if (!stopped.isEmpty()) {
             next.add("on %s: systemctl start corosync".formatted(String.join(", ", stopped)));
         }
@@ -285,7 +290,11 @@ public final class QuorumAssessment {
                 .orElse(List.of());
         boolean quorate =
                 cluster.responding().stream().anyMatch(member -> member.count().quorate());
-        next.addAll(Absence.remedies(absences, quorate));
+        next.addAll(Absence.remedies(
+                absences.stream()
+                        .filter(absence -> !config.repairs(absence.name()))
+                        .toList(),
+                quorate));
         if (missingReported) {
             return "";
         }
@@ -355,14 +364,10 @@ public final class QuorumAssessment {
     }
 
     private void configurations() {
-        List<String> divergences = cluster.divergences(query.without());
-        against.addAll(divergences);
-        if (!divergences.isEmpty()) {
-            next.add("retry in a few seconds: a corosync.conf change may still be propagating");
-            next.add(
-                    "if the difference persists, on each member: diff /etc/pve/corosync.conf /etc/corosync/corosync.conf");
-            next.add("then on the member that differs: systemctl restart corosync");
-        }
+        against.addAll(config.against);
+        unknown.addAll(config.unknown);
+        next.addAll(config.next);
+        notes.addAll(config.notes);
     }
 
     // ------------------------------------------------------------------ requirements for a GO
@@ -633,21 +638,11 @@ public final class QuorumAssessment {
     }
 
     private void links() {
-        // Isolated members were already reported, and all of their links are down.
-        Set<String> cutOff = cluster.referenceMember().stream()
-                .flatMap(responder -> responder.absent().stream())
-                .collect(Collectors.toSet());
-        Map<String, List<ClusterState.DeadLink>> byLink = cluster.deadLinks().stream()
-                .filter(dead -> cutOff.contains(dead.from()) == cutOff.contains(dead.to()))
-                .collect(Collectors.groupingBy(
-                        dead -> "link %d".formatted(dead.link()), java.util.TreeMap::new, Collectors.toList()));
-        byLink.forEach((link, dead) -> notes.add("%s is down between %s"
-                .formatted(
-                        link,
-                        dead.stream()
-                                .map(ClusterState.DeadLink::between)
-                                .distinct()
-                                .collect(Collectors.joining(", ")))));
+        LinkAssessment links = new LinkAssessment(cluster, query);
+        against.addAll(links.against);
+        unknown.addAll(links.unknown);
+        next.addAll(links.next);
+        notes.addAll(links.notes);
     }
 
     private void clocks() {

@@ -9,9 +9,17 @@ import java.util.Set;
  * @param allPresent whether every configured vote must be present, so that rolling maintenance does not take a member
  *     down while the previous one is still offline
  * @param minMargin how many more votes the cluster must be able to lose; applies only if {@code without} is empty
+ * @param minLinks how many links must remain where one is down; applies only if {@code without} is empty
+ * @param requiresRejoin whether the faults of the members' next start count
  * @param maxSkewMillis the clock difference between members above which a note is added
  */
-public record QuorumQuery(Set<Integer> without, boolean allPresent, int minMargin, int maxSkewMillis) {
+public record QuorumQuery(
+        Set<Integer> without,
+        boolean allPresent,
+        int minMargin,
+        int minLinks,
+        boolean requiresRejoin,
+        int maxSkewMillis) {
     public QuorumQuery {
         without = Set.copyOf(without);
     }

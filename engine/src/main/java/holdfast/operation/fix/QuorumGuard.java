@@ -22,7 +22,7 @@ final class QuorumGuard {
 
     /** What a change puts at risk. */
     enum QuorumImpact {
-        /** The change only writes to {@code /etc/pve}. */
+        /** The change only writes to {@code /etc/pve}, or to files with SSH keys. */
         NOTHING,
         /** The change reloads a service other than corosync. */
         SERVICE,

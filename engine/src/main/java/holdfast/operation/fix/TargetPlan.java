@@ -115,9 +115,17 @@ public record TargetPlan(
                 && rescues.isEmpty();
     }
 
+    /** The removal of a key, which may be stolen, must not wait for a missing vote. */
+    private boolean onlyEditsKeys() {
+        boolean runsNothing = leftBy.isEmpty() && commands.isEmpty() && reloads.isEmpty() && rescues.isEmpty();
+        return runsNothing
+                && !files.isEmpty()
+                && files.stream().map(PlannedFile::path).allMatch(FixObstacles::isKeyFile);
+    }
+
     /** Returns what the change puts at risk. Running commands or loading firewall rules can take a member down. */
     QuorumGuard.QuorumImpact quorumImpact() {
-        if (writesOnly()) {
+        if (writesOnly() || onlyEditsKeys()) {
             return QuorumGuard.QuorumImpact.NOTHING;
         }
         boolean keepsVote = leftBy.isEmpty()

@@ -48,10 +48,16 @@ record Blockers(
     }
 
     private List<String> nextStart() {
-        if (request.mayReboot()) {
-            return Gate.bootObstacles(findings);
+        if (!request.mayReboot() && simulation.changes().isEmpty()) {
+            return List.of();
         }
-        return simulation.changes().isEmpty() ? List.of() : Gate.upgradeObstacles(findings);
+        List<String> reasons =
+                new ArrayList<>(request.mayReboot() ? Gate.bootObstacles(findings) : Gate.upgradeObstacles(findings));
+        for (OpenFinding finding : Gate.rejoinObstacles(node, findings)) {
+            reasons.add(
+                    "%s; to see the repair: holdfast scan --checks %s".formatted(finding.describe(), finding.check()));
+        }
+        return reasons;
     }
 
     private List<String> controllerIsNode() {

@@ -180,7 +180,8 @@ public final class ClusterReader {
     }
 
     private QuorumRun evaluate(QuorumPoll.Result polled, List<String> without) {
-        return QuorumRun.of(sessions.time().instant(), 0, new QuorumRun.Request(without, true, false, false), polled);
+        return QuorumRun.of(
+                sessions.time().instant(), 0, new QuorumRun.Request(without, true, false, false, true), polled);
     }
 
     /** Returns the reasons for anything but a GO for exactly one cluster. */

@@ -14,6 +14,7 @@ import java.util.Set;
 record Gate(Operations operations, MaintenanceRequest request) {
 
     static final String BOOTS = "host.boots";
+    static final String COROSYNC = "cluster.config";
     static final String MEMBER_LOGIN = "cluster.member-login";
     static final String RUNNING = "updates.running";
     private static final String REPOSITORIES = "updates.possible";
@@ -119,7 +120,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
     List<OpenFinding> readiness(MaintainedNode node) throws NodeException, InterruptedException {
         return operations.scan(
                 node,
-                check -> Set.of(BOOTS, MEMBER_LOGIN, RUNNING).contains(check)
+                check -> Set.of(BOOTS, COROSYNC, MEMBER_LOGIN, RUNNING).contains(check)
                         || (request.upgrade() && check.equals(REPOSITORIES)));
     }
 
@@ -139,6 +140,15 @@ record Gate(Operations operations, MaintenanceRequest request) {
                 .filter(finding -> finding.check().equals(BOOTS))
                 .filter(finding -> finding.faults().stream().anyMatch(OpenFinding::isAboutSshd))
                 .map(OpenFinding::describe)
+                .toList();
+    }
+
+    /** Returns the reasons against restarting the node's corosync, as a reboot and some upgrades do. */
+    static List<OpenFinding> rejoinObstacles(MaintainedNode node, List<OpenFinding> findings) {
+        return findings.stream()
+                .filter(finding -> finding.check().equals(COROSYNC))
+                .filter(finding -> finding.faults().isEmpty()
+                        || finding.faults().stream().anyMatch(fault -> OpenFinding.preventsRejoin(fault, node.name())))
                 .toList();
     }
 

@@ -211,8 +211,24 @@ final class NodeMaintenance {
     }
 
     private void awaitSafeUpgrade() throws StopException, InterruptedException, NodeException {
-        StopException.throwIfAny(Gate.upgradeObstacles(tracker.retry(() -> gate.readiness(node))));
+        List<OpenFinding> readiness = tracker.retry(() -> gate.readiness(node));
+        StopException.throwIfAny(Gate.upgradeObstacles(readiness));
+        requireRejoin(readiness);
         awaitSafe();
+    }
+
+    /** The result is unknown while another member restarts its corosync, so only a failure stops at once. */
+    private void requireRejoin(List<OpenFinding> readiness) throws StopException, InterruptedException {
+        List<OpenFinding> obstacles = Gate.rejoinObstacles(node, readiness);
+        if (obstacles.stream().anyMatch(OpenFinding::failed)) {
+            StopException.throwIfAny(describe(obstacles));
+        } else if (!obstacles.isEmpty()) {
+            tracker.await(() -> describe(Gate.rejoinObstacles(node, gate.readiness(node))));
+        }
+    }
+
+    private static List<String> describe(List<OpenFinding> findings) {
+        return findings.stream().map(OpenFinding::describe).toList();
     }
 
     /** Repeats the essential part of the gate, because hours may have passed since. */
@@ -276,6 +292,7 @@ final class NodeMaintenance {
         }
         // The upgrade may have damaged the boot configuration.
         StopException.throwIfAny(Gate.bootObstacles(readiness));
+        requireRejoin(readiness);
         tracker.add(Checkpoint.Key.WARNINGS, Gate.bootWarnings(readiness));
         for (String warning : tracker.state().get(Checkpoint.Key.WARNINGS)) {
             if (warning.startsWith(Gate.BOOT_LOADER)) {

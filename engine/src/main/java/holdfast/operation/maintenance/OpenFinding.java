@@ -3,6 +3,7 @@ package holdfast.operation.maintenance;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.Finding;
+import holdfast.model.quorum.Rejoin;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,6 +33,9 @@ public record OpenFinding(String check, boolean failed, boolean severe, String m
                     finding.triage().map(Finding.Triage::faults).orElse(List.of()).stream()
                             .filter(fault -> isStaleLoader(fault) ? isLoaderOpen : !isWarning)
                             .filter(fault -> !(isSshdWaived && isAboutSshd(fault)))
+                            .filter(fault -> !isAboutRejoin(fault)
+                                    || open.contains(
+                                            fault.replaceFirst("=", " ").strip()))
                             .toList()));
         }
         boolean isHidden = finding.status() == Finding.Status.WAIVED
@@ -50,6 +54,15 @@ public record OpenFinding(String check, boolean failed, boolean severe, String m
     /** Whether a fault or subject of {@code host.boots} closes SSH when sshd next starts. */
     static boolean isAboutSshd(String fault) {
         return fault.startsWith("sshd-");
+    }
+
+    private static boolean isAboutRejoin(String fault) {
+        return fault.startsWith(Rejoin.MEMBER_KEY) || fault.startsWith(Rejoin.SHARED_KEY);
+    }
+
+    /** Whether a fault of {@code cluster.config} would keep this host from rejoining its cluster. */
+    static boolean preventsRejoin(String fault, String host) {
+        return fault.startsWith("%s=%s ".formatted(Rejoin.MEMBER_KEY, host)) || fault.startsWith(Rejoin.SHARED_KEY);
     }
 
     String key() {

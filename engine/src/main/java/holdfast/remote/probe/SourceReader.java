@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 public enum SourceReader {
     ACCOUNT_FILES("lines", "account-files"),
     APT("apt-query"),
+    COROSYNC_KEY("corosync-key"),
     DATACENTER("datacenter"),
     INTERFACES("interfaces"),
     KEY_FILES("key-files"),

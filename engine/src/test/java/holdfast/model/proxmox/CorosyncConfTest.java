@@ -72,7 +72,8 @@ final class CorosyncConfTest {
                         Optional.of(new CorosyncConf.Device(1, "ffsplit", "192.0.2.9")),
                         OptionalInt.empty(),
                         CorosyncConf.Rules.NONE,
-                        new CorosyncConf.Protection("knet", "aes256", "sha256")));
+                        new CorosyncConf.Protection("knet", "aes256", "sha256"),
+                        true));
         assertThat(CorosyncConf.parse(CONF).votes()).isEqualTo(4);
     }
 

@@ -213,4 +213,20 @@ class InPlaceTest extends SimulatedRuns {
         assertThat(plan(IN_PLACE).getFirst().refusals()).containsExactly("host.boots fails: Port 2244");
         assertThat(plan(DRAINED).getFirst().refusals()).contains("host.boots fails: Port 2244");
     }
+
+    @Test
+    void onlyMemberThatWouldNotRejoinIsRefused() throws InterruptedException {
+        String name = plan(IN_PLACE).getFirst().node().name();
+        first.findings.add(
+                new OpenFinding("cluster.config", true, true, "other key", List.of("no-rejoin=" + name + "0 KEY")));
+        assertThat(plan(IN_PLACE).getFirst().refusals()).isEmpty();
+
+        first.findings.add(
+                new OpenFinding("cluster.config", true, true, "own key", List.of("no-rejoin=" + name + " KEY")));
+        assertThat(plan(IN_PLACE).getFirst().refusals())
+                .singleElement()
+                .asString()
+                .contains("own key");
+        assertThat(plan(plain()).getFirst().refusals()).anyMatch(reason -> reason.contains("own key"));
+    }
 }

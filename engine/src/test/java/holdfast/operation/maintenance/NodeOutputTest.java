@@ -6,15 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.Basis;
+import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
+import holdfast.audit.result.Resolution;
+import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.MigrationPrecondition.Disk;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.ScriptFile;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.LocalDate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -207,6 +213,36 @@ class NodeOutputTest {
         assertThatThrownBy(() -> QuorumServer.parse("active\nCan't connect")).hasMessageContaining("not recognized");
         assertThat(QuorumServer.parse("active\nCluster \"g9\":\n").orElseThrow().obstacles())
                 .hasSize(1);
+    }
+
+    @Test
+    void waivedRejoinFaultStopsOnlyTheOtherMember() {
+        Waiver waiver =
+                new Waiver(Gate.COROSYNC, List.of("*"), "repair", "ops", LocalDate.MAX, List.of("no-rejoin pve3 KEY"));
+        Finding finding = new Finding(
+                Gate.COROSYNC,
+                "",
+                Severity.HIGH,
+                Status.FAIL,
+                "two keys",
+                "",
+                "",
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                "",
+                Optional.of(new Finding.Triage(
+                        Resolution.DECISION, List.of(), List.of("no-rejoin=pve2 KEY", "no-rejoin=pve3 KEY"), "")),
+                Optional.of(Basis.of(List.of("no-rejoin pve2 KEY", "no-rejoin pve3 KEY"), List.of(), List.of(waiver))));
+        List<OpenFinding> open = OpenFinding.of(finding).stream().toList();
+
+        assertThat(Gate.rejoinObstacles(new MaintainedNode("pve2", "pve2", "lab", List.of()), open))
+                .hasSize(1);
+        assertThat(Gate.rejoinObstacles(new MaintainedNode("pve3", "pve3", "lab", List.of()), open))
+                .isEmpty();
     }
 
     @Test

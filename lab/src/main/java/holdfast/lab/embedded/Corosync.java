@@ -287,6 +287,7 @@ final class Corosync {
                         .without("/state/cmap")
                         .without("/state/statistics");
             } else {
+                node.file("/var/run/corosync.pid", "1200\n");
                 node.file("/state/quorum", count.text());
                 node.file("/state/links", linkStates(id));
                 node.file("/state/cmap", map(id));
@@ -502,6 +503,8 @@ final class Corosync {
             keys.add("%s.config_version (u64) = %d".formatted(member, runningVersion(other)));
             keys.add("%s.status (str) = %s".formatted(member, joined ? "joined" : "left"));
         }
+        keys.add("runtime.config.totem.consensus (u32) = 4380");
+        keys.add("runtime.config.totem.token (u32) = 3650");
         keys.add("quorum.provider (str) = corosync_votequorum");
         for (String line : options) {
             String[] words = line.split(":\\s*", 2);

@@ -33,6 +33,7 @@ final class NodeDirectory {
             "chown",
             "chronyc",
             "chronyd",
+            "corosync",
             "corosync-cfgtool",
             "corosync-cmapctl",
             "corosync-qdevice-tool",

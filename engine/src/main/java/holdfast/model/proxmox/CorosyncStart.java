@@ -1,0 +1,125 @@
+package holdfast.model.proxmox;
+
+import holdfast.base.text.Clean;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * What a member's corosync would start with at the next boot.
+ *
+ * @param keepsLocalFile whether pmxcfs would leave {@code /etc/corosync/corosync.conf} as it is, or cannot be queried
+ * @param localError the error of {@code corosync -t} for that file; empty if corosync accepts it
+ * @param sharedError likewise for {@code /etc/pve/corosync.conf}
+ * @param key empty if corosync reads no key file
+ * @param names the addresses of each link address that is a name, in the resolver's order
+ * @param unusedPorts the ports that the file sets for its links, and on which nothing listens now
+ * @param runsUdp whether the running corosync uses the transport udp or udpu, whatever it reports
+ */
+public record CorosyncStart(
+        boolean keepsLocalFile,
+        Reading<Optional<String>> localError,
+        Reading<Optional<String>> sharedError,
+        Optional<Key> key,
+        Reading<Map<String, List<String>>> names,
+        List<String> unusedPorts,
+        boolean runsUdp) {
+
+    /**
+     * The file with the members' common key.
+     *
+     * @param digest comparable only within one run, and never stored or shown; empty if the key is missing or too short
+     */
+    public record Key(String file, Optional<String> digest, Age age) {}
+
+    /** How a key file relates to the running corosync. */
+    public enum Age {
+        /** corosync has started or reloaded since the file last changed. */
+        LOADED,
+        /** The file has probably only got another mode or owner since. */
+        TOUCHED,
+        /** The file was written since. */
+        CHANGED
+    }
+
+    private static final String NAME = "cluster.corosync-start";
+    private static final String REJECTED = "rejected ";
+
+    /** New for each run, so that a digest cannot be related to that of another run. */
+    private static final String SALT = UUID.randomUUID().toString();
+
+    private static final String SCRIPT =
+            SourceReader.code(SourceReader.COROSYNC_KEY) + ScriptFile.beside(CorosyncStart.class, "corosync-start.pl");
+
+    public static final Probe<CorosyncStart> PROBE = new Probe.Command<>(
+            new ProbeCommand(NAME, Perl.command(SCRIPT), Duration.ofSeconds(15)).given(SALT),
+            output -> output.ok()
+                    ? Reading.known(of(Sections.parse(output.stdout()).finished()))
+                    : Reading.unknown("%s: %s", NAME, output.errorMessage()));
+
+    /** The error for the file that the next boot uses. */
+    public Reading<Optional<String>> error() {
+        return keepsLocalFile ? localError : sharedError;
+    }
+
+    private static CorosyncStart of(Sections sections) {
+        return new CorosyncStart(
+                oneOf(sections, "at-boot", "local|shared").equals("local"),
+                sections.text("local").then(CorosyncStart::error),
+                sections.text("shared").then(CorosyncStart::error),
+                sections.file("key").orThrow().map(CorosyncStart::key),
+                sections.text("names").map(any -> names(sections)),
+                sections.required("unused-ports").isEmpty()
+                        ? List.of()
+                        : sections.rows("unused-ports", "\\d{1,5}")
+                                .map(row -> row[0])
+                                .toList(),
+                oneOf(sections, "transport", "udp|as reported").equals("udp"));
+    }
+
+    private static String oneOf(Sections sections, String name, String values) {
+        String text = sections.required(name);
+        if (!text.matches(values)) {
+            throw new IllegalArgumentException("the section %s has an invalid line".formatted(name));
+        }
+        return text;
+    }
+
+    private static Reading<Optional<String>> error(String result) {
+        if (result.startsWith(REJECTED)) {
+            String error = result.substring(REJECTED.length()).replaceFirst("\\.$", "");
+            return Reading.known(Optional.of(Clean.line(error, 300)));
+        }
+        return result.equals("accepted")
+                ? Reading.known(Optional.empty())
+                : Reading.unknown("the result of corosync -t was not recognized");
+    }
+
+    private static Key key(String row) {
+        if (!row.matches("\\S+(?:\t\\p{XDigit}{64}\t(?:loaded|touched|changed))?")) {
+            throw new IllegalArgumentException("the section key has an invalid line");
+        }
+        String[] fields = row.split("\t", -1);
+        return fields.length == 1
+                ? new Key(fields[0], Optional.empty(), Age.CHANGED)
+                : new Key(fields[0], Optional.of(fields[1]), Age.valueOf(fields[2].toUpperCase(Locale.ROOT)));
+    }
+
+    private static Map<String, List<String>> names(Sections sections) {
+        Map<String, List<String>> names = new HashMap<>();
+        sections.rows("names", "\\S+(?:\t[0-9a-f.:]+)*+")
+                .forEach(row -> names.put(row[0], List.of(row).subList(1, row.length)));
+        return names;
+    }
+}

@@ -1,0 +1,284 @@
+package holdfast.model.quorum;
+
+import static holdfast.model.quorum.StartingMember.LOCAL_FILE;
+import static holdfast.model.quorum.StartingMember.SHARED_FILE;
+import static holdfast.model.quorum.StartingMember.isSame;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.model.proxmox.ClusterFiles;
+import holdfast.model.proxmox.CorosyncConf;
+import holdfast.model.proxmox.RunningCorosync;
+import holdfast.model.quorum.RejoinFault.Cause;
+import holdfast.remote.probe.Reading;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The steps that repair corosync's configuration without a loss of quorum. Keys and names come first, because each write
+ * to the shared file makes all members reload them. Members outside the quorum come last, and get the corrected file.
+ */
+public final class ConfigAdvice {
+
+    private static final String COPY = SHARED_FILE + ".new";
+
+    private record Member(String node, MemberState state) {
+
+        Optional<String> local() {
+            return state.membership().corosyncText();
+        }
+
+        Optional<CorosyncConf> running() {
+            return state.settings().map(RunningCorosync.Settings::conf).toOptional();
+        }
+    }
+
+    private final ClusterState cluster;
+    private final Rejoin rejoin;
+    private final Reading<Optional<String>> sharedRead;
+    private final Optional<String> shared;
+    private final Optional<CorosyncConf> sharedConf;
+    private final List<Member> all = new ArrayList<>();
+    private final List<Member> inQuorum = new ArrayList<>();
+    private final Set<String> steps = new LinkedHashSet<>();
+    private final List<String> restarted = new ArrayList<>();
+
+    /** Composes the steps for all faults of corosync's next start, and for all differences between the configurations. */
+    public ConfigAdvice(ClusterState cluster, Rejoin rejoin) {
+        this.cluster = cluster;
+        this.rejoin = rejoin;
+        this.sharedRead = cluster.sharedText();
+        this.shared = sharedRead.orElse(Optional.empty());
+        this.sharedConf = shared.flatMap(text -> CorosyncConf.read(text).toOptional());
+        boolean isQuorate = cluster.referenceMember()
+                .filter(member -> member.count().quorate())
+                .isPresent();
+        for (ClusterState.MemberView view : cluster.queried()) {
+            view.state().ifKnown(state -> all.add(new Member(view.node(), state)));
+        }
+        all.stream()
+                .filter(member -> isQuorate && cluster.isPresent(member.node()))
+                .forEach(inQuorum::add);
+        if (!all.isEmpty()) {
+            compose();
+        }
+    }
+
+    public List<String> steps() {
+        return List.copyOf(steps);
+    }
+
+    /** Whether the steps start this absent member, so that no other advice applies to it. */
+    boolean restarts(String node) {
+        return restarted.contains(node);
+    }
+
+    private void compose() {
+        List<RejoinFault> faults = rejoin.faults().stream()
+                .filter(fault -> fault.cause() != Cause.HOST)
+                .toList();
+        if (faults.isEmpty() && !rejoin.isSharedFileRejected() && !inQuorum.isEmpty()) {
+            steps.add("retry in a few seconds: a corosync.conf change may still be propagating");
+        }
+        // With two_node or a QDevice, half of the members can have quorum.
+        if (inQuorum.isEmpty() && 2 * all.size() <= cluster.names().size()) {
+            steps.add(
+                    "query all members before you change a file: the others may have quorum, and a newer configuration");
+            return;
+        }
+        faults.forEach(fault -> steps.addAll(fault.steps()));
+        if (inQuorum.isEmpty() && needsCorrection()) {
+            correctWithoutQuorum();
+            return;
+        }
+        boolean changesShared = !inQuorum.isEmpty() && repairInQuorum();
+        for (Member member : all) {
+            if (!inQuorum.contains(member)) {
+                repairOutsideQuorum(member, changesShared);
+            }
+        }
+        if (!restarted.isEmpty()) {
+            steps.add("then on %s: systemctl restart corosync".formatted(String.join(", ", restarted)));
+        }
+    }
+
+    /** A rejection that a name or a key explains needs no edit. */
+    private boolean needsCorrection() {
+        boolean isExplained = rejoin.has(Cause.LINK_NAME) || rejoin.has(Cause.KEY);
+        return rejoin.has(Cause.SHARED_FILE) || (rejoin.isSharedFileRejected() && !isExplained);
+    }
+
+    /** Returns whether the steps change the shared file. */
+    private boolean repairInQuorum() {
+        String first = inQuorum.getFirst().node();
+        if (!sharedRead.isKnown()) {
+            steps.add("on %s, check why /etc/pve is not available: systemctl status pve-cluster".formatted(first));
+            return false;
+        }
+        long highestRunning = inQuorum.stream()
+                .flatMap(member -> member.running().stream())
+                .mapToLong(CorosyncConf::configVersion)
+                .max()
+                .orElse(0);
+        boolean isOutdated = CorosyncConf.versionOf(shared.orElse("")) < highestRunning;
+        if (shared.isEmpty() || (isOutdated && doAllRunSameLocalFile())) {
+            steps.add("make the running configuration the shared one; on %s: cp %s %s"
+                    .formatted(first, LOCAL_FILE, SHARED_FILE));
+            return true;
+        }
+        if (isOutdated || needsCorrection()) {
+            editSharedFile(first);
+            return true;
+        }
+        List<String> differing = inQuorum.stream()
+                .filter(member -> !isSame(member.local(), shared))
+                .map(Member::node)
+                .toList();
+        if (!differing.isEmpty()) {
+            steps.add("replace the local file with the shared one; on %s: cp %s %s"
+                    .formatted(String.join(", ", differing), SHARED_FILE, LOCAL_FILE));
+        }
+        load(first);
+        return false;
+    }
+
+    private boolean doAllRunSameLocalFile() {
+        Optional<String> first = inQuorum.getFirst().local();
+        for (Member member : inQuorum) {
+            boolean runsIt = member.running().equals(member.state().membership().corosync());
+            if (!runsIt || !isSame(member.local(), first) || hasFault(member)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void editSharedFile(String node) {
+        if (needsCorrection()) {
+            steps.add("do not restart corosync or reboot a member until the file is corrected");
+        }
+        steps.add("while the cluster has quorum, on %s: cp %s %s".formatted(node, SHARED_FILE, COPY));
+        steps.add("in that copy, %sset config_version to %d"
+                .formatted(needsCorrection() ? correction() + ", and " : "", nextVersion()));
+        steps.add("test the copy, and move it into place: corosync -t -c %1$s && mv %1$s %2$s"
+                .formatted(COPY, SHARED_FILE));
+        if (needsCorrection() && !rejoin.isSharedFileRejected()) {
+            steps.add(RestartAdvice.ofIncompatibleFile(cluster));
+        }
+    }
+
+    private void correctWithoutQuorum() {
+        Member first = Collections.max(
+                all,
+                Comparator.comparingLong(
+                        member -> CorosyncConf.versionOf(member.local().orElse(""))));
+        steps.add("/etc/pve is read-only without quorum, so edit %s on %s: %s, and set config_version to %d"
+                .formatted(LOCAL_FILE, first.node(), correction(), nextVersion()));
+        steps.add("test it on %s: corosync -t".formatted(first.node()));
+        for (Member member : all) {
+            if (!member.equals(first)) {
+                steps.add(
+                        "on %s: %s".formatted(member.node(), copyFrom(cluster, first.node(), LOCAL_FILE, LOCAL_FILE)));
+            }
+            restarted.add(member.node());
+        }
+        steps.add("then on %s: systemctl restart corosync".formatted(String.join(", ", restarted)));
+        steps.add(
+                "when the cluster has quorum again, on %s: cp %s %s".formatted(first.node(), LOCAL_FILE, SHARED_FILE));
+    }
+
+    private String correction() {
+        return rejoin.isSharedFileRejected() ? "correct the error" : "restore the settings that the members run";
+    }
+
+    /** Loads a valid shared file, which needs a restart only for the settings that a reload leaves as they are. */
+    private void load(String node) {
+        Optional<Member> outdated = inQuorum.stream().filter(this::runsOther).findFirst();
+        Optional<Member> refusing = inQuorum.stream()
+                .filter(member -> member.state().settings().matches(RunningCorosync.Settings::isReloadRefused))
+                .findFirst();
+        if (outdated.isEmpty() && refusing.isEmpty() && !rejoin.has(Cause.UNLOADED_KEY)) {
+            return;
+        }
+        steps.add(
+                "reload corosync on all members, which keeps their votes; on %s: corosync-cfgtool -R".formatted(node));
+        if (rejoin.has(Cause.REFUSED_RELOAD)) {
+            steps.add(
+                    "if corosync refuses again, undo the last change of %s and set config_version to %d; for the reason, on %s: journalctl -e -u corosync"
+                            .formatted(
+                                    SHARED_FILE,
+                                    nextVersion(),
+                                    refusing.map(Member::node).orElse(node)));
+        } else {
+            outdated.filter(this::needsOnlyRestart)
+                    .ifPresent(member -> steps.addAll(RestartAdvice.ofMember(cluster, member.node())));
+        }
+    }
+
+    private boolean runsOther(Member member) {
+        return member.running().isPresent()
+                && sharedConf.isPresent()
+                && !member.running().equals(sharedConf);
+    }
+
+    /** Whether the member has loaded the shared file's version, and nothing is known against its restart. */
+    private boolean needsOnlyRestart(Member member) {
+        return member.running().map(CorosyncConf::configVersion).equals(sharedConf.map(CorosyncConf::configVersion))
+                && rejoin.faults().stream().allMatch(fault -> fault.cause() == Cause.HOST)
+                && !rejoin.unread().containsKey(member.node());
+    }
+
+    /** Such a member has no vote that a restart could cost, and its own {@code /etc/pve} receives no changes. */
+    private void repairOutsideQuorum(Member member, boolean changesShared) {
+        boolean needsFile = shared.isPresent() && (changesShared || !isSame(member.local(), shared));
+        Optional<Member> source = (inQuorum.isEmpty() ? all : inQuorum)
+                .stream()
+                        .filter(other -> isSame(
+                                other.state()
+                                        .files()
+                                        .then(ClusterFiles::corosyncConf)
+                                        .orElse(Optional.empty()),
+                                shared))
+                        .findFirst();
+        if (needsFile && source.isPresent()) {
+            String command = source.get().equals(member)
+                    ? "cp %s %s".formatted(SHARED_FILE, LOCAL_FILE)
+                    : copyFrom(cluster, source.get().node(), SHARED_FILE, LOCAL_FILE);
+            steps.add("on %s: %s".formatted(member.node(), command));
+        }
+        if (needsFile || runsOther(member) || hasFault(member)) {
+            restarted.add(member.node());
+        }
+    }
+
+    private boolean hasFault(Member member) {
+        return rejoin.faults().stream()
+                .anyMatch(fault -> fault.node().equals(member.node()) && fault.cause() != Cause.HOST);
+    }
+
+    /** pmxcfs replaces no local file that has a higher version. */
+    private long nextVersion() {
+        long highest = CorosyncConf.versionOf(shared.orElse(""));
+        for (Member member : all) {
+            highest = Math.max(highest, CorosyncConf.versionOf(member.local().orElse("")));
+            highest = Math.max(
+                    highest, member.running().map(CorosyncConf::configVersion).orElse(0L));
+        }
+        return highest + 1;
+    }
+
+    /** Returns the command that fetches a file from a member. The members need not know each other's names. */
+    static String copyFrom(ClusterState cluster, String node, String from, String to) {
+        String address = cluster.loginAddress(node);
+        String host = address.contains(":") ? "[" + address + "]" : address;
+        return "scp %s %s"
+                .formatted(
+                        Shell.word(Clean.line("root@%s:%s".formatted(host, from), 200)),
+                        Shell.word(Clean.line(to, 100)));
+    }
+}

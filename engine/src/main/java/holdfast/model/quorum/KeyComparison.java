@@ -1,0 +1,131 @@
+package holdfast.model.quorum;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.model.proxmox.CorosyncStart.Age;
+import holdfast.model.proxmox.CorosyncStart;
+import holdfast.model.quorum.RejoinFault.Cause;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Compares the members' key files. corosync does not reveal the key that it uses, so the right file is that of a present
+ * member which has not changed since corosync loaded it.
+ */
+final class KeyComparison {
+
+    private record Holder(String node, CorosyncStart.Key key, boolean isRunningWithIt) {}
+
+    private final ClusterState cluster;
+    private final List<Holder> holders = new ArrayList<>();
+
+    KeyComparison(ClusterState cluster, List<StartingMember> members) {
+        this.cluster = cluster;
+        for (StartingMember member : members) {
+            boolean isPresent = cluster.isPresent(member.node());
+            member.start()
+                    .key()
+                    .ifPresent(
+                            key -> holders.add(new Holder(member.node(), key, isPresent && key.age() != Age.CHANGED)));
+        }
+    }
+
+    /** Returns the members with a usable key for which the comparison is impossible, because a present one was not read. */
+    List<String> undetermined() {
+        return isComparable()
+                ? List.of()
+                : holders.stream()
+                        .filter(holder -> holder.key().digest().isPresent())
+                        .map(Holder::node)
+                        .toList();
+    }
+
+    List<RejoinFault> faults() {
+        Optional<Holder> source = source();
+        List<String> undetermined = undetermined();
+        List<RejoinFault> faults = new ArrayList<>();
+        for (Holder holder : holders) {
+            String file = Clean.line(holder.key().file(), 100);
+            if (holder.key().digest().isEmpty()) {
+                faults.add(fault(holder, source, file + " is missing or too short"));
+            } else if (source.isPresent() && !undetermined.contains(holder.node())) {
+                if (!holder.key().digest().equals(source.get().key().digest())) {
+                    faults.add(fault(
+                            holder,
+                            source,
+                            "%s differs from the key of %s"
+                                    .formatted(file, source.get().node())));
+                } else if (!source.get().isRunningWithIt()
+                        && cluster.referenceMember().isPresent()
+                        && cluster.names().size() > 1) {
+                    faults.add(new RejoinFault(
+                            holder.node(),
+                            Cause.UNLOADED_KEY,
+                            file + " has changed on every member since corosync loaded it"));
+                }
+            }
+        }
+        return faults;
+    }
+
+    private boolean isComparable() {
+        return holders.stream().anyMatch(Holder::isRunningWithIt) || areAllPresentRead();
+    }
+
+    private boolean areAllPresentRead() {
+        long read = holders.stream()
+                .filter(holder -> cluster.isPresent(holder.node()))
+                .count();
+        return read
+                >= cluster.referenceMember().map(member -> member.sees().size()).orElse(0);
+    }
+
+    /** Returns a member with the key that most members run with, or else with the most common one. */
+    private Optional<Holder> source() {
+        Map<String, List<Holder>> byDigest = new LinkedHashMap<>();
+        for (Holder holder : holders) {
+            holder.key()
+                    .digest()
+                    .ifPresent(digest -> byDigest.computeIfAbsent(digest, first -> new ArrayList<>())
+                            .add(holder));
+        }
+        return byDigest.values().stream()
+                .max(Comparator.comparingLong(KeyComparison::unchanged)
+                        .thenComparingLong(KeyComparison::running)
+                        .thenComparingInt(List::size))
+                .flatMap(group -> group.stream().max(Comparator.comparing(Holder::isRunningWithIt)));
+    }
+
+    private static long unchanged(List<Holder> group) {
+        return group.stream()
+                .filter(holder -> holder.isRunningWithIt() && holder.key().age() == Age.LOADED)
+                .count();
+    }
+
+    private static long running(List<Holder> group) {
+        return group.stream().filter(Holder::isRunningWithIt).count();
+    }
+
+    private RejoinFault fault(Holder holder, Optional<Holder> source, String why) {
+        if (!isComparable()) {
+            return new RejoinFault(
+                    holder.node(),
+                    Cause.KEY,
+                    why,
+                    List.of("query all members, to find one that has the cluster's key"));
+        }
+        String file = holder.key().file();
+        String step = source.map(from -> "on %s: %s"
+                        .formatted(
+                                holder.node(),
+                                ConfigAdvice.copyFrom(
+                                        cluster, from.node(), from.key().file(), file)))
+                .orElse("restore the key from a backup, or create one and copy it to all members: corosync-keygen -k "
+                        + Shell.word(Clean.line(file, 100)));
+        return new RejoinFault(holder.node(), Cause.KEY, why, List.of(step));
+    }
+}

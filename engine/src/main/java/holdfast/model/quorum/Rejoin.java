@@ -1,0 +1,119 @@
+package holdfast.model.quorum;
+
+import holdfast.base.text.Clean;
+import holdfast.model.proxmox.CorosyncStart;
+import holdfast.model.quorum.RejoinFault.Cause;
+import holdfast.remote.probe.Reading;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Whether the members of a cluster would rejoin it after a restart.
+ *
+ * @param unread why that could not be determined, by inventory name
+ * @param unexamined a line of the boot configuration that could not be evaluated, by inventory name
+ * @param sharedError corosync's error if every member that tested the shared file rejects it; unknown if none tested it
+ */
+public record Rejoin(
+        List<RejoinFault> faults,
+        Map<String, String> unread,
+        Map<String, String> unexamined,
+        Reading<Optional<String>> sharedError) {
+
+    /** The key of one member's fault in a failure of {@code cluster.config}. Its value starts with the member's inventory name. */
+    public static final String MEMBER_KEY = "no-rejoin";
+
+    /** The key of a fault of the shared file, which concerns every member. */
+    public static final String SHARED_KEY = "shared-file";
+
+    /** For a decision that restarts no member. */
+    static final Rejoin NOT_EXAMINED = new Rejoin(List.of(), Map.of(), Map.of(), Reading.known(Optional.empty()));
+
+    public Rejoin {
+        faults = List.copyOf(faults);
+        unread = Collections.unmodifiableMap(new LinkedHashMap<>(unread));
+        unexamined = Map.copyOf(unexamined);
+    }
+
+    /**
+     * Evaluates the next start of corosync on each queried member.
+     *
+     * @param starts by inventory name
+     */
+    public static Rejoin of(ClusterState cluster, Map<String, Reading<CorosyncStart>> starts) {
+        return new RejoinAnalysis(cluster, starts).result();
+    }
+
+    /** Returns a copy with a member's faults outside corosync. */
+    public Rejoin with(String node, Reading<HostObstacles> host) {
+        List<RejoinFault> allFaults = new ArrayList<>(faults);
+        Map<String, String> allUnread = new LinkedHashMap<>(unread);
+        Map<String, String> allUnexamined = new HashMap<>(unexamined);
+        switch (host) {
+            case Reading.Unknown<HostObstacles>(var why) -> allUnread.putIfAbsent(node, why);
+            case Reading.Known<HostObstacles>(var obstacles) -> {
+                List<String> steps = obstacles.steps().stream()
+                        .map(step -> "on %s, %s".formatted(node, step))
+                        .toList();
+                obstacles.reasons().forEach(why -> allFaults.add(new RejoinFault(node, Cause.HOST, why, steps)));
+                if (!obstacles.unrecognized().isEmpty()) {
+                    allUnexamined.put(node, Clean.line(obstacles.unrecognized().getFirst(), 200));
+                }
+            }
+        }
+        return new Rejoin(allFaults, allUnread, allUnexamined, sharedError);
+    }
+
+    public boolean isSharedFileRejected() {
+        return sharedError.matches(Optional::isPresent);
+    }
+
+    public boolean has(Cause cause) {
+        return faults.stream().anyMatch(fault -> fault.cause() == cause);
+    }
+
+    /**
+     * Describes the given faults, and then the differences between the members' configurations that they do not explain.
+     *
+     * @param without the IDs of members whose differences do not matter
+     */
+    public List<String> describeWithDifferences(List<RejoinFault> shown, ClusterState cluster, Set<Integer> without) {
+        List<String> sentences = new ArrayList<>(describe(shown));
+        Set<Integer> explained = new HashSet<>(without);
+        for (RejoinFault fault : shown) {
+            if (fault.isInFile()) {
+                cluster.idOf(fault.node()).ifPresent(explained::add);
+            }
+        }
+        // No member would start with the shared file, or each has a more specific fault.
+        if (shown.stream().noneMatch(fault -> fault.cause() == Cause.SHARED_FILE)) {
+            sharedError.orElse(Optional.empty()).ifPresent(error -> sentences.addFirst(rejection(error)));
+        }
+        sentences.addAll(cluster.divergences(explained));
+        return sentences;
+    }
+
+    /** Returns one sentence for each fault, with all members that have it. */
+    static List<String> describe(List<RejoinFault> faults) {
+        Map<String, List<String>> nodesByFault = new LinkedHashMap<>();
+        for (RejoinFault fault : faults) {
+            nodesByFault
+                    .computeIfAbsent(fault.predicate(), first -> new ArrayList<>())
+                    .add(fault.node());
+        }
+        List<String> sentences = new ArrayList<>();
+        nodesByFault.forEach((predicate, nodes) -> sentences.add(QuorumAssessment.listed(nodes) + " " + predicate));
+        return sentences;
+    }
+
+    static String rejection(String error) {
+        return "corosync rejects %s: %s".formatted(StartingMember.SHARED_FILE, error);
+    }
+}

@@ -1,0 +1,58 @@
+package holdfast.model.quorum;
+
+import holdfast.model.proxmox.HighAvailability;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** What a restart of corosync in a quorate cluster needs first, or what it costs. */
+final class RestartAdvice {
+
+    private static final String HA_COST =
+            "; HA resets members that are without quorum for a minute, unless it is stopped first";
+
+    private RestartAdvice() {}
+
+    /** Returns the steps for a member whose file is valid. They restart it only if the others keep quorum. */
+    static List<String> ofMember(ClusterState cluster, String node) {
+        Set<Integer> lost = new HashSet<>(cluster.inTransition().keySet());
+        cluster.idOf(node).ifPresent(lost::add);
+        boolean canFence = canFence(cluster);
+        if (!cluster.votes().matches(votes -> votes.forOthers(lost).quorate())) {
+            return List.of(
+                    "if the difference persists, undo that change in /etc/pve/corosync.conf and increase config_version",
+                    "the change needs a restart of corosync, but no vote is spare: the cluster would lose quorum, and /etc/pve would be read-only until %s rejoins%s"
+                            .formatted(node, canFence ? HA_COST : ""));
+        }
+        List<String> steps = new ArrayList<>();
+        if (canFence) {
+            steps.add(
+                    "if the difference persists, stop HA, which could otherwise reset members; first on every member: systemctl stop pve-ha-lrm");
+            steps.add("then on every member: systemctl stop pve-ha-crm");
+        }
+        steps.add("%s on %s only: systemctl restart corosync"
+                .formatted(canFence ? "then" : "if the difference persists,", node));
+        if (canFence) {
+            steps.add("when %s has rejoined, on every member: systemctl start pve-ha-crm pve-ha-lrm".formatted(node));
+        }
+        steps.add("repeat this check before you restart another member");
+        return steps;
+    }
+
+    /** Returns the cost of applying a file with which a member cannot reach those that run the present one. */
+    static String ofIncompatibleFile(ClusterState cluster) {
+        return "restarts would apply the change instead, but can cost the quorum until most members have restarted%s. To change an address without that, add a link with the new addresses, and then remove the old link"
+                .formatted(canFence(cluster) ? HA_COST : "");
+    }
+
+    /** An unknown state of HA counts as armed. */
+    private static boolean canFence(ClusterState cluster) {
+        return !cluster.highAvailability().matches(RestartAdvice::isIdle);
+    }
+
+    private static boolean isIdle(HighAvailability ha) {
+        return ha.agents().keySet().stream().noneMatch(ha::fences)
+                && (ha.services().isEmpty() || ha.disarmed());
+    }
+}
