@@ -56,7 +56,7 @@ final class PerlScriptsTest {
 
     /** The first two scripts test Proxmox VE's own modules, and the others compute digests or decode JSON. */
     private static final Pattern NEEDS_MODULES = Pattern.compile(
-            "/(api-login|pveproxy-trial|config-(files|cluster|packages)|readers/interfaces)\\.pl:.*ProhibitEvilModules");
+            "/(api-login|pveproxy-trial|config-(files|cluster|packages)|corosync-start|readers/interfaces)\\.pl:.*ProhibitEvilModules");
 
     @TempDir
     private Path directory;

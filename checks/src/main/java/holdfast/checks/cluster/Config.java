@@ -12,10 +12,13 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.CorosyncConf;
+import holdfast.model.proxmox.CorosyncStart;
 import holdfast.model.quorum.ClusterState;
+import holdfast.model.quorum.ConfigAdvice;
 import holdfast.model.quorum.MemberState;
+import holdfast.model.quorum.Rejoin;
+import holdfast.model.quorum.RejoinFault;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -28,7 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Checks that every member runs corosync with the cluster's configuration, and would use it again after a restart. */
+/** Checks that every member runs corosync with the cluster's configuration, and would rejoin after a restart. */
 @CheckInfo(
         id = "cluster.config",
         title = "All members use the same corosync.conf",
@@ -36,40 +39,73 @@ import java.util.stream.Stream;
         severity = Severity.HIGH,
         tags = {"change-gate"},
         references = {
-            "corosync.conf(5), cmap_keys(7)",
+            "corosync.conf(5), cmap_keys(7), corosync(8)",
             "Proxmox VE Administration Guide, Cluster Manager, Corosync Configuration"
         })
-public final class Config implements Check.OfCluster<MemberState> {
+public final class Config implements Check.OfCluster<Config.Facts> {
 
-    private static final Probe<MemberState> PROBE = Probe.both(
-            ExpectedLines.of(Views.RUNNING, "cluster.corosync-conf", Map.of("corosync.conf", CorosyncConf.FILE_LINES)),
-            Probe.attempt(ClusterFiles.PROBE),
-            (state, files) -> new MemberState(
-                    state.membership(), state.count(), state.corosync(), files, state.clock(), state.system()));
+    record Facts(MemberState state, Reading<CorosyncStart> start) {}
+
+    private static final Probe<Facts> PROBE = Probe.both(
+            ExpectedLines.of(
+                    Views.CONFIGURATIONS, "cluster.corosync-conf", Map.of("corosync.conf", CorosyncConf.FILE_LINES)),
+            Probe.attempt(CorosyncStart.PROBE),
+            Facts::new);
 
     @Override
-    public Probe<MemberState> probe(Policy policy) {
+    public Probe<Facts> probe(Policy policy) {
         return PROBE;
     }
 
     @Override
-    public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
-        ClusterState cluster = Views.of(members);
-        List<String> divergences = cluster.divergences(Set.of());
-        if (!divergences.isEmpty()) {
-            return FaultId.addTo(fail("%s", String.join("; ", divergences)), ids(cluster))
-                    .expected(
-                            "the same version and contents on every member, both in the running corosync and in the two corosync.conf files")
-                    .actual(Plural.count(divergences.size(), "difference"))
-                    .evidence(evidence(cluster))
-                    .remedy(
-                            Remedy.refused(
-                                    "holdfast cannot determine which configuration is correct, and a wrong one stops corosync on all members at once",
-                                    "scan again in a few seconds: pmxcfs copies the shared file to each quorate member",
-                                    "if the difference persists, compare /etc/pve/corosync.conf, /etc/corosync/corosync.conf and the running version on each member: corosync-cmapctl totem.config_version",
-                                    "edit a copy of /etc/pve/corosync.conf, set config_version above the highest version on any member, and move the copy into place (see the Administration Guide)",
-                                    "if the running configuration still differs, disarm HA, because a member without quorum is fenced, restart corosync on one member at a time, and arm HA again"));
+    public Verdict evaluate(List<Member<Facts>> members, Policy policy) {
+        List<Member<MemberState>> states = new ArrayList<>();
+        Map<String, Reading<CorosyncStart>> starts = new HashMap<>();
+        for (Member<Facts> member : members) {
+            states.add(new Member<>(member.node(), member.reading().map(Facts::state)));
+            starts.put(member.node(), member.reading().then(Facts::start));
         }
+        ClusterState cluster = Views.of(states);
+        Rejoin rejoin = Rejoin.of(cluster, starts);
+        List<String> faults = rejoin.describeWithDifferences(rejoin.faults(), cluster, Set.of());
+        return faults.isEmpty() ? withoutFault(cluster, rejoin) : failure(cluster, rejoin, faults);
+    }
+
+    private static Verdict failure(ClusterState cluster, Rejoin rejoin, List<String> faults) {
+        List<FaultId> ids = new ArrayList<>();
+        if (!cluster.divergences(Set.of()).isEmpty()) {
+            ids.addAll(ids(cluster).toList());
+        }
+        if (rejoin.isSharedFileRejected()) {
+            ids.add(FaultId.of(Rejoin.SHARED_KEY, "rejected"));
+        } else if (rejoin.has(RejoinFault.Cause.SHARED_FILE)) {
+            ids.add(FaultId.of(Rejoin.SHARED_KEY, "incompatible"));
+        }
+        for (RejoinFault fault : rejoin.faults()) {
+            if (fault.cause() != RejoinFault.Cause.SHARED_FILE) {
+                ids.add(FaultId.of(Rejoin.MEMBER_KEY, fault.node(), fault.cause()));
+            }
+        }
+        // The failure of one member must not let a maintenance reboot another that was not examined.
+        List<String> sentences = new ArrayList<>(faults);
+        for (ClusterState.MemberView view : cluster.queried()) {
+            String why = rejoin.unread().get(view.node());
+            if (why != null && view.state().isKnown()) {
+                ids.add(FaultId.of(Rejoin.MEMBER_KEY, view.node(), "UNKNOWN"));
+                sentences.add(undetermined(view.node(), why));
+            }
+        }
+        return FaultId.addTo(fail("%s", String.join("; ", sentences)), ids.stream())
+                .expected(
+                        "one valid configuration and one key on every member, both in the running corosync and in its files")
+                .actual(Plural.count(faults.size(), "fault"))
+                .evidence(evidence(cluster))
+                .remedy(Remedy.refused(
+                        "holdfast cannot determine which configuration is correct, and a wrong one stops corosync on all members at once",
+                        new ConfigAdvice(cluster, rejoin).steps().toArray(String[]::new)));
+    }
+
+    private static Verdict withoutFault(ClusterState cluster, Rejoin rejoin) {
         List<String> unread = new ArrayList<>();
         for (ClusterState.MemberView view : cluster.queried()) {
             if (view.state() instanceof Reading.Unknown<MemberState>(var why)) {
@@ -91,6 +127,10 @@ public final class Config implements Check.OfCluster<MemberState> {
                 unread.add("/etc/pve/corosync.conf on %s could not be read (%s)".formatted(view.node(), why));
             }
         }
+        if (unread.isEmpty()) {
+            cluster.unresponsive().forEach(member -> unread.add("%s reported no vote count (%s)".formatted(member.node(), member.why())));
+            rejoin.unread().forEach((node, why) -> unread.add(undetermined(node, why)));
+        }
         return unread.isEmpty() && version.isPresent()
                 ? pass(
                                 "corosync.conf version %d is loaded and matches both files on every member that was checked%s",
@@ -98,7 +138,14 @@ public final class Config implements Check.OfCluster<MemberState> {
                         .evidence(
                                 "config_version " + version.get(),
                                 "corosync-cmapctl totem.config_version; /etc/corosync/corosync.conf; /etc/pve/corosync.conf")
+                        .evidence(
+                                "corosync accepts the file, and no key file differs",
+                                "corosync -t; /etc/corosync/authkey")
                 : unknown("%s", String.join("; ", unread));
+    }
+
+    private static String undetermined(String node, String why) {
+        return "could not determine whether %s would rejoin after a restart: %s".formatted(node, why);
     }
 
     private static List<String> evidence(ClusterState cluster) {

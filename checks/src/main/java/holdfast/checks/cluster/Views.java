@@ -3,6 +3,7 @@ package holdfast.checks.cluster;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Verdict;
+import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.Quorum;
 import holdfast.model.proxmox.RunningCorosync;
@@ -13,6 +14,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,6 +50,18 @@ final class Views {
             COUNT,
             Probe.attempt(RunningCorosync.PROBE),
             (counted, corosync) -> state(counted.membership(), counted.count(), corosync));
+
+    /** Also both corosync.conf files, even if they are invalid, and the state of HA. */
+    static final Probe<MemberState> CONFIGURATIONS = Probe.both(
+            Probe.both(Membership.EVEN_IF_INVALID, Probe.attempt(Quorum.PROBE), Map::entry),
+            Probe.both(Probe.attempt(RunningCorosync.PROBE), Probe.attempt(ClusterFiles.PROBE), Map::entry),
+            (counted, configured) -> new MemberState(
+                    counted.getKey(),
+                    counted.getValue(),
+                    configured.getKey(),
+                    configured.getValue(),
+                    Reading.unknown(NOT_QUERIED),
+                    Reading.unknown(NOT_QUERIED)));
 
     private Views() {}
 

@@ -20,11 +20,13 @@ import holdfast.model.proxmox.GuestPlacement;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.proxmox.Membership;
+import holdfast.model.proxmox.RunningCorosync;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -49,11 +51,12 @@ import java.util.stream.Stream;
         references = {
             "Proxmox VE Administration Guide, High Availability, Fencing",
             "Proxmox VE Administration Guide, High Availability, Requirements",
+            "Proxmox VE Administration Guide, Cluster Manager, Changing the Token Coefficient",
             "pve-ha-manager src/watchdog-mux.c"
         })
 public final class Fencing implements Check.OfCluster<Fencing.Facts> {
 
-    record Facts(Membership membership, MemberLoad load, ClusterFiles files) {}
+    record Facts(Membership membership, MemberLoad load, ClusterFiles files, Reading<Long> timeouts) {}
 
     /** A member that was read completely. */
     private record View(
@@ -74,12 +77,16 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
     }
 
     private static final Probe<Facts> PROBE = Probe.both(
-            Membership.OF_COROSYNC,
+            Probe.both(
+                    Membership.OF_COROSYNC,
+                    new Probe.Excerpt<>(
+                            Probe.attempt(RunningCorosync.PROBE), corosync -> corosync.then(MembershipTimeouts::of)),
+                    Map::entry),
             Probe.both(
                     ExpectedLines.of(MemberLoad.PROBE, "cluster.member-load", GuestPlacement.LINES),
                     ClusterFiles.PROBE,
                     Map::entry),
-            (membership, read) -> new Facts(membership, read.getKey(), read.getValue()));
+            (corosync, read) -> new Facts(corosync.getKey(), read.getKey(), read.getValue(), corosync.getValue()));
 
     @Override
     public Probe<Facts> probe(Policy policy) {
@@ -102,6 +109,13 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
         if (views.stream().allMatch(view -> view.placement().managed().isEmpty())) {
             return nothingToExamine("HA manages no guests");
         }
+        Map<String, Long> timeouts = new LinkedHashMap<>();
+        for (View view : views) {
+            switch (view.facts().timeouts()) {
+                case Reading.Known<Long>(var sum) -> timeouts.put(view.node(), sum);
+                case Reading.Unknown<Long>(var why) -> unread.add("%s (%s)".formatted(view.node(), why));
+            }
+        }
         // A member without quorum reports an outdated status.
         HaStatus status = views.stream()
                 .map(View::status)
@@ -110,7 +124,11 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
         // A stopped service can cause the later faults, so the message names only that service.
         return Stream.concat(
                         Faults.all(List.of(open(views), inactive(status, views))).stream(),
-                        Faults.all(List.of(armed(views), unrecoverable(views, status.ha()))).stream())
+                        Faults.all(List.of(
+                                        armed(views),
+                                        MembershipTimeouts.tooLong(timeouts),
+                                        unrecoverable(views, status.ha())))
+                                .stream())
                 .reduce(FaultId::withFurther)
                 .or(() -> Optional.of(status.unrecognized())
                         .filter(lines -> !lines.isEmpty())
@@ -125,6 +143,10 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                                                 .toList(),
                                         "ha-manager status")
                                 .evidence("watchdog-mux is running", "systemctl status watchdog-mux")
+                                .evidence(
+                                        "token and consensus timeouts: %d ms"
+                                                .formatted(Collections.max(timeouts.values())),
+                                        "corosync-cmapctl runtime.config.totem")
                         : unknown(
                                 "no fault was found, but these members could not be queried: %s",
                                 String.join("; ", unread)));

@@ -12,12 +12,8 @@ import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
-import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
-import holdfast.base.text.Shell;
 import holdfast.checks.host.Startup.Loader;
-import holdfast.checks.host.Startup.Mount;
-import holdfast.checks.host.Startup.NodeName;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ServiceState;
 import holdfast.model.service.LoadFault;
@@ -34,7 +30,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks the configuration for the next boot for known faults that would keep the node from starting. */
@@ -133,7 +128,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         Startup startup = facts.startup();
-        Reading<List<String>> updates = startup.isContainer() ? Reading.known(List.of()) : startup.grubUpdates();
+        Reading<List<String>> updates = startup.host().isContainer() ? Reading.known(List.of()) : startup.grubUpdates();
         List<BootFault> stale = updates.stream()
                 .flatMap(List::stream)
                 .flatMap(reason -> Stream.ofNullable(STALE_LOADER.get(reason)))
@@ -169,23 +164,19 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     /** Evaluates everything but the boot loader's updates, whose faults are only added to a failure. */
     private static Verdict evaluate(Facts facts, List<BootFault> stale) {
         Startup startup = facts.startup();
+        HostSetup host = startup.host();
         Reading<String> sshd = usesSshd(facts.services()) ? startup.sshd() : Reading.known("starts");
-        KernelBoot kernel = startup.isContainer()
+        KernelBoot kernel = host.isContainer()
                 ? new KernelBoot(List.of(), List.of(), "a container uses its host's kernel")
                 : KernelBoot.of(startup);
         List<BootFault> obstacles = Stream.of(
                         kernel.obstacles().stream(),
-                        startup.isProxmox() ? name(startup.name()).stream() : Stream.<BootFault>empty(),
-                        startup.isProxmox() ? nextName(startup).stream() : Stream.<BootFault>empty(),
-                        startup.isProxmox() ? corosync(startup, facts.services()).stream() : Stream.<BootFault>empty(),
-                        startup.network().stream()
-                                .flatMap(network -> network.obstacles(startup.name(), startup.rings()).stream()),
-                        // systemd skips devices in a container (systemd-fstab-generator(8)).
-                        startup.isContainer() ? Stream.<BootFault>empty() : mounts(startup.mounts()),
-                        startup.isProxmox() && startup.isNetworkPending()
-                                ? Stream.of(NETWORK)
-                                : Stream.<BootFault>empty(),
-                        startup.hasQuorumDevice() ? quorumDevice(facts.services()).stream() : Stream.<BootFault>empty(),
+                        SetupFaults.ofName(host).stream(),
+                        host.isProxmox() ? corosync(host, facts.services()).stream() : Stream.<BootFault>empty(),
+                        SetupFaults.ofNetwork(host).stream(),
+                        SetupFaults.ofMounts(host).stream(),
+                        SetupFaults.ofPendingNetwork(host).stream(),
+                        host.hasQuorumDevice() ? quorumDevice(facts.services()).stream() : Stream.<BootFault>empty(),
                         Stream.ofNullable(facts.services().get("proxmox-firewall.service"))
                                 .filter(unit -> startup.needsNftables().matches(needed -> needed))
                                 .flatMap(unit -> service(unit.id(), unit).stream()),
@@ -209,22 +200,22 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         if (!kernel.unread().isEmpty()) {
             return unknown("%s", String.join("; ", kernel.unread()));
         }
-        if (!startup.isContainer()
-                && startup.network().filter(NetworkConfig::isEmpty).isPresent()) {
+        if (!host.isContainer() && host.network().filter(NetworkConfig::isEmpty).isPresent()) {
             return unknown("/etc/network/interfaces configures no address, and other network managers are not checked");
         }
         if (facts.services().get("ssh.service") == null) {
             return unknown("systemd did not report the state of ssh.service");
         }
-        if (!startup.isContainer() && startup.loader() instanceof Loader.Other) {
+        if (!host.isContainer() && startup.loader() instanceof Loader.Other) {
             return notApplicable(
                     "this machine uses neither GRUB nor proxmox-boot-tool, and other boot loaders are not checked");
         }
         return pass(
                         "%s%s, and no fault was found in the configuration for the next boot",
                         kernel.summary(),
-                        startup.isProxmox()
-                                ? ", %s resolves to %s".formatted(startup.name().text(), addresses(startup.name()))
+                        host.isProxmox()
+                                ? ", %s resolves to %s"
+                                        .formatted(host.name().text(), SetupFaults.addresses(host.name()))
                                 : "")
                 .evidence(kernel.summary(), "ls /boot; proxmox-boot-tool kernel list")
                 .evidence("no required mount or interface is missing", "/etc/fstab; /etc/network/interfaces");
@@ -309,56 +300,9 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                         LoadFault.corrections(faults).toArray(String[]::new))));
     }
 
-    /** pmxcfs resolves the node's name, and does not start without a non-loopback address. */
-    private static Optional<BootFault> name(NodeName name) {
-        String text = Clean.line(name.text(), 64);
-        if (name.addresses().stream().allMatch(Cidr::isLoopback)) {
-            return Optional.of(new BootFault(
-                    FaultId.of("name-not-routable", text, addresses(name)),
-                    "the host name %s resolves to %s, and pmxcfs does not start without a non-loopback address"
-                            .formatted(text, name.addresses().isEmpty() ? "no address" : addresses(name)),
-                    Severity.HIGH,
-                    hosts(text)));
-        }
-        if (name.addresses().stream().noneMatch(name.own()::contains)) {
-            return Optional.of(new BootFault(
-                    FaultId.of("name-not-local", text, addresses(name)),
-                    "the host name %s resolves to %s, which is not an address of this node: other members would connect to the wrong address"
-                            .formatted(text, addresses(name)),
-                    Severity.MEDIUM,
-                    hosts(text)));
-        }
-        return name.resolvesLocally()
-                ? Optional.empty()
-                : Optional.of(new BootFault(
-                        FaultId.of("name-not-in-hosts", text),
-                        "the host name %s is not in /etc/hosts, so pmxcfs cannot start while DNS is unavailable"
-                                .formatted(text),
-                        Severity.MEDIUM,
-                        hosts(text)));
-    }
-
-    private static Optional<BootFault> nextName(Startup startup) {
-        String name = Clean.line(startup.name().text(), 64);
-        return startup.nextName().equals(startup.name().text())
-                ? Optional.empty()
-                : Optional.of(new BootFault(
-                        FaultId.of("hostname-differs", name, startup.nextName()),
-                        "/etc/hostname contains %s, but the node and its guests are registered as %s"
-                                .formatted(
-                                        startup.nextName().isEmpty()
-                                                ? "no name"
-                                                : "the name " + Clean.line(startup.nextName(), 64),
-                                        name),
-                        Severity.HIGH,
-                        refused(
-                                "the node may be in the middle of a rename",
-                                "restore the name: hostnamectl set-hostname " + Shell.word(name))));
-    }
-
-    private static Optional<BootFault> corosync(Startup startup, Map<String, ServiceState> services) {
+    private static Optional<BootFault> corosync(HostSetup host, Map<String, ServiceState> services) {
         ServiceState service = services.get("corosync.service");
-        return startup.corosync()
+        return host.corosync()
                 .or(() -> Optional.of(MISSING + "/etc/corosync/corosync.conf")
                         .filter(any -> service != null && service.isActive()))
                 .filter(state -> state.startsWith(MISSING))
@@ -371,54 +315,6 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                                 "the file must be identical to the one on the other members",
                                 "copy the file from another member")));
     }
-
-    private static Remedy hosts(String name) {
-        return refused(
-                "holdfast cannot determine which of the node's addresses the cluster should use",
-                "add one line with the node's own address to /etc/hosts: ADDRESS %s.DOMAIN %s".formatted(name, name),
-                "then verify that the name resolves: getent ahosts " + name);
-    }
-
-    private static String addresses(NodeName name) {
-        return name.addresses().stream().map(Cidr::shortest).sorted().collect(Collectors.joining(", "));
-    }
-
-    private static Stream<BootFault> mounts(List<Mount> mounts) {
-        return mounts.stream()
-                .filter(Mount::isNeeded)
-                .filter(mount -> mount.isMissing() || !mount.isMounted())
-                .map(mount -> {
-                    String place = Clean.line(mount.mountPoint(), 80);
-                    return mount.isMissing()
-                            ? new BootFault(
-                                    FaultId.of("device-missing", mount.device(), mount.mountPoint()),
-                                    "/etc/fstab mounts %s at %s, but the device is missing: the next boot will end in emergency mode"
-                                            .formatted(Clean.line(mount.device(), 80), place),
-                                    Severity.HIGH,
-                                    refused(
-                                            "holdfast cannot determine whether the device is only temporarily missing",
-                                            "list the existing devices: lsblk -f",
-                                            "remove the line from /etc/fstab, or add nofail to its options"))
-                            : new BootFault(
-                                    FaultId.of("not-mounted", mount.mountPoint()),
-                                    "/etc/fstab lists %s, but it is not mounted: if the mount fails, the next boot will end in emergency mode"
-                                            .formatted(place),
-                                    Severity.LOW,
-                                    refused(
-                                            "holdfast cannot determine why the file system is not mounted",
-                                            "mount the file system, or add noauto or nofail to its options in /etc/fstab"));
-                });
-    }
-
-    private static final BootFault NETWORK = new BootFault(
-            FaultId.of("network-pending"),
-            "/etc/network/interfaces.new contains pending network changes, which the next boot will apply untested",
-            Severity.MEDIUM,
-            refused(
-                    "holdfast cannot determine which network settings are correct",
-                    "review the changes: diff -u /etc/network/interfaces /etc/network/interfaces.new",
-                    "apply the changes now in the web interface, under the node's System > Network > Apply Configuration",
-                    "or discard the changes: rm /etc/network/interfaces.new"));
 
     private static Stream<BootFault> services(Map<String, ServiceState> services) {
         return SERVICES.stream()

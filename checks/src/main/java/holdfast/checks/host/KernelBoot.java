@@ -75,12 +75,12 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
         if (wanted.isEmpty()) {
             return broken(new BootFault(
                     FaultId.of("no-kernel"),
-                    "no%s kernel is installed in /boot".formatted(startup.isProxmox() ? " Proxmox VE" : ""),
+                    "no%s kernel is installed in /boot".formatted(startup.host().isProxmox() ? " Proxmox VE" : ""),
                     Severity.HIGH,
                     refused(
                             "an administrator must choose which kernel to install",
                             "check that /boot is mounted: findmnt /boot",
-                            startup.isProxmox()
+                            startup.host().isProxmox()
                                     ? "install a kernel: apt install proxmox-default-kernel"
                                     : "install a kernel: apt install linux-image-amd64")));
         }
@@ -123,7 +123,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
     /** Proxmox VE copies only its own kernels. On other systems, GRUB boots the newest of all. */
     static Optional<String> newest(Startup startup) {
         return startup.kernels().keySet().stream()
-                .filter(file -> file.startsWith(IMAGE) && (!startup.isProxmox() || file.endsWith("-pve")))
+                .filter(file -> file.startsWith(IMAGE) && (!startup.host().isProxmox() || file.endsWith("-pve")))
                 .map(file -> file.substring(IMAGE.length()))
                 .max(PackageVersion.ORDER);
     }
@@ -378,7 +378,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                             "correct GRUB_DEFAULT in /etc/default/grub, then run: update-grub")));
         }
         return broken(
-                isInstalled && startup.isProxmox() && !entry.kernel().endsWith("-pve")
+                isInstalled && startup.host().isProxmox() && !entry.kernel().endsWith("-pve")
                         ? new BootFault(
                                 FaultId.of("grub-debian-kernel", entry.kernel()),
                                 "GRUB boots %s, which is not a Proxmox VE kernel".formatted(name(entry)),

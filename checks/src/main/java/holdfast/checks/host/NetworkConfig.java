@@ -6,7 +6,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
-import holdfast.checks.host.Startup.NodeName;
+import holdfast.checks.host.HostSetup.NodeName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -28,6 +28,8 @@ record NetworkConfig(
         Map<String, Map<String, List<String>>> options,
         Map<String, String> links,
         List<String> unrecognized) {
+
+    static final String NO_LINK_ADDRESS = "corosync-address-not-configured";
 
     private static final Pattern IFACE =
             Pattern.compile("iface \\S+(?: inet6?(?: (?:loopback|manual|static|dhcp|auto|ppp|tunnel|v4tunnel))?)?");
@@ -135,7 +137,7 @@ record NetworkConfig(
                     && started.stream()
                             .noneMatch(name -> hasAddress(name, address) || (name.equals(link) && isDynamic(name)))) {
                 obstacles.add(obstacle(
-                        FaultId.of("corosync-address-not-configured", ring),
+                        FaultId.of(NO_LINK_ADDRESS, ring),
                         "no interface that starts at boot is configured with corosync's address " + ring,
                         rings.size() == 1 ? Severity.HIGH : Severity.MEDIUM));
             }

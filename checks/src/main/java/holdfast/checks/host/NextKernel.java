@@ -19,7 +19,7 @@ public record NextKernel(
             Startup.PROBE,
             NodeFacts.PROBE,
             (startup, node) -> new NextKernel(
-                    startup.isContainer(),
+                    startup.host().isContainer(),
                     node.kernel(),
                     KernelBoot.next(startup),
                     startup.pinned().isPresent(),

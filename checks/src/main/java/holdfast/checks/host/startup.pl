@@ -1,7 +1,5 @@
-# Reads the configuration that the next boot depends on. A boot partition is read from its raw device, because mounting
-# it would change the node. Requires sections.pl.
-$time_limit = 3;
-sub first_line { return ((slurp($_[0]) // "") =~ /^([^\n]*)/)[0] // "" }
+# Reads the boot loader, the kernels and sshd for the next boot. A boot partition is read from its raw device, because
+# mounting it would change the node. Given: sections.pl, host-setup.pl.
 
 # Lists the boot-related files of a FAT32 file system with their sizes. Names are in lower case, because FAT ignores
 # case.
@@ -91,23 +89,6 @@ sub grub_menu {
     return $rows;
 }
 
-# Rows: an address of corosync, or a name that does not resolve, and the interface that has it now. An address that a VPN,
-# FRR or systemd-networkd sets is left out.
-sub rings {
-    my ($interfaces, @names) = @_;
-    my %device = reverse((output("ip", "-o", "addr", "show"))[0] =~ /^\d+: ([^\s@]+)\S*\s+inet6? ([0-9a-f.:]+)/mg);
-    my $others = join "\n", map { slurp($_) // "" } "/etc/frr/frr.conf", map { matching_files($_) } "/etc/systemd/network/*.network", "/run/systemd/network/*.network";
-    my $rows = "";
-    for my $name (@names) {
-        my @found = $name =~ /^[\d.]+$/ ? () : (output("getent", "ahosts", $name))[0] =~ /^([0-9a-f.:]+)\s/mg;
-        my ($address) = ((grep { $device{$_} } @found), @found, $name);
-        my $link = $device{$address} // "-";
-        my $is_foreign = -e "/sys/class/net/$link/tun_flags" || first_line("/sys/class/net/$link/type") eq "65534" || $others =~ m{\baddress[ =]+\Q$address\E/}i;
-        $rows .= "$address\t$link\n" if !$is_foreign || $interfaces =~ m{^address \Q$address\E\b}m;
-    }
-    return $rows;
-}
-
 # Returns why ssh.service would not start, and a status: the test that the unit runs first, then that of the daemon with
 # its options.
 sub sshd_obstacle {
@@ -147,65 +128,6 @@ sub grub_updates {
     }
     return join("\n", @stale) || "updated";
 }
-
-contents("container", "/run/systemd/container");
-section("proxmox", "", -e "/usr/bin/pmxcfs" ? 0 : 1);
-my ($me) = first_line("/proc/sys/kernel/hostname") =~ /^([^.\s]+)/ or give_up("the node has no host name");
-section("name", $me);
-section("next-name", (needed("/etc/hostname") =~ /^\s*([^#.\s]+)/m)[0]);
-my $named = join "", map { /^\s*([0-9a-fA-F:.]+)\s(?:[^#]*\s)?\Q$me\E(?=[\s#]|$)/i ? "$1\n" : () } split /\n/, needed("/etc/hosts");
-section("hosts", $named);
-command_section("resolved", "getent", "ahosts", $me) unless $named;
-section("fallback", "", needed("/etc/nsswitch.conf") =~ /^hosts:.*\bmyhostname\b/m ? 0 : 1);
-section("own", join "\n", own_addresses());
-
-# The rest of a line may contain a password, and so may a source that is not a device.
-my %mounted = map { (split / /)[1] => 1 } split /\n/, slurp("/proc/1/mounts") // give_up("/proc/1/mounts: $!");
-my $mounts = "";
-for (split /\n/, needed("/etc/fstab")) {
-    next if /^\s*(?:#|$)/;
-    my ($what, $where, $type, $options) = split;
-    my $path = $what;
-    if ($what =~ /^(UUID|LABEL|PARTUUID|PARTLABEL)="?([^"]*)/) {
-        my ($by, $value) = (lc $1, $2);
-        # Encode the value as udev does (systemd, encode_devnode_name).
-        $value =~ s/\\040/ /g;
-        $value =~ s/([^A-Za-z0-9#+.:=\@_\x80-\xff-])/sprintf "\\x%02x", ord $1/ge;
-        $path = "/dev/disk/by-$by/$value";
-    }
-    $path =~ s/\\([0-7]{3})/chr oct $1/ge;
-    my $relaxed = join ",", grep { /^(?:noauto|nofail|_netdev|x-systemd\.automount)$/ } split /,/, $options // "";
-    my $there = $path !~ m{^/[^:*]*$} || ($type // "") =~ /^fuse/ || -e $path;
-    $mounts .= join("\t", $there ? "there" : "missing", $mounted{ ($where // "") =~ s{(?<=.)/+$}{}r } ? "mounted" : "apart", $relaxed, $type // "", $there ? "-" : $what, $where // "none") . "\n";
-}
-section("fstab", $mounts);
-if (-e "/usr/bin/pmxcfs") {
-    my $interfaces = interface_lines("/etc/network/interfaces", 0);
-    section("interfaces", $interfaces);
-    opendir(my $links, "/sys/class/net") or give_up("/sys/class/net: $!");
-    my %named = map { ($_ => 1, s/[.:].*//r => 1) } split " ", $interfaces;
-    my %links = map { ($_ => -d "/sys/class/net/$_/bridge" ? "bridge" : -d "/sys/class/net/$_/bonding" ? "bond" : "other") } grep { $named{$_} && !/^\./ } readdir $links;
-    # Only netlink knows alternative names.
-    if (grep { !$links{$_} } $interfaces =~ / (e(?:n|th)\w+)/g) {
-        $links{$_} = "other" for grep { $named{$_} } (output("ip", "-o", "link"))[0] =~ /\baltname (\S+)/g;
-    }
-    section("links", join "", map { "$_ $links{$_}\n" } sort keys %links);
-    # Corosync needs a key of at least 128 bytes if it encrypts or authenticates (corosync.conf(5)).
-    contents("corosync", "/etc/corosync/corosync.conf", sub {
-        my %option = $_[0] =~ /^\s*(secauth|crypto_cipher|crypto_hash|keyfile|key)\s*:\s*(\S+)/mg;
-        my $default = ($option{secauth} // "") eq "on" ? "on" : "none";
-        return "no key needed" if $option{key} || !grep { ($_ // $default) ne "none" } @option{qw(crypto_cipher crypto_hash)};
-        my $key = $option{keyfile} // "/etc/corosync/authkey";
-        return ((-s $key || 0) >= 128 ? "key present" : "missing $key");
-    });
-    my $corosync = (slurp("/etc/corosync/corosync.conf") // "") =~ s/^\s*#.*//mgr;
-    section("qdevice") if $corosync =~ /^\s*device\s*\{/m;
-    my $mine = join "|", map { quotemeta } $me, own_addresses();
-    my ($node) = grep { /^\s*(?:name|ring\d_addr)\s*:\s*(?:$mine)\s*$/m } $corosync =~ /^\s*node\s*\{([^}]*)/mg;
-    section("rings", rings($interfaces, $node =~ /^\s*ring\d_addr\s*:\s*(\S+)/mg)) if $node && $interfaces =~ /^address | dhcp$/m;
-}
-# At the next boot, a Proxmox VE service replaces /etc/network/interfaces with this file.
-if (-e "/etc/network/interfaces.new") { section("network", needed("/etc/network/interfaces.new") eq needed("/etc/network/interfaces") ? "same" : "other") } else { absent("network") }
 
 opendir(my $boot, "/boot") or give_up("/boot: $!");
 section("boot", join "\n", map { (-s "/boot/$_" || 0) . " $_" } sort grep { /^(?:vmlinuz|initrd\.img)-/ } readdir $boot);

@@ -450,6 +450,11 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         "holdfast may have logged in with one of these keys",
                         "run the fix as a different user: -u USER -b");
             }
+            if (file.isShared() && isWithoutQuorum(membership)) {
+                return refused(
+                        "%s has no quorum, so its copy of %s cannot change".formatted(Clean.line(membership.nodeName(), 64), file.path()),
+                        "restore that member's quorum first: holdfast quorum");
+            }
             if (user.equals(LoginKeys.AUTHORITIES)) {
                 return refused(
                         "users may depend on certificates from this authority to log in",
@@ -503,6 +508,10 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .toList();
         return (needsAll ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps)
                 .describing(new AccessEffect(removed, Origins.NONE, sshd.keys().forPlan(), false));
+    }
+
+    private static boolean isWithoutQuorum(Membership membership) {
+        return membership.clustered() && membership.members().matches(members -> !members.quorate());
     }
 
     /** In a team, the removal of a person's key does not wait for a member that is down, because it may be stolen. */

@@ -64,12 +64,12 @@ final class ConfigTest {
                         HEALTHY.as(2)
                                 .configured(ConfigTest::newer, ConfigTest::newer)
                                 .source(),
-                        HEALTHY.as(3).source())
+                        HEALTHY.as(3).local(ConfigTest::newer).shared(ConfigTest::newer).source())
                 .failsAs(
                         Severity.HIGH,
                         "members are running different corosync configuration versions: pve3 with 3; pve1, pve2 with 4")
-                .showing("pve3: running 3, /etc/corosync 3, /etc/pve 3")
-                .advising("above the highest version on any member")
+                .showing("pve3: running 3, /etc/corosync 4, /etc/pve 4")
+                .advising("corosync-cfgtool -R").notAdvising("systemctl restart")
                 .refusesToFix("holdfast cannot determine which configuration is correct");
     }
 
@@ -97,7 +97,7 @@ final class ConfigTest {
     void differentFilesWithSameVersionAreReported() {
         bench(
                         new Config(),
-                        HEALTHY.shared(text -> text.replace("192.0.2.13", "192.0.2.33"))
+                        HEALTHY.shared(text -> text.replace("debug: off", "debug: on"))
                                 .source())
                 .fails("pve1: /etc/corosync/corosync.conf (version 3) differs from /etc/pve/corosync.conf (version 3)");
     }
@@ -165,7 +165,7 @@ final class ConfigTest {
     }
 
     @Test
-    void invalidSharedFileIsUnknown() {
+    void sharedFileThatOnlyCorosyncCanParseIsUnknown() {
         bench(new Config(), HEALTHY.shared(text -> "totem {\n").source())
                 .isUnknown("/etc/pve/corosync.conf: corosync.conf ends inside the section totem");
     }
@@ -181,7 +181,7 @@ final class ConfigTest {
                         new Config(),
                         in("quorate").configured(without3, running).source(),
                         in("quorate").as(2).configured(without3, running).source(),
-                        in("quorate").as(3).source())
+                        in("quorate").as(3).count(text -> text.replaceFirst("(Ring ID: +)1", "$13")).source())
                 .passesThoughUnread(
                         "corosync.conf version 9 is loaded and matches both files on every member that was checked; pve3 is not a member");
     }

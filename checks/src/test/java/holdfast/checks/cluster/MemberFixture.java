@@ -6,6 +6,7 @@ import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.remote.probe.Output;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.RecordedMember;
 import holdfast.testkit.Transcripts;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -98,6 +99,7 @@ record MemberFixture(int id, String count, String map, String links, String loca
                 .gives("cluster.quorum", new Output(count.contains("Quorate:          Yes") ? 0 : 2, count, ""))
                 .outputs("cluster.corosync", section("map", map) + section("links", links) + finished())
                 .outputs("cluster.corosync-conf", section("corosync.conf", local) + section("nodename", "pve" + id))
+                .outputs("cluster.corosync-start", RecordedMember.validStart())
                 .outputs("cluster.members", dotMembers())
                 .outputs(
                         "cluster.files",

@@ -28,6 +28,7 @@ final class FencingTest {
     /** Returns one of three members, with an active HA agent and a running guest. */
     private static FakeSource member(String name, String managed, String watchdog, String disk, String replication) {
         return RecordedMember.of("quorate", name)
+                .outputs("cluster.corosync", corosync(3650, 4380))
                 .outputs("cluster.files", files("healthy", 0))
                 .outputs(
                         "cluster.member-load",
@@ -45,6 +46,34 @@ final class FencingTest {
                                 + section("mappings", "")
                                 + section("guest vm:100", "scsi0: " + disk + ":vm-100-disk-0\n")
                                 + finished());
+    }
+
+    private static String corosync(int token, int consensus) {
+        String timeouts = "runtime.config.totem.token (u32) = %d\nruntime.config.totem.consensus (u32) = %d\n".formatted(token, consensus);
+        return section("map", Transcripts.corosync("quorate/corosync-cmapctl.txt") + timeouts)
+                + finished();
+    }
+
+    private static CheckBench withCorosync(String output) {
+        return bench(
+                new Fencing(),
+                member("pve1", MANAGED, "open\narmed\n", "nas", ""),
+                member("pve2", MANAGED, "open\narmed\n", "nas", "").outputs("cluster.corosync", output));
+    }
+
+    @Test
+    void timeoutsAboveLimitFail() {
+        withCorosync(corosync(20_000, 25_000)).passes();
+        withCorosync(corosync(20_550, 24_660))
+                .fails("add up to 45.2 s on pve2")
+                .withSubjects("corosync-timeouts pve2")
+                .advising("token_coefficient");
+    }
+
+    @Test
+    void missingTimeoutsAreUnknown() {
+        withCorosync(corosync(1, 2).replace("totem.consensus", "totem.other"))
+                .isUnknown("token and consensus timeouts");
     }
 
     /** Returns the status files of a real cluster, read this many seconds after the manager wrote its status. */

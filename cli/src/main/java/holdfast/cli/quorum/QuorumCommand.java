@@ -5,6 +5,7 @@ import holdfast.audit.poll.QuorumPoll;
 import holdfast.audit.poll.QuorumRun;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Names;
+import holdfast.checks.host.RejoinObstacles;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Check whether a cluster is safe for maintenance (read-only).",
-            "GO means that the cluster is quorate, all members agree, and there are enough spare votes. With --without, the cluster must stay quorate without those members, and Ceph must report that their daemons can be stopped. The data comes directly from corosync, so a hung /etc/pve does not delay the result. A login times out after 5 seconds, or half of --timeout."
+            "GO means that the cluster is quorate, all members agree, corosync accepts its configuration, and there are enough spare votes. With --without, the cluster must stay quorate without those members, and Ceph must report that their daemons can be stopped. The data comes directly from corosync, so a hung /etc/pve does not delay the result. A login times out after 5 seconds, or half of --timeout."
         },
         exitCodeList = {
             "0:GO",
@@ -53,7 +54,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  holdfast quorum",
-            "  holdfast quorum -l prod --without pve2 && ssh root@pve2 reboot",
+            "  holdfast quorum -l prod --without pve2 --all-present && ssh root@pve2 reboot",
             "  holdfast quorum --without pve3 --all-present --wait 10m",
             "  holdfast quorum --plan"
         })
@@ -86,7 +87,7 @@ public final class QuorumCommand implements Callable<Integer> {
     @Option(
             names = "--all-present",
             description =
-                    "Also report NO-GO while any other member is down, shutting down or booting; use for rolling maintenance")
+                    "Also report NO-GO while any other member is down, shutting down or booting, or if a member of --without would not rejoin; use before a reboot")
     private boolean allPresent;
 
     @Option(
@@ -128,7 +129,7 @@ public final class QuorumCommand implements Callable<Integer> {
         Notices notices = new Notices(environment, view.quiet);
         List<Host> hosts = inventory.selectMembers(notices);
         QuorumRun run = ssh.urgentlyOn(hosts, notices, (sessions, nodes, progress) -> {
-            QuorumPoll poll = new QuorumPoll(sessions, forks.reads(), ssh.askPassword, progress);
+            QuorumPoll poll = new QuorumPoll(sessions, forks.reads(), ssh.askPassword, progress, RejoinObstacles.PROBE);
             outside = inventory.limit == null ? inventory.outside(ssh.login()) : List.of();
             List<Assignment> all =
                     Stream.concat(nodes.stream(), outside.stream()).toList();
@@ -162,7 +163,7 @@ public final class QuorumCommand implements Callable<Integer> {
         return ceph.query(QuorumRun.of(
                 queriedAt,
                 Duration.ofNanos(System.nanoTime() - start).toMillis(),
-                new QuorumRun.Request(without, allPresent, plan, guests),
+                new QuorumRun.Request(without, allPresent, plan, guests, false),
                 polled));
     }
 

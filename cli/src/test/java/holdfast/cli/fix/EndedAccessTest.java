@@ -136,6 +136,24 @@ final class EndedAccessTest {
     }
 
     @Test
+    void formerMembersKeyIsRemovedOnTwoNodes() throws IOException {
+        try (Team team = new Team(2)) {
+            String file = "/etc/pve/priv/authorized_keys";
+            String kept = team.cluster.node(1).read("/root/.ssh/authorized_keys");
+            team.cluster.share(file, kept + Team.key(7).text().replace("key7", "root@pve3") + "\n");
+            team.cluster.nodes().forEach(SimulatedNode::linkRootKeys);
+
+            team.cluster.stopCorosync(team.cluster.node(2));
+            assertThat(team.first.run("fix --yes --checks sshd.authorized-keys").exits(1).text()).contains("no quorum");
+            team.cluster.heal();
+
+            team.first.run("fix --yes --checks sshd.authorized-keys").exits(0);
+
+            assertThat(team.cluster.node(1).read(file)).isEqualTo(kept);
+        }
+    }
+
+    @Test
     void planNamesWhereALostKeyStillWorks() throws IOException {
         try (Team team = new Team(2)) {
             team.first.lists("bob", 1).fix("-l pve1", ANY_QUORUM).exits(0);

@@ -89,7 +89,7 @@ final class SurvivalRealTest {
 
         Invocation run = bench.fix("ops", "{}", "-b", "--check", "--checks", "host.boots");
 
-        assertThat(words(run)).contains("add one line with the node's own address to /etc/hosts");
+        assertThat(words(run)).contains("make this the only line for that name in /etc/hosts");
         node.sh("cat /root/hosts >/etc/hosts");
     }
 }

@@ -84,6 +84,33 @@ final class QuorumCommandTest {
     }
 
     @Test
+    void memberWithAnotherKeyIsNoGoBeforeReboot() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            cluster.node(3).file("/etc/corosync/authkey", "other".repeat(50));
+
+            assertThat(reason(cluster, 0, "--without", "pve3")).contains("authkey");
+            assertThat(json(cluster, "--without", "pve3", "--all-present").toString())
+                    .contains("scp root@192.0.2.11:/etc/corosync/authkey");
+            assertThat(reason(cluster, 1, "--without", "pve3", "--all-present"))
+                    .doesNotContainPattern("\\p{XDigit}{16}");
+        }
+    }
+
+    @Test
+    void unparsableFileIsNoGoWithCorosyncsError() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            for (int id = 1; id <= 3; id++) {
+                cluster.node(id)
+                        .file("/etc/pve/corosync.conf", "totem {\n  config_version: 4\n")
+                        .file("/etc/corosync/corosync.conf", "totem {\n  config_version: 4\n")
+                        .file("/state/corosync-error", "parser error: /dev/stdin:7: Missing closing brace\n");
+            }
+
+            assertThat(reason(cluster, 1, "--without", "pve3")).contains("line 2: Missing closing brace");
+        }
+    }
+
+    @Test
     void onlyMembersAreQueriedOutsideTheProjectLimit() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             golden("healthy", cluster, "-i", "localhost:1,", "--project-limit", "pve1");

@@ -239,12 +239,12 @@ final class ScanTest {
     }
 
     @Test
-    void corruptFileMakesOnlyThatNodeUnknown() throws IOException {
+    void corruptFileIsNamedAndItsNodeStaysInTheCluster() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             cluster.node(1).file("/etc/corosync/corosync.conf", "totem {\n  version: 2\n");
             Invocation run = report(cluster, "--checks", "cluster.quorum");
-            assertThat(run.message("pve1", "cluster.quorum")).contains("corosync.conf ends inside the section totem");
-            assertThat(run.with("unknown")).contains("pve1 cluster.quorum");
+            assertThat(run.with("unknown")).containsExactly("cluster practice cluster.quorum");
+            assertThat(run.out()).contains("pve1", "corosync.conf ends inside the section totem");
             assertThat(run.code()).isEqualTo(3);
         }
     }
