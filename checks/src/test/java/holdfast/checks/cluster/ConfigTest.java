@@ -64,12 +64,16 @@ final class ConfigTest {
                         HEALTHY.as(2)
                                 .configured(ConfigTest::newer, ConfigTest::newer)
                                 .source(),
-                        HEALTHY.as(3).local(ConfigTest::newer).shared(ConfigTest::newer).source())
+                        HEALTHY.as(3)
+                                .local(ConfigTest::newer)
+                                .shared(ConfigTest::newer)
+                                .source())
                 .failsAs(
                         Severity.HIGH,
                         "members are running different corosync configuration versions: pve3 with 3; pve1, pve2 with 4")
                 .showing("pve3: running 3, /etc/corosync 4, /etc/pve 4")
-                .advising("corosync-cfgtool -R").notAdvising("systemctl restart")
+                .advising("corosync-cfgtool -R")
+                .notAdvising("systemctl restart")
                 .refusesToFix("holdfast cannot determine which configuration is correct");
     }
 
@@ -181,7 +185,10 @@ final class ConfigTest {
                         new Config(),
                         in("quorate").configured(without3, running).source(),
                         in("quorate").as(2).configured(without3, running).source(),
-                        in("quorate").as(3).count(text -> text.replaceFirst("(Ring ID: +)1", "$13")).source())
+                        in("quorate")
+                                .as(3)
+                                .count(text -> text.replaceFirst("(Ring ID: +)1", "$13"))
+                                .source())
                 .passesThoughUnread(
                         "corosync.conf version 9 is loaded and matches both files on every member that was checked; pve3 is not a member");
     }

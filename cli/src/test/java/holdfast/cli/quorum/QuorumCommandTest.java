@@ -90,7 +90,7 @@ final class QuorumCommandTest {
 
             assertThat(reason(cluster, 0, "--without", "pve3")).contains("authkey");
             assertThat(json(cluster, "--without", "pve3", "--all-present").toString())
-                    .contains("scp root@192.0.2.11:/etc/corosync/authkey");
+                    .contains("HostKeyAlias=pve1", "root@192.0.2.11:/etc/corosync/authkey");
             assertThat(reason(cluster, 1, "--without", "pve3", "--all-present"))
                     .doesNotContainPattern("\\p{XDigit}{16}");
         }

@@ -272,12 +272,15 @@ public final class ConfigAdvice {
         return highest + 1;
     }
 
-    /** Returns the command that fetches a file from a member. The members need not know each other's names. */
+    /** Returns the command that fetches a file from a member, whose name may not resolve. It uses the host key that Proxmox VE uses. */
     static String copyFrom(ClusterState cluster, String node, String from, String to) {
         String address = cluster.loginAddress(node);
         String host = address.contains(":") ? "[" + address + "]" : address;
-        return "scp %s %s"
+        String name = Clean.line(node, 64);
+        return "scp -o %s -o %s %s %s"
                 .formatted(
+                        Shell.word("HostKeyAlias=" + name),
+                        Shell.word("UserKnownHostsFile=/etc/pve/nodes/%s/ssh_known_hosts".formatted(name)),
                         Shell.word(Clean.line("root@%s:%s".formatted(host, from), 200)),
                         Shell.word(Clean.line(to, 100)));
     }

@@ -2,8 +2,8 @@ package holdfast.model.quorum;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
-import holdfast.model.proxmox.CorosyncStart.Age;
 import holdfast.model.proxmox.CorosyncStart;
+import holdfast.model.proxmox.CorosyncStart.Age;
 import holdfast.model.quorum.RejoinFault.Cause;
 import java.util.ArrayList;
 import java.util.Comparator;
