@@ -63,8 +63,8 @@ final class RecordedRejoinTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            new-key       | differs from the key of pve1     | on pve3: scp root@10.9.0.11:/etc/corosync/authkey /etc/corosync/authkey
-            missing-key   | authkey is missing               | on pve3: scp root@10.9.0.11:/etc/corosync/authkey /etc/corosync/authkey
+            new-key       | differs from the key of pve1     | root@10.9.0.11:/etc/corosync/authkey /etc/corosync/authkey
+            missing-key   | authkey is missing               | root@10.9.0.11:/etc/corosync/authkey /etc/corosync/authkey
             unloaded-key  | has changed on every member      | corosync-cfgtool -R
             newer-local   | 10.9.0.33 for pve3               | on pve3: cp /etc/pve/corosync.conf /etc/corosync/corosync.conf
             lost-names    | c-pve1 does not resolve          | '10.9.0.11 c-pve1', '10.9.0.12 c-pve2'
@@ -120,7 +120,9 @@ final class RecordedRejoinTest {
     void failedMemberGetsCorrectedFileBeforeItStarts() {
         assertThat(steps(in("invalid-one-stopped").status(1)))
                 .containsSubsequence(
-                        INSTALL, "on pve2: scp root@10.9.0.11:/etc/pve/corosync.conf", "on pve2: " + RESTART)
+                        INSTALL,
+                        "on pve2: scp -o HostKeyAlias=pve1 -o UserKnownHostsFile=/etc/pve/nodes/pve1/ssh_known_hosts root@10.9.0.11:/etc/pve/corosync.conf",
+                        "on pve2: " + RESTART)
                 .doesNotContain("systemctl start corosync");
     }
 
@@ -174,7 +176,7 @@ final class RecordedRejoinTest {
         RecordedCluster cluster =
                 in("healthy").edit("pve1 pve2", START, "\\p{XDigit}{64}\tloaded", "0".repeat(64) + "\tchanged");
 
-        cluster.check().fails("pve1, pve2 would not rejoin").advising("scp root@10.9.0.13:");
+        cluster.check().fails("pve1, pve2 would not rejoin").advising("root@10.9.0.13:");
     }
 
     @Test
@@ -183,7 +185,7 @@ final class RecordedRejoinTest {
         in("healthy")
                 .edit("pve1 pve2", START, "\\p{XDigit}{64}\tloaded", "0".repeat(64) + "\ttouched")
                 .check()
-                .advising("scp root@10.9.0.13:");
+                .advising("root@10.9.0.13:");
     }
 
     @Test

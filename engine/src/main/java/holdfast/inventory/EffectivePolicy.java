@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -49,16 +50,36 @@ final class EffectivePolicy {
                 .toList();
     }
 
-    private String line(Host host, PolicyKeys.Key key, String value) {
+    boolean hasPolicy(Host host) {
+        return userKeys(host).contains("profile")
+                || PolicyKeys.all().stream()
+                        .anyMatch(key -> policies.origins(key, host.name(), host.groups())
+                                .findAny()
+                                .isPresent());
+    }
+
+    Set<String> userKeys(Host host) {
+        return PolicyKeys.all().stream()
+                .filter(key -> !places(host, key).isEmpty())
+                .map(PolicyKeys.Key::path)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns where a key is set, lowest precedence first. */
+    private List<SourceLocation> places(Host host, PolicyKeys.Key key) {
         // An empty section discards the maps below it.
         boolean isOverridden = find(Optional.ofNullable(host.vars().get(Variables.HOLDFAST)), key)
                 .isPresent();
-        List<SourceLocation> places = Stream.concat(
+        return Stream.concat(
                         policies.origins(key, host.name(), host.groups()),
                         layers.getOrDefault(host.name(), List.of()).stream()
                                 .filter(layer -> isOverridden)
                                 .flatMap(layer -> find(Optional.of(layer), key).stream()))
                 .toList();
+    }
+
+    private String line(Host host, PolicyKeys.Key key, String value) {
+        List<SourceLocation> places = places(host, key);
         if (places.isEmpty()) {
             return value;
         }

@@ -459,6 +459,16 @@ public final class Inventory {
         return effective.describe(host);
     }
 
+    /** Whether a policy file sets a key for a host, or the inventory its profile. Other variables may only refine a file. */
+    public boolean hasPolicy(Host host) {
+        return effective.hasPolicy(host);
+    }
+
+    /** Returns the policy keys that a policy file or the inventory sets for a host. The others come from the profile. */
+    public Set<String> userKeys(Host host) {
+        return effective.userKeys(host);
+    }
+
     /** Returns the output that Ansible expects from a dynamic inventory's {@code --list}, without secrets. */
     public String toAnsibleJson() {
         return InventoryView.json(this);

@@ -8,6 +8,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.text.Shell;
 import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.UserConfig.Role;
 import holdfast.model.policy.Policy;
@@ -16,6 +17,7 @@ import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Proxmox VE ignores a privilege that it does not know, so the role grants less than intended. */
 @CheckInfo(
@@ -29,7 +31,6 @@ import java.util.Optional;
             "Proxmox VE Administration Guide, User Management, Privileges"
         })
 public final class UnknownPrivileges implements AccessCheck {
-
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
         return Access.evaluate(members, List.of(Observed.ROLES), access -> evaluate(access));
@@ -57,6 +58,31 @@ public final class UnknownPrivileges implements AccessCheck {
                     "the members run different versions of libpve-access-control, so the privilege may be valid on another member",
                     "upgrade all members first");
         }
+        Remedy remedy = removal(access, roles);
+        if (!(remedy instanceof Remedy.Steps steps)) {
+            return remedy;
+        }
+        // holdfast has the privileges of the releases that it knows, and a newer one can have more.
+        String names = roles.stream()
+                .flatMap(role -> role.unknown().stream())
+                .distinct()
+                .map(Shell::quote)
+                .collect(Collectors.joining(" "));
+        return steps.given(Change.Precondition.unused(
+                supported(names),
+                "the node supports privileges that this version of holdfast does not know, so the fix would remove valid ones",
+                "upgrade holdfast, or waive the check until then"));
+    }
+
+    /** Prints those of the privileges that the node supports. Administrator has them all, and pvesh warns about the others. */
+    private static String supported(String names) {
+        return """
+                all=$(pvesh get /access/roles/Administrator --output-format json 2>&1)
+                case $all in *'"Sys.Modify"'*) ;; *) echo "pvesh did not list the privileges: $all"; exit 1 ;; esac
+                for name in %s; do case $all in *"\\"$name\\""*) echo "$name" ;; esac; done""".formatted(names);
+    }
+
+    private static Remedy removal(Access access, List<Role> roles) {
         List<Change> changes = new ArrayList<>();
         roles.stream().filter(role -> !role.builtIn()).forEach(role -> changes.add(PveumFix.writeRole(role)));
         if (changes.isEmpty()) {

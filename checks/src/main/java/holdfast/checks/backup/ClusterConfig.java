@@ -7,6 +7,8 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.OwnFile;
+import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
@@ -39,7 +41,7 @@ import java.util.stream.Stream;
             "pve-cluster src/pmxcfs/database.c",
             "sqlite.org, Write-Ahead Logging"
         })
-public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
+public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts> {
 
     record Facts(ConfigBackups copies, Instant now, Source source, Optional<Remedy> refusal) {}
 
@@ -75,6 +77,31 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                 .map(script -> withoutPins(script, facts, policy))
                 .map(fault -> verdict instanceof Verdict.Pass ? fault : FaultId.withFurther(verdict, fault))
                 .orElse(verdict);
+    }
+
+    @Override
+    public List<OwnFile> ownFiles() {
+        return List.of(OwnFile.of(DailyBackup.SCRIPT), OwnFile.of(DailyBackup.SERVICE), OwnFile.of(DailyBackup.TIMER));
+    }
+
+    @Override
+    public Optional<Remedy> reconcile(Facts facts, Policy policy, PresentFiles present) {
+        if (!present.has(DailyBackup.TIMER)) {
+            return Optional.empty();
+        }
+        if (policy.backup().to().isEmpty()) {
+            String destination = facts.source()
+                    .script()
+                    .flatMap(Script.Installed::settings)
+                    .map(settings -> settings.target().text())
+                    .orElse("its former destination");
+            return Optional.of(DailyBackup.removal(destination, present));
+        }
+        Remedy remedy = DailyBackup.remedy(policy.backup(), "");
+        return Optional.of(
+                facts.refusal().orElse(null) instanceof Remedy.Refused refused && remedy instanceof Remedy.Steps steps
+                        ? refused.then(steps)
+                        : remedy);
     }
 
     /** The script keeps its own settings if the policy has none. */

@@ -1,13 +1,18 @@
 package holdfast.checks.backup;
 
+import holdfast.audit.check.PresentFiles;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Recipient;
 import holdfast.model.policy.Policy;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.RemoveFile;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The fix that installs a script to back up a node's configuration once a day. The first backup verifies it. */
 public final class DailyBackup {
@@ -94,6 +99,20 @@ public final class DailyBackup {
                     "use either age keys or GPG keys");
         }
         return installation(new Script(backup.to().get(), backup.keep(), backup.recipients()));
+    }
+
+    /** Stops the backups. The check then fails, as on a new node. */
+    static Remedy removal(String destination, PresentFiles present) {
+        RemoveFile removal = new RemoveFile("stop the daily configuration backup to " + destination);
+        List<Change> changes = new ArrayList<>();
+        Stream.of(SCRIPT, SERVICE, TIMER).filter(present::has).forEach(path -> changes.add(removal.at(path)));
+        changes.add(new Change.Reload(RELOAD, "stop and disable holdfast-backup.timer")
+                .declaring(Effect.unit("holdfast-backup.timer"))
+                .keepingVote());
+        changes.add(Change.Precondition.ends(
+                "the daily configuration backup to %s; the existing backups stay".formatted(destination), ""));
+        changes.add(new Change.Incomplete(Optional.empty()));
+        return Remedy.steps(changes.toArray(Change[]::new));
     }
 
     /** Installs the current script with these settings, and makes a backup. */

@@ -128,7 +128,9 @@ public final class Config implements Check.OfCluster<Config.Facts> {
             }
         }
         if (unread.isEmpty()) {
-            cluster.unresponsive().forEach(member -> unread.add("%s reported no vote count (%s)".formatted(member.node(), member.why())));
+            cluster.unresponsive()
+                    .forEach(member ->
+                            unread.add("%s reported no vote count (%s)".formatted(member.node(), member.why())));
             rejoin.unread().forEach((node, why) -> unread.add(undetermined(node, why)));
         }
         return unread.isEmpty() && version.isPresent()

@@ -40,6 +40,8 @@ import java.util.stream.Stream;
         references = {"Proxmox VE Administration Guide, Firewall, Standard IP set management"})
 public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
 
+    private static final String NO_PING = "blocked-ping";
+
     record Facts(Enabled.Facts firewall, Reading<PacketFilter> filter, TcpWrappers wrappers) {}
 
     @Override
@@ -70,6 +72,7 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
                 || (policy.firewall().adminNetworks().isEmpty()
                         && policy.sshd().exceptions().sources().isEmpty()
                         && policy.firewall().privateServices().isEmpty()
+                        && !lacksMarkedLines(facts.firewall(), policy)
                         && facts.firewall()
                                 .environment()
                                 .matches(known -> known.clusterNetworks().isEmpty()))) {
@@ -89,6 +92,29 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
             case Reading.Known<Verdict>(var known) -> known;
             case Reading.Unknown<Verdict>(var why) -> unknown("the firewall's state could not be read: %s", why);
         };
+    }
+
+    /** A new member needs its lines even if the policy lists nothing. */
+    private static boolean lacksMarkedLines(Enabled.Facts firewall, Policy policy) {
+        return RequiredAccess.of(firewall, policy).matches(access -> {
+            try {
+                return !missingLines(firewall, access).isEmpty();
+            } catch (Refusal refusal) {
+                return true;
+            }
+        });
+    }
+
+    private static List<FaultMessage> missingLines(Enabled.Facts firewall, RequiredAccess access) throws Refusal {
+        if (!firewall.isClusterEnabled() || firewall.isHostDisabled()) {
+            return List.of();
+        }
+        MissingLines missing = new MissingLines(access, access.reach(firewall.configured()));
+        List<FaultMessage> faults = new ArrayList<>(missing.faults());
+        for (Cidr source : missing.withoutPing()) {
+            faults.add(new FaultMessage(FaultId.of(NO_PING, source.shortest()), "ping from " + source.shortest()));
+        }
+        return faults;
     }
 
     private static Verdict evaluate(Enabled.Facts firewall, PacketFilter filter, RequiredAccess access) {
@@ -118,8 +144,16 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
                         || (unread.isPresent() && admission.blocksAllOf(network)))
                 .forEach(network -> faults.add(
                         fault("blocked-members", network, "the members in %s, which breaks migration or replication")));
+        try {
+            // The fix of another fault adds these too, so they do not change its fingerprint.
+            faults.addAll(faults.isEmpty() ? missingLines(firewall, access) : List.of());
+        } catch (Refusal refusal) {
+            return unknown(
+                    "holdfast's lines in the firewall could not be compared: %s",
+                    refusal.refused().why());
+        }
         if (!faults.isEmpty()) {
-            return FaultId.addTo(
+            Verdict.Fail failure = FaultId.addTo(
                             fail(
                                     "the firewall blocks %s",
                                     faults.stream().map(FaultMessage::text).collect(Collectors.joining("; "))),
@@ -132,6 +166,9 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
                                             .toList(),
                                     5))
                     .remedy(EnableFirewall.remedy(firewall, access.policy()));
+            boolean onlyLacksPing =
+                    faults.stream().allMatch(fault -> fault.id().key().equals(NO_PING));
+            return onlyLacksPing ? failure.severity(Severity.LOW) : failure;
         }
         if (unread.isPresent() && shared.stream().anyMatch(admission::blocksPartOf)) {
             return unknown(

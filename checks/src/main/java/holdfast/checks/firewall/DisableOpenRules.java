@@ -7,8 +7,10 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.checks.firewall.FirewallEdit.AddManagement;
+import holdfast.checks.firewall.FirewallEdit.AddRules;
 import holdfast.checks.firewall.FirewallEdit.DisableRules;
 import holdfast.checks.firewall.FirewallEdit.Entry;
+import holdfast.checks.firewall.FirewallEdit.RemoveManagement;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
@@ -25,33 +27,66 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The fix that disables rules which open management ports to untrusted addresses. It first adds the networks that need
- * access to the IP set 'management', which opens the same ports.
+ * access to the IP set 'management', which opens the same ports. It removes the {@link OutdatedLines} even if other
+ * lines need a decision.
  */
 final class DisableOpenRules {
 
     private DisableOpenRules() {}
 
-    static Remedy remedy(Enabled.Facts facts, RequiredAccess present, PacketFilter filter, List<OpenPort> openPorts) {
+    static Remedy remedy(
+            Enabled.Facts facts,
+            RequiredAccess present,
+            PacketFilter filter,
+            List<OpenPort> openPorts,
+            OutdatedLines outdated) {
         if (new Enabled().evaluateFixed(facts, present.policy()) instanceof Verdict.Fail fail) {
             return refused(
                     "firewall.enabled must pass first: " + fail.because(),
                     "fix the firewall first: holdfast fix --checks firewall.enabled");
         }
+        Remedy entire = closing(facts, present, filter, openPorts, outdated, Optional.empty());
+        OutdatedLines removable = new OutdatedLines(outdated.entries(), outdated.rules(), List.of());
+        boolean hasRemovals = !removable.equals(OutdatedLines.NONE)
+                || !PolicyRules.outdated(present).isEmpty();
+        return entire instanceof Remedy.Refused rest
+                        && hasRemovals
+                        && closing(facts, present, filter, List.of(), removable, Optional.of(rest))
+                                instanceof Remedy.Steps part
+                ? part
+                : entire;
+    }
+
+    /**
+     * Closes these ports, and removes the outdated lines.
+     *
+     * @param rest why the other ports stay open
+     */
+    private static Remedy closing(
+            Enabled.Facts facts,
+            RequiredAccess present,
+            PacketFilter filter,
+            List<OpenPort> openPorts,
+            OutdatedLines outdated,
+            Optional<Remedy.Refused> rest) {
+        OpenRules lines = new OpenRules(facts, present, filter, openPorts, outdated);
         if (present.policy().firewall().adminNetworks().isEmpty()
                 && !openPorts.isEmpty()
                 && (!openPorts.stream().allMatch(port -> port.isPrivate(present.policy()))
-                        || new OpenRules(facts, present, filter, openPorts).mayAdmitAdministrators())) {
+                        || lines.mayAdmitAdministrators())) {
             return refused(
                     "the policy sets no firewall.admin_networks, so other administrators would be locked out",
                     "list the administrators' networks in firewall.admin_networks, then scan again");
         }
         Obstacles obstacles = new Obstacles(present);
         try {
-            OpenRules lines = new OpenRules(facts, present, filter, openPorts);
+            outdated.kept()
+                    .forEach(line -> obstacles.add(Harm.LOCKOUT, line.why()).advising(line.advice()));
             Optional<LocalSubnet> subnet = LocalSubnet.unapproved(facts, present)
                     .filter(local -> openPorts.stream().anyMatch(port -> reaches(local.subnet(), port)));
             if (lines.needsOperator()) {
@@ -73,10 +108,19 @@ final class DisableOpenRules {
             if (!obstacles.isEmpty()) {
                 return obstacles.refusal();
             }
-            RequiredAccess rest = subnet.isPresent() ? lines.without().withoutSubnet() : lines.without();
+            RequiredAccess remaining = subnet.isPresent() ? lines.without().withoutSubnet() : lines.without();
             List<Change> changes = new ArrayList<>();
-            RequiredAccess callers = keepClients(facts, rest, changes, obstacles);
+            List<String> entries =
+                    outdated.entries().stream().map(FirewallFile.Entry::text).toList();
+            MissingLines successors = new MissingLines(present, remaining.reach(facts.configured()));
+            RequiredAccess callers = keepClients(remaining, successors, entries, changes, obstacles);
             changes.addAll(alias);
+            if (!entries.isEmpty()) {
+                changes.add(new Change.EditFile(EnableFirewall.CLUSTER_FILE, new RemoveManagement(entries), true)
+                        .manual(outdated.entries().stream()
+                                .map(OpenRules::deletion)
+                                .collect(Collectors.joining("\n"))));
+            }
             disable(facts, present, lines.rules(), changes);
             if (!obstacles.isEmpty()) {
                 return obstacles.refusal();
@@ -91,12 +135,16 @@ final class DisableOpenRules {
                                     .toList(),
                             openPorts)
                     .compare(false);
-            Remedy.Steps steps = described(
-                    new Activation(facts, callers).reloaded(changes).describing(access),
+            Remedy.Steps described = described(
+                    outdated.namedIn(
+                            new Activation(facts, callers).reloaded(changes).describing(access)),
                     facts,
                     callers,
-                    lines.rules(),
+                    lines.rules().stream()
+                            .filter(rule -> !outdated.rules().contains(rule))
+                            .toList(),
                     subnet);
+            Remedy.Steps steps = rest.map(described::leaving).orElse(described);
             return steps.given(Change.Precondition.keeps(
                     "(%s) && (%s)".formatted(Tunnels.QUERY, Observation.QUERY),
                     "the fix may block clients of " + callers.node(),
@@ -161,22 +209,36 @@ final class DisableOpenRules {
         }
     }
 
-    /** Adds the edits that allow the required clients, and returns the files after them. */
+    /**
+     * Adds the edits that allow the required clients, and returns the files after them.
+     *
+     * @param outdated the entries of the IP set 'management' that the fix removes
+     */
     private static RequiredAccess keepClients(
-            Enabled.Facts facts, RequiredAccess rest, List<Change> changes, Obstacles obstacles) throws Refusal {
-        ReachModel reach = rest.reach(facts.configured());
-        List<String> rules = new ArrayList<>(PolicyRules.missing(rest, reach, obstacles));
-        rules.addAll(new ServicesInUse(rest, reach, obstacles).sshPortRules());
-        if (!rules.isEmpty()) {
+            RequiredAccess rest,
+            MissingLines successors,
+            List<String> outdated,
+            List<Change> changes,
+            Obstacles obstacles)
+            throws Refusal {
+        ReachModel reach = successors.reach();
+        List<String> first = new ArrayList<>(PolicyRules.missing(rest, reach, obstacles));
+        // A member that removes a shared rule must replace it for the other members too.
+        List<String> shared = new ArrayList<>();
+        (successors.isShared(Mark.SSH_PORT) ? shared : first)
+                .addAll(new ServicesInUse(rest, reach, obstacles).sshPortRules());
+        if (!first.isEmpty()) {
             changes.add(new Change.EditFile(
-                    EnableFirewall.hostFile(rest.membership()),
-                    new FirewallEdit.AddRules(Kind.HOST, rules, true),
-                    true));
+                    EnableFirewall.hostFile(rest.membership()), new AddRules(Kind.HOST, first, true), true));
         }
-        RequiredAccess callers = rest.withFirstRules(rules);
-        List<Entry> additions = callers.additions(callers.reach(facts.configured()), obstacles);
+        if (!shared.isEmpty()) {
+            changes.add(new Change.EditFile(EnableFirewall.CLUSTER_FILE, new AddRules(Kind.CLUSTER, shared), true));
+        }
+        changes.addAll(successors.changes());
+        RequiredAccess callers = rest.withFirstRules(first).withRules(shared, List.of());
+        List<Entry> additions = callers.additions(callers.reach(reach.policy()), obstacles);
         if (!additions.isEmpty()) {
-            changes.add(new Change.EditFile(EnableFirewall.CLUSTER_FILE, new AddManagement(additions), true));
+            changes.add(new Change.EditFile(EnableFirewall.CLUSTER_FILE, new AddManagement(additions, outdated), true));
         }
         return callers;
     }
@@ -216,7 +278,7 @@ final class DisableOpenRules {
         List<Opening> outdated =
                 rules.stream().flatMap(rule -> Opening.writtenAs(rule).stream()).toList();
         Remedy.Steps steps = plain.caveat("a connection that is open stays open until its client or service restarts");
-        if (outdated.isEmpty() || outdated.size() < rules.size()) {
+        if (outdated.size() < rules.size() || subnet.isPresent()) {
             steps = steps.noting(
                     "ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management'%s",
                     subnet.isPresent() ? "" : " and to the node's own subnet " + Cidr.list(LocalSubnet.of(facts)));

@@ -24,6 +24,7 @@ import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -175,8 +176,12 @@ final class EnableFirewall {
         RequiredAccess planned = required.withRules(rules, hostRules);
         ServicesInUse inUse = new ServicesInUse(planned, planned.reach(targetPolicy), obstacles);
         List<Entry> additions = planned.additions(inUse.reach(), obstacles);
-        inUse.refuseInterruptions(
-                traffic, services.map(ServiceRules::undecidedPorts).orElse(Set.of()));
+        Set<Integer> undecided =
+                new HashSet<>(services.map(ServiceRules::undecidedPorts).orElse(Set.of()));
+        if (!filters) {
+            undecided.addAll(present.refuseClosingPublicPorts());
+        }
+        inUse.refuseInterruptions(traffic, undecided);
         refuseOutputPolicy();
 
         if (filters && !obstacles.isEmpty()) {
@@ -187,6 +192,9 @@ final class EnableFirewall {
         if (!first.isEmpty()) {
             changes.addFirst(new Change.EditFile(
                     hostFile(membership), new AddRules(Kind.HOST, first, true), facts.clusterLive()));
+        }
+        if (filters) {
+            changes.addAll(new MissingLines(callers, inUse.reach()).changes());
         }
         FirewallPreview.Edited clusterText = edited(Kind.CLUSTER, changes);
         FirewallPreview.Edited hostText = edited(Kind.HOST, changes);

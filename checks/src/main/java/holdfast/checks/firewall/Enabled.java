@@ -292,8 +292,10 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         }
         FirewallFile cluster = facts.cluster().orElse(FirewallFile.empty(FirewallLines.Kind.CLUSTER));
         FirewallFile host = facts.host().orElse(FirewallFile.empty(FirewallLines.Kind.HOST));
+        FirewallLines clusterLines =
+                FirewallLines.of(FirewallLines.Kind.CLUSTER, facts.clusterText().orElse(""));
         List<IgnoredLine> lines = Stream.concat(
-                        facts.ignored().orThrow().stream().map(line -> line.inContext(cluster, host)),
+                        facts.ignored().orThrow().stream().map(line -> line.inContext(clusterLines, cluster, host)),
                         facts.usesNftables() ? Stream.empty() : IgnoredLine.withoutGroup(cluster, host))
                 .toList();
         List<String> all = lines.stream().map(IgnoredLine::describe).toList();

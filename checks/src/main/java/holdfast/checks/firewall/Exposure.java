@@ -121,6 +121,10 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                                             .stream())
                                     .forEach(expected::add);
                             expected.addAll(environment.ownAddresses());
+                            facts.cluster()
+                                    .map(file -> file.sets().get(FirewallEdit.MANAGEMENT))
+                                    .ifPresent(set ->
+                                            expected.addAll(OutdatedLines.unseenMembers(membership, environment, set)));
                             Stream.concat(LocalSubnet.of(facts).stream(), LocalSubnet.detected(facts))
                                     .filter(subnet -> LocalSubnet.isApproved(subnet, policy))
                                     .forEach(expected::add);
@@ -136,23 +140,37 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
         boolean hasAdminNetworks = !policy.firewall().adminNetworks().isEmpty();
         List<OpenPort> open = ports.open();
         RequiredAccess access = RequiredAccess.of(facts.firewall(), policy).orThrow();
-        List<String> outdated = PolicyRules.outdated(access).stream()
+        OutdatedLines marked = OutdatedLines.NONE;
+        try {
+            marked = OutdatedLines.of(access);
+        } catch (Refusal refusal) {
+            if (open.isEmpty()) {
+                return unknown(
+                        "holdfast's lines in the firewall could not be compared: %s",
+                        refusal.refused().why());
+            }
+        }
+        List<String> ofPolicy = PolicyRules.outdated(access).stream()
                 .flatMap(rule -> Opening.writtenAs(rule).stream())
                 .map(Opening::toString)
                 .toList();
+        List<String> outdated =
+                Stream.concat(ofPolicy.stream(), marked.described().stream()).toList();
         if (open.isEmpty() && !outdated.isEmpty()) {
-            return fail("host.fw still allows %s, which the policy no longer approves", Plural.list(outdated, 5))
+            return fail(
+                            "%s still allows %s, which the policy no longer approves",
+                            outdated.equals(ofPolicy) ? "host.fw" : "the firewall", Plural.list(outdated, 5))
                     .comparedOn("no-longer-approved", outdated)
-                    .severity(Severity.MEDIUM)
+                    .severity(ofPolicy.isEmpty() && marked.onlyAllowsPing() ? Severity.LOW : Severity.MEDIUM)
                     .expected("no rule for an entry that was removed from the policy")
                     .actual(Plural.list(outdated, 5))
-                    .remedy(DisableOpenRules.remedy(facts.firewall(), access, filter, open));
+                    .remedy(DisableOpenRules.remedy(facts.firewall(), access, filter, open, marked));
         }
         if (!open.isEmpty()) {
             boolean isListIgnored = filter.ignoresProxyAccessList()
                     && open.stream()
                             .anyMatch(port -> port.port() == policy.pveproxy().port());
-            Remedy remedy = DisableOpenRules.remedy(facts.firewall(), access, filter, open);
+            Remedy remedy = DisableOpenRules.remedy(facts.firewall(), access, filter, open, marked);
             return failure(open, facts.firewall(), isListIgnored ? LIST_IGNORED : "")
                     .expected(
                             hasAdminNetworks

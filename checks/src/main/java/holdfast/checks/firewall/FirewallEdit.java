@@ -174,8 +174,15 @@ sealed interface FirewallEdit extends Edit {
         }
     }
 
-    /** Adds networks to the IP set {@value #MANAGEMENT} in cluster.fw, unless the set already covers them. */
-    record AddManagement(List<Entry> entries) implements FirewallEdit {
+    /**
+     * Adds networks to the IP set {@value #MANAGEMENT} in cluster.fw, unless the set already covers them.
+     *
+     * @param outdated the lines that a later edit removes, and that therefore cover nothing
+     */
+    record AddManagement(List<Entry> entries, List<String> outdated) implements FirewallEdit {
+        AddManagement(List<Entry> entries) {
+            this(entries, List.of());
+        }
 
         public AddManagement {
             entries = List.copyOf(entries);
@@ -224,7 +231,7 @@ sealed interface FirewallEdit extends Edit {
                 if (!wider
                         && covered.stream().noneMatch(entry.network()::equals)
                         && existing.stream()
-                                .filter(other -> !other.excluded())
+                                .filter(other -> !other.excluded() && !outdated.contains(other.text()))
                                 .flatMap(other -> other.network().stream())
                                 .noneMatch(network -> network.covers(entry.network()))) {
                     covered.add(entry.network());
@@ -255,6 +262,27 @@ sealed interface FirewallEdit extends Edit {
                             line -> line.header()
                                     && (line.section() == Section.RULES || line.section() == Section.GROUP)),
                     section);
+        }
+    }
+
+    /** Removes lines from the IP set {@value #MANAGEMENT} in cluster.fw. */
+    record RemoveManagement(List<String> entries) implements FirewallEdit {
+        @Override
+        public Kind kind() {
+            return Kind.CLUSTER;
+        }
+
+        @Override
+        public String purpose() {
+            return "remove from the IP set '%s': %s".formatted(MANAGEMENT, String.join("; ", entries));
+        }
+
+        @Override
+        public String edited(FirewallLines lines) {
+            Predicate<Line> isRemoved = line -> line.section() == Section.IPSET
+                    && line.name().equals(MANAGEMENT)
+                    && entries.contains(line.text().strip());
+            return text(lines.all().stream().filter(isRemoved.negate()).toList());
         }
     }
 
@@ -337,7 +365,7 @@ sealed interface FirewallEdit extends Edit {
         }
     }
 
-    /** Disables rules as the Proxmox VE web interface does, by prefixing them with {@code |}. Those of the policy are deleted. */
+    /** Disables rules as the Proxmox VE web interface does, by prefixing them with {@code |}. Those with a {@link Mark} are deleted. */
     record DisableRules(Kind kind, List<String> rules) implements FirewallEdit {
 
         public DisableRules {
@@ -353,9 +381,7 @@ sealed interface FirewallEdit extends Edit {
         public String edited(FirewallLines lines) {
             return lines.all().stream()
                     .map(line -> line.body() && line.section() == Section.RULES && rules.contains(line.text())
-                            ? line.text().endsWith(Opening.MARK)
-                                    ? ""
-                                    : line.raw().replace(line.text(), "|" + line.text())
+                            ? Mark.of(line.text()).isPresent() ? "" : line.raw().replace(line.text(), "|" + line.text())
                             : line.raw())
                     .collect(Collectors.joining());
         }

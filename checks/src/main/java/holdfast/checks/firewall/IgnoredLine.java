@@ -28,9 +28,9 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
 
     private static final Pattern ROW = Pattern.compile("(cluster\\.fw|host\\.fw) ([1-9]\\d{0,6}) (.*)", Pattern.DOTALL);
 
-    /** A guest's file stays on the node, so its row has the line. */
+    /** A guest's file stays on the node, so its row has the line, and says whether a rule blocks its IP set. */
     private static final Pattern OF_GUEST =
-            Pattern.compile("(\\d+\\.fw) ([1-9]\\d{0,6}) ([^\t]*)\t(.*)", Pattern.DOTALL);
+            Pattern.compile("(\\d+\\.fw) ([1-9]\\d{0,6}) ([^\t]*)\t(.*?)(\tblocked)?", Pattern.DOTALL);
 
     /** The syntax of an invalid line is unknown, so the action may be anywhere. A leading bar disables a rule. */
     private static final Pattern BLOCKS =
@@ -55,7 +55,8 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
                 Matcher row = ROW.matcher(printed);
                 String[] lines = printed.startsWith(Kind.HOST.file) ? hostLines : clusterLines;
                 if (guest.matches()) {
-                    found.add(of(guest, guest.group(4)));
+                    IgnoredLine line = of(guest, guest.group(4));
+                    found.add(guest.group(5) == null ? line : line.inBlockedSet());
                 } else if (row.matches() && Integer.parseInt(row.group(2)) <= lines.length) {
                     found.add(of(row, lines[Integer.parseInt(row.group(2)) - 1]));
                 } else {
@@ -77,7 +78,7 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
     }
 
     /** An entry of an IP set also blocks, if the set is Proxmox VE's blacklist or is named by a DROP or REJECT rule. */
-    IgnoredLine inContext(FirewallFile cluster, FirewallFile host) {
+    IgnoredLine inContext(FirewallLines clusterLines, FirewallFile cluster, FirewallFile host) {
         List<String> blocked = Stream.of(
                         cluster.rules().stream(),
                         host.rules().stream(),
@@ -87,12 +88,23 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
                 .flatMap(rule -> rule.parameters().values().stream())
                 .map(value -> value.toLowerCase(Locale.ROOT).replace("+dc/", "+"))
                 .toList();
-        boolean isListed = file.equals(Kind.CLUSTER.file)
-                && cluster.sets().entrySet().stream()
-                        .filter(set -> set.getKey().equals("blacklist") || blocked.contains("+" + set.getKey()))
-                        .flatMap(set -> set.getValue().stream())
-                        .anyMatch(entry -> entry.line() == number && !entry.excluded());
-        return new IgnoredLine(file, number, text, why, blocks || isListed);
+        if (!file.equals(Kind.CLUSTER.file)) {
+            return this;
+        }
+        FirewallLines.Line line = clusterLines.all().stream()
+                .filter(one -> one.number() == number)
+                .findFirst()
+                .orElse(null);
+        boolean isInBlockedSet = line != null
+                && line.section() == FirewallLines.Section.IPSET
+                && (line.name().equals("blacklist") || blocked.contains("+" + line.name()));
+        return isInBlockedSet ? inBlockedSet() : this;
+    }
+
+    /** An exclusion blocks nothing. Proxmox VE warns about a duplicate entry, but loads the first. */
+    private IgnoredLine inBlockedSet() {
+        boolean isLost = !text.startsWith("!") && !why.contains("duplicate ipset entry");
+        return new IgnoredLine(file, number, text, why, isLost);
     }
 
     boolean isOfGuest() {

@@ -190,6 +190,21 @@ record NetworkEnvironment(
                         .toList();
     }
 
+    NetworkEnvironment withoutClient() {
+        return new NetworkEnvironment(
+                Optional.empty(),
+                clientPort,
+                listeners,
+                clusterNetworks,
+                storageNetworks,
+                insecureMigration,
+                ownAddresses,
+                routes,
+                names,
+                unitFiles,
+                guestServices);
+    }
+
     /** Returns the address that the node's own name resolves to. */
     Optional<Cidr> self() {
         return ownAddresses.stream().findFirst();

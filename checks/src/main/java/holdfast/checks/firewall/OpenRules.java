@@ -31,23 +31,36 @@ final class OpenRules {
     /** The widest first. A wide rule hides a narrower one from the kernel's result, but both must change. */
     private final List<Rule> rules;
 
+    /** The entries that the owner has to decide on. */
     private final List<FirewallFile.Entry> entries;
 
-    OpenRules(Enabled.Facts facts, RequiredAccess access, PacketFilter filter, List<OpenPort> open) {
+    private final OutdatedLines outdated;
+
+    OpenRules(
+            Enabled.Facts facts,
+            RequiredAccess access,
+            PacketFilter filter,
+            List<OpenPort> open,
+            OutdatedLines outdated) {
+        this.outdated = outdated;
         this.facts = facts;
         this.access = access;
         this.filter = filter;
         this.before = access.reach(facts.configured());
         this.ports = open.stream().filter(port -> port.through().isEmpty()).toList();
-        this.rules = Stream.concat(
-                        before.activeRules().filter(rule -> !opened(rule).isEmpty()),
-                        PolicyRules.outdated(access).stream())
+        this.rules = Stream.of(
+                        before.activeRules().filter(rule -> !opened(rule).isEmpty() && !outdated.isKept(rule.text())),
+                        PolicyRules.outdated(access).stream(),
+                        outdated.rules().stream())
+                .flatMap(part -> part)
                 .distinct()
                 .sorted(Comparator.comparingInt(this::widestPrefix))
                 .toList();
-        this.entries = entries(
-                access.cluster(),
-                ports.stream().filter(port -> before.managed(port.port())).toList());
+        List<OpenPort> managed =
+                ports.stream().filter(port -> before.managed(port.port())).toList();
+        this.entries = entries(access.cluster(), managed).stream()
+                .filter(entry -> !outdated.has(entry))
+                .toList();
     }
 
     List<Rule> rules() {
@@ -69,6 +82,10 @@ final class OpenRules {
 
     static String where(FirewallFile.Entry entry) {
         return "line %d of cluster.fw (%s in the IP set 'management')".formatted(entry.line(), name(entry));
+    }
+
+    static String deletion(FirewallFile.Entry entry) {
+        return "pvesh delete " + Shell.word("/cluster/firewall/ipset/management/" + name(entry));
     }
 
     private static String name(FirewallFile.Entry entry) {
@@ -107,13 +124,16 @@ final class OpenRules {
 
     /** Whether one of these lines opens the port, and not a rule from elsewhere. */
     boolean explains(OpenPort port) {
-        return rules.stream().anyMatch(rule -> opened(rule).contains(port))
+        return before.activeRules().anyMatch(rule -> opened(rule).contains(port))
                 || (before.managed(port.port())
                         && !entries(access.cluster(), List.of(port)).isEmpty());
     }
 
     /** Returns why the fix does not disable a rule. The clients of SSH and the API are known. */
     private Optional<String> obstacle(Rule rule) {
+        if (outdated.rules().contains(rule)) {
+            return Optional.empty();
+        }
         if (rule.group().isPresent()) {
             return Optional.of("guests may also use that security group");
         }
@@ -136,11 +156,19 @@ final class OpenRules {
     /** Whether a line that no fix wrote for the policy opens SSH or the API. */
     boolean mayAdmitAdministrators() {
         return !entries.isEmpty()
-                || rules.stream()
+                || ownersRules().stream()
                         .filter(rule -> Opening.writtenAs(rule).isEmpty())
                         .anyMatch(rule -> Stream.concat(
                                         access.environment().sshPorts().stream(), Stream.of(RequiredAccess.API))
                                 .anyMatch(port -> ReachModel.matchesPort(rule, port)));
+    }
+
+    /** Returns the rules apart from those that a fix removes in any case. */
+    private List<Rule> ownersRules() {
+        List<Rule> owners = new ArrayList<>(rules);
+        owners.removeAll(outdated.rules());
+        owners.removeAll(PolicyRules.outdated(access));
+        return owners;
     }
 
     boolean needsOperator() {
@@ -162,7 +190,9 @@ final class OpenRules {
     private FirewallFile without(Kind kind, Optional<String> text) {
         String[] lines = text.orElse("").split("\n", -1);
         rules.stream().filter(rule -> rule.file().equals(kind.file)).forEach(rule -> lines[rule.line() - 1] = "");
-        entries.stream().filter(entry -> kind == Kind.CLUSTER).forEach(entry -> lines[entry.line() - 1] = "");
+        Stream.concat(entries.stream(), outdated.entries().stream())
+                .filter(entry -> kind == Kind.CLUSTER)
+                .forEach(entry -> lines[entry.line() - 1] = "");
         return FirewallFile.parse(kind, String.join("\n", lines));
     }
 
@@ -170,7 +200,7 @@ final class OpenRules {
     void refuse(Obstacles obstacles) throws Refusal {
         List<Obstacles.Reason> reasons = new ArrayList<>();
         List<String> removals = new ArrayList<>();
-        for (Rule rule : rules) {
+        for (Rule rule : ownersRules()) {
             List<OpenPort> opened = opened(rule);
             boolean isPublic = opened.stream().anyMatch(port -> ExposedPorts.isLargeShare(sources(rule, port)));
             reasons.add(obstacles.add(
@@ -201,15 +231,15 @@ final class OpenRules {
         }
         for (FirewallFile.Entry entry : entries) {
             reasons.add(obstacles.add(Harm.EXPOSURE, where(entry) + " opens SSH and the API to unapproved addresses"));
-            removals.add("then add %s to firewall.admin_networks, or remove it if it is unused: pvesh delete %s"
-                    .formatted(name(entry), Shell.word("/cluster/firewall/ipset/management/" + name(entry))));
+            removals.add("then add %s to firewall.admin_networks, or remove it if it is unused: %s"
+                    .formatted(name(entry), deletion(entry)));
         }
         if (reasons.isEmpty()) {
             return;
         }
         Obstacles.Reason first = reasons.getFirst();
         keepClients(first, obstacles);
-        if (rules.stream().anyMatch(rule -> !before.opensOnlyManagedPorts(rule))) {
+        if (ownersRules().stream().anyMatch(rule -> !before.opensOnlyManagedPorts(rule))) {
             first.advising(
                     "if a port is meant to be public, as for a VPN through which administrators connect, keep a rule for it, and list it in firewall.public_ports");
         }
@@ -234,7 +264,7 @@ final class OpenRules {
                     .map(listener -> new Opening(listener.protocol(), listener.port(), client))
                     .filter(opening -> !(after.decide(opening) instanceof Decision.Allowed))
                     .toList();
-            rules.stream()
+            ownersRules().stream()
                     .filter(rule -> closed.stream().anyMatch(opening -> allows(rule, opening)))
                     .forEach(rule -> reason.allowing(narrowed(rule, client), isShared(rule)));
             if (closed.stream().anyMatch(this::isInEntry)) {
@@ -250,7 +280,7 @@ final class OpenRules {
         access.openings().stream()
                 .filter(opening -> isAllowed(opening) && !(after.decide(opening) instanceof Decision.Allowed))
                 .forEach(opening -> reason.allowing(opening.markedRule()));
-        rules.forEach(rule -> keepPublicPorts(rule, reason));
+        ownersRules().forEach(rule -> keepPublicPorts(rule, reason));
     }
 
     /** The handshake of a VPN comes from outside the admin networks, and its port is no finding. */
@@ -296,7 +326,7 @@ final class OpenRules {
     }
 
     private boolean isAllowed(Opening opening) {
-        return isInEntry(opening) || rules.stream().anyMatch(rule -> allows(rule, opening));
+        return isInEntry(opening) || ownersRules().stream().anyMatch(rule -> allows(rule, opening));
     }
 
     private boolean allows(Rule rule, Opening opening) {

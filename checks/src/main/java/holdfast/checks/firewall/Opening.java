@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 record Opening(String protocol, int first, int last, Cidr source) {
 
     /** The comment of the rules that follow the policy, and that a fix removes with their entry. It is stored on nodes. */
-    static final String MARK = "# holdfast: policy";
+    static final String MARK = Mark.POLICY.on("").strip();
 
     Opening(String protocol, int port, Cidr source) {
         this(PrivateService.canonical(protocol), port, port, source);

@@ -89,6 +89,32 @@ record RequiredAccess(
                 nftables);
     }
 
+    /** The same for any controller. */
+    RequiredAccess withoutController() {
+        return new RequiredAccess(policy, environment.withoutClient(), membership, cluster, host, nftables);
+    }
+
+    /** Returns the lines of the IP set 'management'. */
+    List<FirewallFile.Entry> management() {
+        return cluster.sets().getOrDefault(FirewallEdit.MANAGEMENT, List.of());
+    }
+
+    /** Returns the rules of both files, without those of security groups. */
+    List<FirewallFile.Rule> ownRules() {
+        return Stream.concat(host.rules().stream(), cluster.rules().stream()).toList();
+    }
+
+    /** Returns the node's own subnet, which either back end may admit by itself. */
+    List<Cidr> subnet() {
+        return localNetwork().stream().toList();
+    }
+
+    /** Whether the policy approves SSH from this address, on the port that this run uses. */
+    boolean hasSshOpening(Cidr client) {
+        Opening login = new Opening("tcp", environment.clientPort().orElse(SSH), client);
+        return openings().stream().anyMatch(opening -> opening.covers(login));
+    }
+
     /** Returns what the firewall would allow with these files and this input policy. */
     ReachModel reach(InputPolicy then) {
         // proxmox-firewall before 1.2.0 omits the local network if the IP set 'management' is defined.
@@ -139,14 +165,14 @@ record RequiredAccess(
         List<RequiredClient> callers = new ArrayList<>();
         policy.firewall()
                 .adminNetworks()
-                .forEach(network -> callers.add(new RequiredClient(network, "admin network", adminPorts)));
+                .forEach(network -> callers.add(new RequiredClient(network, Mark.ADMIN_NETWORK.label, adminPorts)));
         environment
                 .clusterNetworks()
-                .forEach(
-                        network -> callers.add(new RequiredClient(network, "migration or replication network", nodes)));
+                .forEach(network -> callers.add(new RequiredClient(network, Mark.MIGRATION_NETWORK.label, nodes)));
         if (membership.clustered()) {
             memberAddresses()
-                    .forEach((address, name) -> callers.add(new RequiredClient(address, "member " + name, nodes)));
+                    .forEach((address, name) ->
+                            callers.add(new RequiredClient(address, Mark.MEMBER.label + " " + name, nodes)));
         }
         if (nftables) {
             approvedSubnet()
@@ -158,12 +184,10 @@ record RequiredAccess(
                 // networks.
                 .filter(client -> policy.firewall().adminNetworks().isEmpty()
                         || client.isWithin(policy.firewall().adminNetworks())
-                        || openings().stream()
-                                .noneMatch(opening -> opening.covers(new Opening(
-                                        "tcp", environment.clientPort().orElse(SSH), client))))
+                        || !hasSshOpening(client))
                 .ifPresent(client -> callers.add(new RequiredClient(
                         client,
-                        "holdfast controller",
+                        Mark.CONTROLLER.label,
                         union(adminPorts, environment.clientPort().stream().toList()))));
         return callers;
     }

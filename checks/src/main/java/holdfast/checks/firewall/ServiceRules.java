@@ -216,7 +216,7 @@ final class ServiceRules {
                         && reach.decide(listener.protocol(), member.getKey(), listener.port())
                                 instanceof ReachModel.Decision.Blocked;
                 if (isAdded(listener) && !closed && !member.getValue().equals(node)) {
-                    allow(listener, member.getKey(), "member " + Clean.line(member.getValue(), 64));
+                    allow(listener, member.getKey(), Mark.MEMBER.label + " " + Clean.line(member.getValue(), 64));
                 }
             }
         }

@@ -8,6 +8,7 @@ import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.policy.PrivateService;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -45,7 +46,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
             if (!reach.managed(port)) {
                 for (Cidr network : callers.sshClients()) {
                     if (needsRule(network, List.of(port), "sshd")) {
-                        rules.add(RequiredAccess.rule(network, port) + " # holdfast: SSH port");
+                        rules.add(Mark.SSH_PORT.on(RequiredAccess.rule(network, port)));
                     }
                 }
             }
@@ -56,16 +57,45 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
     /** The rules that keep ping for the administrators and the members, unless a rule already decides on it. */
     List<String> pingRules() throws Refusal {
         return callers.pingClients().stream()
-                .filter(source -> switch (reach.decide("ping", source, 0)) {
-                    case ReachModel.Decision.Allowed() -> false;
-                    case ReachModel.Decision.Blocked(var by, var surely, var line) ->
-                        !surely
-                                || reach.catchAlls()
-                                        .anyMatch(rule -> rule.where().equals(by));
-                    case ReachModel.Decision.NoMatch() -> true;
-                })
-                .map(source -> "IN Ping(ACCEPT) -source %s # holdfast: ping".formatted(source.shortest()))
+                .filter(source -> lacksPing(reach, source))
+                .map(ServicesInUse::pingRule)
                 .toList();
+    }
+
+    static boolean lacksPing(ReachModel reach, Cidr source) {
+        return switch (reach.decide("ping", source, 0)) {
+            case ReachModel.Decision.Allowed() -> false;
+            case ReachModel.Decision.Blocked(var by, var surely, var line) ->
+                !surely || reach.catchAlls().anyMatch(rule -> rule.where().equals(by));
+            case ReachModel.Decision.NoMatch() -> true;
+        };
+    }
+
+    static String pingRule(Cidr source) {
+        return Mark.PING.on("IN Ping(ACCEPT) -source " + source.shortest());
+    }
+
+    /** Adds a reason for each listening port of firewall.public_ports on which no rule decides, and returns them. */
+    Set<Integer> refuseClosingPublicPorts() {
+        Set<Integer> closed = new HashSet<>();
+        for (Listener listener : callers.environment().listeners()) {
+            String protocol = listener.protocol();
+            int port = listener.port();
+            // A container's port is forwarded, and stays open.
+            boolean isClosed =
+                    !reach.names(protocol, port) && !listener.program().equals("docker-proxy");
+            if (isClosed && callers.policy().firewall().publicPorts().contains(port)) {
+                closed.add(port);
+                obstacles
+                        .add(
+                                Harm.SERVICE,
+                                "the firewall would close %s on %s, which firewall.public_ports lists"
+                                        .formatted(service(protocol, port), callers.node()))
+                        .publishing(protocol, port)
+                        .advising("or remove %d from firewall.public_ports".formatted(port));
+            }
+        }
+        return closed;
     }
 
     private boolean needsRule(Cidr source, List<Integer> ports, String service) {

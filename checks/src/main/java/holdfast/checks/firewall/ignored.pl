@@ -13,6 +13,15 @@ sub guest_files {
     return %files;
 }
 
+# Whether a line of a guest's file is in an IP set that one of its DROP or REJECT rules names.
+sub is_blocked_entry {
+    my ($text, $number) = @_;
+    my @lines = map { s/#.*//r } split /\n/, $text;
+    my ($header) = grep { /^\s*\[/ } reverse @lines[0 .. $number - 2];
+    my ($name) = ($header // "") =~ /\[ipset\s+(\S+)\]/i or return 0;
+    return scalar grep { /^\s*\w+\s+\S*(?:DROP|REJECT)\b.*\s\+(?:guest\/)?\Q$name\E(?:\s|$)/i } @lines;
+}
+
 # Loading the parser costs half a second, so a scan passes the previous result in "before". Its first line is a checksum of
 # what the result depends on.
 sub ignored_lines {
@@ -37,7 +46,9 @@ sub ignored_lines {
         while ($text =~ m{/(cluster|host|\d+)\.fw \(line (\d+)\)(?: - .*\n  |: )(.*)}g) {
             my ($file, $number, $why) = ($1, $2, $3);
             $result .= "\n$file.fw $number " . substr $why =~ tr/\t/ /r, 0, 120;
-            $result .= "\t" . substr((split /\n/, $guest{$file}[1])[$number - 1] =~ s/#.*//r, 0, 200) if $guest{$file};
+            next if !$guest{$file};
+            $result .= "\t" . substr((split /\n/, $guest{$file}[1])[$number - 1] =~ s/#.*//r =~ tr/\t/ /r, 0, 200);
+            $result .= "\tblocked" if is_blocked_entry($guest{$file}[1], $number);
         }
     }
     # proxmox-firewall has its own parser, which accepts more. It rejects the files, or logs the rules that it skips.

@@ -71,7 +71,7 @@ sub netbird_port {
 }
 
 # An Endpoint is resolved once, so a peer whose address has changed connects to a fixed port. A peer reaches a random
-# port only while the firewall tracks the node's own packets, which it does for two minutes.
+# port only while the firewall tracks the node's own packets, which it does for 30 seconds without a reply.
 sub wireguard {
     my ($link) = @_;
     my ($port) = (output("wg", "show", $link, "listen-port"))[0] =~ /^(\d+)$/;
@@ -88,7 +88,7 @@ sub wireguard {
     my $is_fixed = $port < $ephemeral || $port == 51_820 || $file =~ /listen-?port[ \t=]+(?!0\s)[^\s=]|^\s*SaveConfig\s*=\s*true/mi;
     my @intervals = map { /^\s*Endpoint\s*=/mi && /^\s*PersistentKeepalive\s*=\s*(\d+)/mi ? $1 : 0 } @peers;
     my @active = map { /^\S+\t(\d+)$/ ? $1 : 0 } split /\n/, (output("wg", "show", $link, "persistent-keepalive"))[0];
-    my $is_kept_open = @active && !grep { $_ < 1 || $_ >= 120 } @intervals, @active;
+    my $is_kept_open = @active && !grep { $_ < 1 || $_ >= 30 } @intervals, @active;
     return row($link, $is_fixed ? "needed" : !@peers ? "unsaved" : $is_kept_open ? "outward" : "idle", "udp", $port, "WireGuard");
 }
 

@@ -9,6 +9,8 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.OwnFile;
+import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
@@ -27,6 +29,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -48,7 +51,7 @@ import java.util.stream.Stream;
             "HomeSecExplorer Proxmox Hardening Guide 2.3.3",
             "Proxmox VE Wiki, Fail2ban"
         })
-public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
+public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, Check.WithFiles<BruteForce.Facts> {
 
     /**
      * The failed logins and the defenses against them.
@@ -247,12 +250,41 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
                         Fail2ban.remedy(
                                 facts.fail2ban().get(),
                                 required,
+                                facts.fail2ban().get().client(),
                                 policy.pveproxy().port()),
                         required,
                         policy))
                 .orElseGet(() -> Remedy.refused(
                         "the addresses of the cluster members could not be read, so they could be banned",
                         "make sure that /etc/pve is available: systemctl status pve-cluster"));
+    }
+
+    @Override
+    public List<OwnFile> ownFiles() {
+        return List.of(
+                OwnFile.of(Fail2ban.JAIL, Exemptions.LINE), OwnFile.of(Fail2ban.FILTER), OwnFile.of(Fail2ban.DEFAULTS));
+    }
+
+    @Override
+    public Optional<Remedy> reconcile(Facts facts, Policy policy, PresentFiles present) {
+        Optional<List<Cidr>> required = requiredExemptions(facts, policy);
+        if (!present.has(Fail2ban.JAIL) || facts.fail2ban().isEmpty() || required.isEmpty()) {
+            return Optional.empty();
+        }
+        Fail2banState state = facts.fail2ban().get();
+        Exemptions exemptions =
+                Exemptions.of(present.text(Fail2ban.JAIL).orElseThrow(), required.get(), state.client(), policy);
+        Remedy remedy = Fail2ban.remedy(
+                state,
+                required.get(),
+                exemptions.controller(),
+                policy.pveproxy().port());
+        List<String> outdated =
+                exemptions.outdated().stream().map(Cidr::shortest).toList();
+        return Optional.of(
+                remedy instanceof Remedy.Steps steps && !outdated.isEmpty()
+                        ? steps.given(Change.Precondition.ends("the exemption from fail2ban's bans", outdated))
+                        : remedy);
     }
 
     /** Restarting fail2ban does not stop an address that is exempt, or that the running jails have already missed. */

@@ -10,6 +10,7 @@ import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -83,8 +84,9 @@ public final class Fail2ban {
      * Returns the fix for an installed fail2ban.
      *
      * @param required the networks that must never be banned
+     * @param controller a further address that must not be banned
      */
-    static Remedy remedy(Fail2banState state, List<Cidr> required, int apiPort) {
+    static Remedy remedy(Fail2banState state, List<Cidr> required, Optional<Cidr> controller, int apiPort) {
         if (state.configured().isEmpty()) {
             return Remedy.refused("fail2ban rejects its current configuration", "show the error: fail2ban-client -t");
         }
@@ -102,7 +104,7 @@ public final class Fail2ban {
         }
         // The file is the same for every controller in the admin networks.
         Stream<Cidr> client =
-                state.client().stream().filter(own -> required.stream().noneMatch(network -> network.covers(own)));
+                controller.stream().filter(own -> required.stream().noneMatch(network -> network.covers(own)));
         Jail jail = new Jail(
                 apiPort,
                 Stream.of(required.stream(), client, state.outdatedExempt().stream())
@@ -115,9 +117,9 @@ public final class Fail2ban {
         Remedy.Steps steps = Remedy.steps(changes(state, jail).toArray(Change[]::new))
                 .guarded()
                 .noting(
-                        "an address is banned for an hour after five failed API logins within an hour; SSH keeps the node's own limits (by default, a ten-minute ban after five failures within ten minutes)")
+                        "with the built-in template, an address is banned for an hour after five failed API logins within an hour; SSH keeps the node's own limits (by default, a ten-minute ban after five failures within ten minutes)")
                 .noting(
-                        "cluster members, firewall.admin_networks and this machine's address are never banned, and existing exemptions are preserved");
+                        "cluster members, firewall.admin_networks and this machine's address are never banned, and your own exemptions are preserved");
         return state.outdated().isEmpty()
                 ? steps
                 : steps.noting(

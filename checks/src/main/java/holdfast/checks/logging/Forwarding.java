@@ -8,6 +8,8 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.OwnFile;
+import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.access.LogPath;
@@ -38,7 +40,7 @@ import java.util.Optional;
         since = 2,
         tags = {"logging"},
         references = {"rsyslog.conf(5)", "HomeSecExplorer Proxmox Hardening Guide 5.1.1"})
-public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
+public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
 
     /**
      * What is known about the forwarding.
@@ -134,6 +136,30 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
                                 ? ", and its delivery cannot be verified without logging.verify_command"
                                 : ""));
         };
+    }
+
+    @Override
+    public List<OwnFile> ownFiles() {
+        return List.of(OwnFile.of(Rsyslog.DROP_IN), OwnFile.of(Rsyslog.INPUTS), OwnFile.of(Rsyslog.CA));
+    }
+
+    @Override
+    public Optional<Remedy> reconcile(Facts facts, Policy policy, PresentFiles present) {
+        if (!present.has(Rsyslog.DROP_IN)) {
+            return Optional.empty();
+        }
+        if (policy.logging().collector().isPresent()) {
+            return facts.state().map(state -> Rsyslog.remedy(state.rows(), policy));
+        }
+        Remedy.Steps removal = Rsyslog.removal(present);
+        return Optional.of(
+                facts.state().isEmpty()
+                        ? removal
+                        : Remedy.refused(
+                                        "the policy requires log forwarding, but names no collector",
+                                        "set logging.collector",
+                                        "or set logging.require_forwarding to false, and remove logging.verify_command")
+                                .then(removal));
     }
 
     private Verdict evaluateWithLookup(Facts facts, Policy policy) {

@@ -4,6 +4,8 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.base.text.Plural;
 import holdfast.model.access.LogPath;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Change;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +18,13 @@ import java.util.regex.Pattern;
 public final class Journal {
 
     public static final String DROP_IN = "/etc/systemd/journald.conf.d/zz-holdfast-retention.conf";
+
+    /** Prints the MaxRetentionSec that journald would have without the drop-in. */
+    static final String OTHER_AGE_LIMIT = Perl.command(SourceReader.code(SourceReader.SYSTEMD_SETTINGS) + """
+            my @limits = grep { ($_->[0] // "") eq "MaxRetentionSec" && $_->[2] !~ /zz-holdfast-retention/ }
+                systemd_settings("/etc/systemd/journald.conf", "Journal");
+            print @limits ? $limits[-1][5] : "";
+            """);
 
     private static final long DAY = 86_400;
     private static final long MEGABYTE = 1 << 20;
@@ -179,6 +188,31 @@ public final class Journal {
                 bytes > 0,
                 Math.clamp(Math.ceilDiv(bytes, MEGABYTE), 0, Integer.MAX_VALUE),
                 Math.clamp(files, 0, Integer.MAX_VALUE));
+        return changes(model);
+    }
+
+    /**
+     * Returns the present drop-in with the age limit that a new node would get.
+     *
+     * @param otherLimit the output of {@link #OTHER_AGE_LIMIT}
+     */
+    DropIn reconciled(String text, String otherLimit) {
+        String other = otherLimit.replaceAll("\\s", "");
+        long otherAge = other.matches("|infinity") ? 0 : quantity(other, SECONDS);
+        long wanted = Math.max(days * DAY, otherAge);
+        return new DropIn(
+                otherAge > 0 && maxAge > 0 && text.contains("MaxRetentionSec="),
+                Math.clamp(Math.ceilDiv(Math.min(maxAge, wanted), DAY), days, Integer.MAX_VALUE),
+                maxUse.isPresent() && text.contains("SystemMaxUse="),
+                Math.clamp(Math.ceilDiv(maxUse.orElse(0L), MEGABYTE), 0, Integer.MAX_VALUE),
+                Math.clamp(maxFiles, 0, Integer.MAX_VALUE));
+    }
+
+    boolean isShortenedBy(DropIn model) {
+        return model.limitsAge() && model.days() * DAY < maxAge;
+    }
+
+    static List<Change> changes(DropIn model) {
         return List.of(
                 new Change.WriteFile(DROP_IN, "logging/journald.conf", model),
                 new Change.Reload(

@@ -7,6 +7,8 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.OwnFile;
+import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -40,7 +42,7 @@ import java.util.Optional;
         since = 2,
         tags = {"logging"},
         references = {"journald.conf(5)", "logrotate(8)"})
-public final class Retention implements Check.OfNode<Retention.Facts> {
+public final class Retention implements Check.WithFiles<Retention.Facts> {
 
     /**
      * The journal and the access log.
@@ -184,5 +186,55 @@ public final class Retention implements Check.OfNode<Retention.Facts> {
         return facts.accessLog().isPresent()
                 ? steps.noting("dpkg prompts for %s when an upgrade changes that file", Rotation.FILE)
                 : steps;
+    }
+
+    @Override
+    public List<OwnFile> ownFiles() {
+        return List.of(OwnFile.of(Journal.DROP_IN, "MaxRetentionSec=.*"), OwnFile.of(Rotation.FILE));
+    }
+
+    @Override
+    public String contextQuery() {
+        return Journal.OTHER_AGE_LIMIT;
+    }
+
+    @Override
+    public Optional<Remedy> reconcile(Facts facts, Policy policy, PresentFiles present) {
+        int days = policy.logging().days();
+        List<Change> changes = new ArrayList<>();
+        List<String> shortened = new ArrayList<>();
+        present.text(Journal.DROP_IN).ifPresent(text -> {
+            Journal.DropIn model = facts.journal().reconciled(text, present.context());
+            changes.addAll(Journal.changes(model));
+            if (facts.journal().isShortenedBy(model)) {
+                shortened.add("the journal's entries after " + Plural.count(model.days(), "day"));
+            }
+        });
+        // The file belongs to Proxmox VE, so only a record shows that its count is not the owner's choice.
+        if (present.file(Rotation.FILE)
+                .filter(file -> file.origin() != PresentFiles.Origin.UNRECORDED)
+                .isPresent()) {
+            facts.rotation().filter(rule -> rule.keepsTooMany(days)).ifPresent(rule -> {
+                changes.addAll(rule.keeping(Rotation.atLeastDefault(days)));
+                shortened.add("the API access log after " + Plural.count(Rotation.atLeastDefault(days), "day"));
+            });
+        }
+        if (changes.isEmpty()) {
+            return Optional.empty();
+        }
+        Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new));
+        if (shortened.isEmpty()) {
+            return Optional.of(steps);
+        }
+        steps = steps.given(Change.Precondition.ends(
+                "%s; no undo restores deleted logs".formatted(String.join(" and ", shortened)), ""));
+        return Optional.of(
+                present.userKeys().contains("logging.days")
+                        ? steps
+                        : Remedy.refused(
+                                        "a shorter retention deletes logs, and its %s come only from the profile"
+                                                .formatted(Plural.count(days, "day")),
+                                        "set logging.days in the policy to the number of days that you want to keep")
+                                .then(steps));
     }
 }

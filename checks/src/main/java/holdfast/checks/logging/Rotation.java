@@ -72,11 +72,22 @@ record Rotation(int count, int every, int maxAge, boolean bySize) {
 
     /** Empty if more rotations do not help. */
     List<Change> changes(int days) {
-        return keepsTooFew(days) && every > 0 && (maxAge == 0 || maxAge >= days)
-                ? List.of(
-                        new Change.EditFile(FILE, new SetCount(Math.ceilDiv(days, every)), false),
-                        new Change.Validate("logrotate -d " + FILE, "logrotate's configuration"))
-                : List.of();
+        return keepsTooFew(days) && every > 0 && (maxAge == 0 || maxAge >= days) ? keeping(days) : List.of();
+    }
+
+    /** A new node keeps the log for a week, whatever the policy requires. */
+    static int atLeastDefault(int days) {
+        return Math.max(days, 7);
+    }
+
+    boolean keepsTooMany(int days) {
+        return every > 0 && !bySize && count > Math.ceilDiv(atLeastDefault(days), every);
+    }
+
+    List<Change> keeping(int days) {
+        return List.of(
+                new Change.EditFile(FILE, new SetCount(Math.ceilDiv(days, every)), false),
+                new Change.Validate("logrotate -d " + FILE, "logrotate's configuration"));
     }
 
     /** Edits Proxmox VE's own stanza, because logrotate rejects a second one for the same log. */

@@ -1,5 +1,6 @@
 package holdfast.checks.logging;
 
+import holdfast.audit.check.PresentFiles;
 import holdfast.base.text.HostName;
 import holdfast.base.text.Names;
 import holdfast.base.text.Pem;
@@ -8,13 +9,17 @@ import holdfast.model.policy.LogTransport;
 import holdfast.model.policy.Policy;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.RemoveFile;
 import holdfast.remote.remedy.ServiceUnit;
 import holdfast.remote.remedy.UndoScript;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The fix that forwards logs with rsyslog. */
 public final class Rsyslog {
@@ -27,6 +32,7 @@ public final class Rsyslog {
 
     public static final String CA = "/etc/rsyslog.d/holdfast-ca.pem";
 
+    private static final Pattern TARGET = Pattern.compile("target=\"([\\w.:-]{1,253})\"");
     private static final int QUEUE_MEGABYTES = 256;
     private static final Duration LIMIT = Duration.ofSeconds(45);
 
@@ -159,6 +165,23 @@ public final class Rsyslog {
                 ? steps
                 : steps.noting(
                         "rsyslog also writes local files such as /var/log/syslog, which an undo does not delete");
+    }
+
+    /** Stops the forwarding. rsyslog keeps running, because it also writes local files. */
+    static Remedy.Steps removal(PresentFiles present) {
+        Matcher target = TARGET.matcher(present.text(DROP_IN).orElse(""));
+        String collector = target.find() ? target.group(1) : "the former collector";
+        RemoveFile removal = new RemoveFile("stop forwarding the logs to " + collector);
+        List<Change> changes = new ArrayList<>();
+        Stream.of(DROP_IN, INPUTS, CA).filter(present::has).forEach(path -> changes.add(removal.at(path)));
+        changes.add(new Change.Validate(
+                "! command -v rsyslogd >/dev/null || rsyslogd -N1", "rsyslog's configuration", "rsyslogd -N1"));
+        changes.add(new Change.Reload(
+                        "! systemctl is-active -q rsyslog.service || systemctl restart rsyslog.service",
+                        "restart rsyslog")
+                .keepingVote());
+        changes.add(Change.Precondition.ends("log forwarding to " + collector, ""));
+        return Remedy.steps(changes.toArray(Change[]::new));
     }
 
     private static List<Change> files(Collector collector, Rows rows, Policy policy) {

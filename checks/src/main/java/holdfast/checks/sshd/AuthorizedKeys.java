@@ -452,7 +452,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
             }
             if (file.isShared() && isWithoutQuorum(membership)) {
                 return refused(
-                        "%s has no quorum, so its copy of %s cannot change".formatted(Clean.line(membership.nodeName(), 64), file.path()),
+                        "%s has no quorum, so its copy of %s cannot change"
+                                .formatted(Clean.line(membership.nodeName(), 64), file.path()),
                         "restore that member's quorum first: holdfast quorum");
             }
             if (user.equals(LoginKeys.AUTHORITIES)) {

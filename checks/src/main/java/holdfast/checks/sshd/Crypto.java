@@ -7,10 +7,13 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.OwnFile;
+import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.AlgorithmSetting;
 import holdfast.model.accounts.AccessEffect;
+import holdfast.model.accounts.Globs;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.OfferedAlgorithms;
 import holdfast.remote.probe.Probe;
@@ -37,10 +40,11 @@ import java.util.stream.Stream;
             "sshd_config(5) KexAlgorithms, HostKeyAlgorithms, Ciphers, MACs",
             "CVE-2023-48795 (Terrapin)"
         })
-public final class Crypto implements Check.OfNode<Sshd> {
+public final class Crypto implements Check.WithFiles<Sshd> {
 
     public static final String DROP_IN = "/etc/ssh/sshd_config.d/00-holdfast-crypto.conf";
 
+    private static final String MACS = "MACs";
     private static final String TERRAPIN = "chacha20-poly1305@openssh.com";
 
     public record DropIn(List<AlgorithmSetting> settings) {
@@ -96,6 +100,60 @@ public final class Crypto implements Check.OfNode<Sshd> {
         }
         StrongAlgorithms allowed = allowed(facts, policy);
         return verdict(facts, lists, weak(lists, allowed), allowed);
+    }
+
+    @Override
+    public List<OwnFile> ownFiles() {
+        return List.of(OwnFile.of(DROP_IN, "MACs .*"));
+    }
+
+    /** Only the MACs for older clients depend on the policy. */
+    @Override
+    public Optional<Remedy> reconcile(Sshd facts, Policy policy, PresentFiles present) {
+        if (!present.has(DROP_IN)) {
+            return Optional.empty();
+        }
+        List<String> restored = StrongAlgorithms.COMPATIBLE_MACS.stream()
+                .filter(mac -> allowed(facts, policy).has(MACS, mac)
+                        && !names(facts, MACS).contains(mac))
+                .filter(mac -> isAllowedByOtherFiles(facts, mac))
+                .toList();
+        List<AlgorithmSetting> settings = new ArrayList<>();
+        for (String keyword : StrongAlgorithms.KEYWORDS) {
+            lines(facts, keyword)
+                    .filter(line -> line.file().equals(DROP_IN))
+                    .findFirst()
+                    .flatMap(line -> allowing(keyword, line.value(), keyword.equals(MACS) ? restored : List.of()))
+                    .ifPresent(settings::add);
+        }
+        Remedy.Steps steps = steps(facts, settings, Map.of());
+        return Optional.of(restored.isEmpty() ? steps : steps.describing(olderClients(restored)));
+    }
+
+    private static boolean isAllowedByOtherFiles(Sshd facts, String mac) {
+        String value = lines(facts, MACS)
+                .filter(line -> !line.file().equals(DROP_IN))
+                .map(ConfigLines.Line::value)
+                .findFirst()
+                .orElse("+");
+        return value.matches("[+^].*") || value.startsWith("-") != Globs.list(value.replaceFirst("^-", ""), mac, false);
+    }
+
+    /** Returns a line of the drop-in that also allows these algorithms; empty if it then has no effect. */
+    private static Optional<AlgorithmSetting> allowing(String keyword, String value, List<String> restored) {
+        boolean isWithout = value.startsWith("-");
+        List<String> names =
+                new ArrayList<>(List.of(value.substring(isWithout ? 1 : 0).split(",")));
+        names.removeAll(restored);
+        if (!isWithout) {
+            names.addAll(restored);
+        }
+        return names.isEmpty() ? Optional.empty() : Optional.of(new AlgorithmSetting(keyword, names, isWithout));
+    }
+
+    private static AccessEffect olderClients(List<String> macs) {
+        return AccessEffect.granting("SSH connections that need " + String.join(" or ", macs)
+                + ": programs that use libssh2 before 1.11, such as curl on Debian 12");
     }
 
     private static StrongAlgorithms allowed(Sshd facts, Policy policy) {
@@ -189,7 +247,7 @@ public final class Crypto implements Check.OfNode<Sshd> {
         return DropInFix.refusal(facts, DROP_IN, causes).orElseGet(() -> steps(facts, settings, weak));
     }
 
-    private static Remedy steps(Sshd facts, List<AlgorithmSetting> settings, Map<String, List<String>> weak) {
+    private static Remedy.Steps steps(Sshd facts, List<AlgorithmSetting> settings, Map<String, List<String>> weak) {
         Remedy.Steps steps = DropInFix.steps(
                         facts,
                         new Change.WriteFile(DROP_IN, "sshd/crypto.conf", new DropIn(settings)),
@@ -200,11 +258,7 @@ public final class Crypto implements Check.OfNode<Sshd> {
         List<String> ended = weak.getOrDefault("MACs", List.of()).stream()
                 .filter(StrongAlgorithms.COMPATIBLE_MACS::contains)
                 .toList();
-        return ended.isEmpty()
-                ? steps
-                : steps.describing(AccessEffect.granting("SSH connections that need " + String.join(" or ", ended)
-                                + ": programs that use libssh2 before 1.11, such as curl on Debian 12")
-                        .reversed());
+        return ended.isEmpty() ? steps : steps.describing(olderClients(ended).reversed());
     }
 
     /** If a custom list is effective, subtracting names from sshd's default list would enable other algorithms again. */

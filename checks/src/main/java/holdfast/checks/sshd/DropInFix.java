@@ -4,6 +4,7 @@ import holdfast.base.text.Shell;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.RemoveFile;
 import holdfast.remote.remedy.SshdService;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,9 +123,12 @@ final class DropInFix {
      * @param keywords the keywords that the drop-in sets, in lower case
      */
     static Remedy.Steps steps(Sshd facts, Change dropIn, List<String> keywords) {
+        return steps(facts, dropIn, !includeComesFirst(facts.written(), keywords), keywords);
+    }
+
+    private static Remedy.Steps steps(Sshd facts, Change dropIn, boolean moved, List<String> keywords) {
         List<Change> changes = new ArrayList<>();
         changes.add(dropIn);
-        boolean moved = !includeComesFirst(facts.written(), keywords);
         if (moved) {
             changes.add(new Change.EditFile(MAIN, new IncludeFirst(), false));
         }
@@ -135,6 +139,11 @@ final class DropInFix {
                 .needing(Remedy.Need.BREAK_GLASS)
                 .evaluatedFirst();
         return moved ? steps.given(dormantSettings(facts.written(), keywords)) : steps;
+    }
+
+    /** Returns the steps that remove a drop-in. */
+    static Remedy.Steps removal(Sshd facts, String path, String purpose) {
+        return steps(facts, new RemoveFile(purpose).at(path), /* moved= */ false, List.of());
     }
 
     /** A setting that has had no effect so far, such as AllowUsers, can lock out anyone. */

@@ -7,15 +7,19 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.OwnFile;
+import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
+import holdfast.model.accounts.AccessEffect;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** Checks that sshd closes a connection after a few failed password or key attempts. */
 @CheckInfo(
@@ -26,7 +30,7 @@ import java.util.List;
         proxmoxOnly = false,
         tags = {"access"},
         references = {"sshd_config(5) MaxAuthTries"})
-public final class MaxAuthTries implements Check.OfNode<Sshd> {
+public final class MaxAuthTries implements Check.WithFiles<Sshd> {
 
     private static final String KEYWORD = "maxauthtries";
     public static final String DROP_IN = "/etc/ssh/sshd_config.d/00-holdfast-max-auth-tries.conf";
@@ -54,13 +58,7 @@ public final class MaxAuthTries implements Check.OfNode<Sshd> {
             return facts.otherServer().isPresent()
                     ? unknown("%s", facts.otherServer().get())
                     : pass("sshd allows at most %s per connection", Plural.count(limit, "login attempt"))
-                            .evidence(
-                                    "MaxAuthTries "
-                                            + facts.callers().stream()
-                                                    .mapToInt(MaxAuthTries::tries)
-                                                    .max()
-                                                    .orElse(0),
-                                    "sshd -T");
+                            .evidence("MaxAuthTries " + most(facts), "sshd -T");
         }
         Sshd.Caller first = failing.get(0);
         return FaultId.addTo(
@@ -92,12 +90,48 @@ public final class MaxAuthTries implements Check.OfNode<Sshd> {
                                 "MaxAuthTries %s in %s is in the block 'Match %s', which a drop-in file does not override"
                                         .formatted(line.value(), line.place(), line.match()),
                                 "edit that line manually")))
-                .orElseGet(() -> DropInFix.steps(
-                                facts,
-                                new Change.WriteFile(DROP_IN, "sshd/max-auth-tries.conf", new DropIn(limit)),
-                                List.of(KEYWORD))
-                        .noting(
-                                "an SSH client that offers more than %d keys needs 'IdentitiesOnly yes' for this node",
-                                limit));
+                .orElseGet(() -> steps(facts, limit));
+    }
+
+    private static Remedy.Steps steps(Sshd facts, int limit) {
+        return DropInFix.steps(
+                        facts,
+                        new Change.WriteFile(DROP_IN, "sshd/max-auth-tries.conf", new DropIn(limit)),
+                        List.of(KEYWORD))
+                .noting("an SSH client that offers more than %d keys needs 'IdentitiesOnly yes' for this node", limit);
+    }
+
+    @Override
+    public List<OwnFile> ownFiles() {
+        return List.of(OwnFile.of(DROP_IN, "MaxAuthTries .*"));
+    }
+
+    @Override
+    public Optional<Remedy> reconcile(Sshd facts, Policy policy, PresentFiles present) {
+        if (!present.has(DROP_IN)) {
+            return Optional.empty();
+        }
+        int limit = policy.sshd().maxAuthTries();
+        WithoutDropIn without = new WithoutDropIn(facts, DROP_IN);
+        int ofOtherFiles = most(without.sshd());
+        boolean isObsolete =
+                !without.sets(KEYWORD, Integer.toString(limit)) && without.isCertain(KEYWORD) && ofOtherFiles <= limit;
+        int then = isObsolete ? ofOtherFiles : limit;
+        Remedy.Steps steps = isObsolete
+                ? DropInFix.removal(
+                        facts,
+                        DROP_IN,
+                        "remove the limit of %d login attempts, because sshd's own limit of %d meets the policy"
+                                .formatted(most(facts), then))
+                : steps(facts, limit);
+        return Optional.of(
+                then > most(facts)
+                        ? steps.describing(AccessEffect.granting(
+                                "%d SSH login attempts per connection instead of %d".formatted(then, most(facts))))
+                        : steps);
+    }
+
+    private static int most(Sshd facts) {
+        return facts.callers().stream().mapToInt(MaxAuthTries::tries).max().orElse(0);
     }
 }

@@ -6,6 +6,8 @@ import static holdfast.audit.check.Verdict.pass;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.OwnFile;
+import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.MatchCriteria;
@@ -14,8 +16,10 @@ import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -31,7 +35,7 @@ import java.util.stream.Collectors;
             "sshd_config(5) PasswordAuthentication, KbdInteractiveAuthentication, AuthenticationMethods",
             "HomeSecExplorer Proxmox Hardening Guide 1.1.1"
         })
-public final class PasswordAuthentication implements Check.OfNode<PasswordSources> {
+public final class PasswordAuthentication implements Check.WithFiles<PasswordSources> {
 
     /** sshd uses the first value that it reads, so this name must sort before all others. */
     public static final String DROP_IN = "/etc/ssh/sshd_config.d/00-holdfast-password-authentication.conf";
@@ -91,6 +95,20 @@ public final class PasswordAuthentication implements Check.OfNode<PasswordSource
                         .evidence("sshd.password_authentication true", "the policy")
                         .exempting("sshd.password_authentication", List.of(true))
                 : facts.sshd().ofOnlyServer(passed(facts));
+    }
+
+    @Override
+    public List<OwnFile> ownFiles() {
+        return List.of(OwnFile.of(DROP_IN, "Match User .*"));
+    }
+
+    @Override
+    public Optional<Remedy> reconcile(PasswordSources facts, Policy policy, PresentFiles present) {
+        if (!present.has(DROP_IN)) {
+            return Optional.empty();
+        }
+        PasswordFix fix = new PasswordFix(facts, policy);
+        return Optional.of(policy.sshd().passwordAuthentication() ? fix.removal() : fix.remedy(List.of(), List.of()));
     }
 
     private static Verdict passed(PasswordSources facts) {

@@ -23,6 +23,14 @@ record PasswordFix(PasswordSources sources, Policy policy) {
     private static final String PLAIN = "passwordauthentication";
     private static final String INTERACTIVE = "kbdinteractiveauthentication";
 
+    /** sshd.root-login restricts root in the same run, unless it is not selected, waived or refused. */
+    private static final Change.Validate ROOT_WITHOUT_PASSWORD =
+            new Change.Validate("""
+            settings=$(sshd -T -C user=root,host=203.0.113.77,addr=203.0.113.77) || exit
+            [ "$(printf '%s\\n' "$settings" | grep -cx -e 'permitrootlogin yes' -e 'passwordauthentication yes')" != 2 ] && exit 0
+            echo 'root could log in with its password, which the policy forbids; reconcile sshd.root-login in the same run'
+            exit 1""", "that root gets no password login", "");
+
     Remedy remedy(List<Sshd.Caller> open, List<Sshd.Caller> blocked) {
         Sshd facts = sources.sshd();
         List<DropInFix.Cause> causes = open.stream()
@@ -69,12 +77,32 @@ record PasswordFix(PasswordSources sources, Policy policy) {
                         .then(steps);
     }
 
+    /** For a policy that allows passwords. sshd's other files can still block a listed login, as on a new node. */
+    Remedy removal() {
+        Sshd facts = sources.sshd();
+        Remedy.Steps steps = DropInFix.removal(facts, DROP_IN, "let sshd's other files decide on password logins")
+                .describing(new Change.Incomplete(Optional.empty()));
+        if (policy.sshd().rootLogin() != holdfast.model.policy.RootLogin.YES) {
+            steps = steps.part(
+                    Stream.concat(steps.changes().stream(), Stream.of(ROOT_WITHOUT_PASSWORD))
+                            .toList(),
+                    steps.needs());
+        }
+        return new LoginRules(facts, AccessRule.Layer.PASSWORDS, List.of(), new WithoutDropIn(facts, DROP_IN)::caller)
+                .addTo(steps, sources.exceptions().passwordUsers(), List.of());
+    }
+
     private Optional<Remedy> allowedForAll() {
-        return policy.sshd().passwordAuthentication()
-                ? Optional.of(Remedy.refused(
-                        "the fix admits only the listed logins, but the policy also allows all others",
-                        "set sshd.password_authentication to false, or remove sshd.password_logins"))
-                : Optional.empty();
+        if (!policy.sshd().passwordAuthentication()) {
+            return Optional.empty();
+        }
+        boolean hasDropIn = sources.sshd().written().lines().stream()
+                .anyMatch(line -> line.file().equals(DROP_IN));
+        return Optional.of(Remedy.refused(
+                "the fix admits only the listed logins, but the policy also allows all others",
+                hasDropIn
+                        ? "set sshd.password_authentication to false, or allow all password logins again: holdfast fix --reconcile"
+                        : "set sshd.password_authentication to false, or remove sshd.password_logins"));
     }
 
     private Optional<ConfigLines.Line> overridden(String keyword) {

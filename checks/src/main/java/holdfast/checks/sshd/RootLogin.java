@@ -7,6 +7,8 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.OwnFile;
+import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
@@ -22,6 +24,7 @@ import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +43,7 @@ import java.util.stream.Stream;
             "HomeSecExplorer Proxmox Hardening Guide 1.1.1",
             "HomeSecExplorer Proxmox Hardening Guide 2.1.5"
         })
-public final class RootLogin implements Check.OfNode<RootLogin.Facts> {
+public final class RootLogin implements Check.WithFiles<RootLogin.Facts> {
 
     /** sshd uses the first value that it reads, so this name must sort before all others. */
     public static final String DROP_IN = "/etc/ssh/sshd_config.d/00-holdfast-root-login.conf";
@@ -151,6 +154,34 @@ public final class RootLogin implements Check.OfNode<RootLogin.Facts> {
         return written(facts, policy, new RootSources(facts.sshd(), facts.members(), policy));
     }
 
+    @Override
+    public List<OwnFile> ownFiles() {
+        return List.of(OwnFile.of(DROP_IN, "(PermitRootLogin|Match (Address|User)) .*"));
+    }
+
+    @Override
+    public Optional<Remedy> reconcile(Facts facts, Policy policy, PresentFiles present) {
+        WithoutDropIn without = new WithoutDropIn(facts.sshd(), DROP_IN);
+        // A new node is evaluated before its password logins are disabled.
+        Sshd asNew = new WithoutDropIn(without.sshd(), PasswordAuthentication.DROP_IN).sshd();
+        boolean isNeeded =
+                !(evaluateWritten(new Facts(asNew, facts.members(), facts.refused()), policy) instanceof Verdict.Pass);
+        RootLoginFix fix = new RootLoginFix(
+                facts, policy, new RootSources(facts.sshd(), facts.members(), policy), blocksSource(facts, policy));
+        if (!present.has(DROP_IN)) {
+            // Root must not get its password login back together with the other users.
+            return isNeeded && policy.sshd().passwordAuthentication() ? Optional.of(fix.remedy()) : Optional.empty();
+        }
+        return Optional.of(fix.removal(without).filter(steps -> !isNeeded).orElseGet(fix::remedy));
+    }
+
+    private static boolean blocksSource(Facts facts, Policy policy) {
+        Sshd without = new WithoutDropIn(facts.sshd(), DROP_IN).sshd();
+        return !new RootSources(without, facts.members(), policy)
+                .blockedSources()
+                .isEmpty();
+    }
+
     private static Verdict written(Facts facts, Policy policy, RootSources sources) {
         Sshd sshd = facts.sshd();
         if (sources.queried().isEmpty()) {
@@ -170,7 +201,7 @@ public final class RootLogin implements Check.OfNode<RootLogin.Facts> {
         }
         if (faults.stream().reduce(FaultId::withFurther).orElse(null) instanceof Verdict.Fail fail) {
             return fail.alsoEvidence(withRefused(new Verdict.Pass(""), facts).evidence())
-                    .remedy(new RootLoginFix(facts, policy, sources).remedy());
+                    .remedy(new RootLoginFix(facts, policy, sources, blocksSource(facts, policy)).remedy());
         }
         if (sshd.missingPeers().isPresent()) {
             return unknown(

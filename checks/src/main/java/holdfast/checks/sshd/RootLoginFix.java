@@ -33,7 +33,11 @@ final class RootLoginFix {
     private final LoginExceptions exceptions;
     private final RootSources sources;
 
-    RootLoginFix(RootLogin.Facts facts, Policy policy, RootSources sources) {
+    /** Whether sshd blocks one of the policy's sources without the drop-in. */
+    private final boolean blocksSource;
+
+    RootLoginFix(RootLogin.Facts facts, Policy policy, RootSources sources, boolean blocksSource) {
+        this.blocksSource = blocksSource;
         this.facts = facts.sshd();
         this.policy = policy;
         this.exceptions = policy.sshd().exceptions();
@@ -85,6 +89,22 @@ final class RootLoginFix {
         return ownLogin().<Remedy>map(refused -> refused.then(steps)).orElse(steps);
     }
 
+    /** Returns the removal of a drop-in with an outdated value, if that certainly ends no login. */
+    Optional<Remedy> removal(WithoutDropIn without) {
+        boolean endsLogin = sources.queried().stream()
+                .anyMatch(caller -> without.caller(caller).rootLogin().compareTo(caller.rootLogin()) < 0
+                        || without.caller(caller).setting(KEYWORD).equals("forced-commands-only"));
+        if (endsLogin
+                || !without.isCertain(KEYWORD)
+                || without.sets(KEYWORD, policy.sshd().rootLogin().label())) {
+            return Optional.empty();
+        }
+        Remedy.Steps steps = DropInFix.removal(
+                facts, DROP_IN, "let sshd's other files decide on root's login, as the policy allows");
+        return Optional.of(new LoginRules(facts, AccessRule.Layer.ROOT_LOGIN, sources.members(), without::caller)
+                .addTo(steps, List.of(), sources.members()));
+    }
+
     private static List<DropInFix.Cause> causes(Stream<Sshd.Caller> failing) {
         return failing.map(caller -> new DropInFix.Cause(KEYWORD, caller)).toList();
     }
@@ -95,9 +115,7 @@ final class RootLoginFix {
 
     /** A block for these sources must not restrict what the policy allows for any address. */
     private List<Cidr> keySources() {
-        return policy.sshd().rootLogin() == YES && sources.blockedSources().isEmpty()
-                ? List.of()
-                : exceptions.rootFrom();
+        return policy.sshd().rootLogin() == YES && !blocksSource ? List.of() : exceptions.rootFrom();
     }
 
     private RootLogin.DropIn dropIn(boolean override) {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -50,6 +51,12 @@ public final class ChronyFix {
      * fault, so on a member chrony may only slew (chronyc(1) makestep, no updates).
      */
     private static final String SLEW = "{ [ ! -e /etc/corosync/corosync.conf ] || chronyc makestep 1 0 >/dev/null; }";
+
+    private static final Change.Reload RELOAD = new Change.Reload(
+                    SLEW + " && chronyc reload sources", "reload the chrony sources", "chronyc reload sources")
+            .keepingVote();
+
+    private static final Pattern SERVER = Pattern.compile("(?m)^server (\\S+)");
 
     /** A running chrony has used up the updates in which it may step the clock, so they are granted again. */
     private static final String STEP_AGAIN =
@@ -119,6 +126,29 @@ public final class ChronyFix {
         }
         ChronyFix fix = new ChronyFix(facts, policy.time().servers());
         return fix.servers.isEmpty() && !fix.isSynchronized() ? keepingServers(facts) : fix.remedy();
+    }
+
+    /** Replaces the servers in the present {@link #FILE} of a running chrony. An empty policy keeps them. */
+    static Optional<Remedy> replacing(String text, Synchronized.Facts facts, Policy policy) {
+        List<String> servers = policy.time().servers();
+        if (servers.isEmpty()) {
+            servers = SERVER.matcher(text)
+                    .results()
+                    .map(line -> line.group(1))
+                    .distinct()
+                    .toList();
+        }
+        if (servers.isEmpty()) {
+            return Optional.empty();
+        }
+        ChronyFix fix = new ChronyFix(facts, servers);
+        fix.sources(/* runs= */ false);
+        fix.changes.add(RELOAD);
+        Remedy.Steps steps = Remedy.steps(fix.changes.toArray(Change[]::new)).settlingWithin(SETTLE);
+        return Optional.of(steps.given(Change.Precondition.keeps(
+                fix.query("replacement_obstacle"),
+                "the new time servers may not keep the clock synchronized",
+                new Obstacles(steps, /* isRunning= */ true, /* ignoresServers= */ false, List.of()))));
     }
 
     /** Without servers in the policy, chrony takes over those of the daemons that it replaces. */
@@ -291,12 +321,14 @@ public final class ChronyFix {
                 new Change.Validate("chronyd -p -f %s >/dev/null".formatted(FILE), "the new time sources").manual(""));
         changes.add(new Change.Validate("chronyd -p >/dev/null", "the complete chrony configuration"));
         if (runs) {
-            String reload = SLEW + " && chronyc reload sources";
             changes.add(reportingStep(new Change.Run(
-                    STEP_AGAIN + " && " + reload, "wait for the new time sources", "", List.of(), SERVICE, "")));
-            changes.add(new Change.Reload(reload, "reload the chrony sources")
-                    .keepingVote()
-                    .manual("chronyc reload sources"));
+                    STEP_AGAIN + " && " + RELOAD.command(),
+                    "wait for the new time sources",
+                    "",
+                    List.of(),
+                    SERVICE,
+                    "")));
+            changes.add(RELOAD);
         }
     }
 

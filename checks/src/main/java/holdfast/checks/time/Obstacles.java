@@ -70,6 +70,8 @@ record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, Li
             case "rejected" ->
                 List.of(
                         "use only servers that agree on the time, with a root distance below chrony's maxdistance (3 s by default)");
+            case "disagreement" ->
+                List.of("find out which servers are wrong, and list only correct ones in time.servers");
             case "offset" -> slewManually;
             default -> List.of();
         };

@@ -7,6 +7,8 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.OwnFile;
+import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policy;
@@ -16,6 +18,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Checks that exactly one time daemon runs, is synchronized to a real source, and is within the policy's maximum
@@ -32,7 +35,7 @@ import java.util.List;
             "chronyc(1), timedatectl(1), ntpq(1), ntpctl(8)",
             "Proxmox VE Administration Guide, Time Synchronization"
         })
-public final class Synchronized implements Check.OfNode<Synchronized.Facts> {
+public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
 
     /**
      * The state of the time daemons.
@@ -106,6 +109,20 @@ public final class Synchronized implements Check.OfNode<Synchronized.Facts> {
                     });
         }
         return faults.stream().reduce(FaultId::withFurther).orElseThrow();
+    }
+
+    @Override
+    public List<OwnFile> ownFiles() {
+        return List.of(OwnFile.of(ChronyFix.FILE, "server .*"));
+    }
+
+    @Override
+    public Optional<Remedy> reconcile(Facts facts, Policy policy, PresentFiles present) {
+        boolean isInUse = facts.state().active().equals(List.of("chrony"))
+                && facts.state().chrony().readsSources().orElse(false);
+        return present.text(ChronyFix.FILE)
+                .filter(text -> isInUse)
+                .flatMap(text -> ChronyFix.replacing(text, facts, policy));
     }
 
     private static String describe(Reading<TimeState.DaemonStatus> reading) {

@@ -59,7 +59,8 @@ resolve() {
 # Sets $offset to the seconds by which the clock is behind its sources. Fails if chrony would select none of them.
 measure() {
     offset=$estimate measured=
-    planned=$(planned_configuration)
+    # shellcheck disable=SC2086 # one line for each server
+    if [ -n "${only_servers-}" ]; then planned=$(printf 'server %s\n' $servers); else planned=$(planned_configuration); fi
     printf '%s\n' "$planned" | grep -qi '^refclock ' && return 0
     settings=$(printf '%s\n' "$planned" | grep -Ei '^(authselectmode|minsources|maxdistance|keyfile|ntstrustedcerts|nocerttimecheck|bindacq[a-z]*) ')
     sources=$(printf '%s\n' "$planned" | awk '{ $0 = tolower($0) } /^(server|pool|peer) / && !seen[$1, $2]++')
@@ -124,6 +125,18 @@ obstacle() {
     elif { is_member || ! may_step || ! exceeds "$threshold"; } && [ -n "$measured" ] && exceeds 15; then
         printf 'offset the clock is wrong by %s, and chrony only slews it, by at most 5 seconds per minute' "$(size)"
         if is_member; then echo ', because the node is a cluster member'; else echo ', because its configuration has no makestep for that offset'; fi
+    fi
+}
+
+# As obstacle, for servers that replace those of a synchronized clock. They must work alone, and must not move the clock.
+replacement_obstacle() {
+    only_servers=1
+    if ! measure; then
+        no_source
+    elif [ -z "$measured" ]; then
+        echo "no-response the time of these servers could not be measured: $servers"
+    elif exceeds 0.5; then
+        echo "disagreement the new time servers differ from the present ones by $(size), so they would move the clock"
     fi
 }
 

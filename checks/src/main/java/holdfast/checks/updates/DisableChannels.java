@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 record DisableChannels(String channel, List<String> otherCeph, boolean isDeb822) implements Edit {
 
     private static final Pattern OFFICIAL =
-            Pattern.compile("https?://(?:\\S*@)?[\\w.-]+\\.proxmox\\.com(?::\\d+)?/debian/(pve|ceph-[a-z]+)/?");
+            Pattern.compile("https?://(?:\\S*@)?[\\w.-]+\\.proxmox\\.com(?::\\d+)?/debian(?:/(pve|ceph-[a-z]+))?/?");
 
     @Override
     public String apply(Optional<String> current) throws EditException {
@@ -42,8 +42,13 @@ record DisableChannels(String channel, List<String> otherCeph, boolean isDeb822)
 
     private boolean isOther(String uri, String component) {
         Matcher official = OFFICIAL.matcher(uri);
-        return official.matches()
-                && (otherCeph.contains(official.group(1))
+        if (!official.matches()) {
+            return false;
+        }
+        // The older address of Proxmox VE's repository has no product.
+        String product = official.group(1) == null ? "pve" : official.group(1);
+        return (official.group(1) != null || component.startsWith("pve"))
+                && (otherCeph.contains(product)
                         || !Repository.channel(component).equals(channel));
     }
 

@@ -38,6 +38,8 @@ record Repository(
     /** {@code apt.pl} has the same limit. */
     static final Duration STALE = Duration.ofDays(3);
 
+    private static final String PVE = "pve-?(?:enterprise|no-subscription|test)";
+
     private static final Pattern ROW = Pattern.compile(
             "(/\\S+) (\\S+) (-|pve|ceph-[a-z]+) (\\S+) (\\S+) (\\S+) (\\S+) (security|other) (never|-?\\d{1,12})(-unchanged)? (indexed|empty)"
                     + "(?: (-?\\d{1,6}))?( used)?( untrusted)?");
@@ -47,10 +49,14 @@ record Repository(
         if (!row.matches()) {
             throw new IllegalArgumentException("unrecognized repository: " + line);
         }
+        // Proxmox's servers also have the repository of Proxmox VE at an older address, without the product.
+        boolean hasOlderAddress = row.group(3).equals("-")
+                && row.group(2).endsWith(".proxmox.com")
+                && row.group(5).matches(PVE);
         return new Repository(
                 row.group(1),
                 row.group(2),
-                row.group(3),
+                hasOlderAddress ? "pve" : row.group(3),
                 row.group(4),
                 row.group(5),
                 row.group(6),
@@ -74,7 +80,7 @@ record Repository(
 
     /** By component, so that a mirror counts. */
     boolean isPve() {
-        return component.matches("pve-?(?:enterprise|no-subscription|test)");
+        return component.matches(PVE);
     }
 
     /** Whether it has the security updates of the base system. A flat mirror has no component. */

@@ -2,8 +2,8 @@ package holdfast.checks.updates;
 
 import holdfast.base.text.Printable;
 import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.RemoveFile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,23 +75,6 @@ public final class RepositoryFix {
         public String manual() {
             return "under the node's Updates > Repositories, add the %s repository of %s"
                     .formatted(enterprise ? "enterprise" : "no-subscription", pve ? "Proxmox VE" : ceph.getFirst());
-        }
-    }
-
-    private record RemoveFormerFile() implements Edit {
-        @Override
-        public String apply(Optional<String> current) {
-            return "";
-        }
-
-        @Override
-        public boolean removesFile() {
-            return true;
-        }
-
-        @Override
-        public String purpose() {
-            return "remove the file";
         }
     }
 
@@ -260,7 +243,7 @@ public final class RepositoryFix {
     private Change disabling(Repository repository) {
         String file = repository.file();
         return isMoved(apt, repository)
-                ? new Change.EditFile(file, new RemoveFormerFile(), /* live= */ false, "remove " + file)
+                ? new Change.EditFile(file, new RemoveFile("remove the file"), /* live= */ false, "remove " + file)
                 : new Change.EditFile(
                         file, new DisableChannels(channel, otherCeph, file.endsWith(".sources")), /* live= */ false);
     }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class IgnoredLineTest {
@@ -61,6 +62,43 @@ final class IgnoredLineTest {
         // The node's file starts with its options.
         node.ignored = section("ignored", "17\ncluster.fw 4 invalid");
         node.scan(new Enabled()).fails("203.0.113.0/33");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "203.0.113.0/24 ; SBL1, invalid, true",
+        "203.0.113.7, cidr: duplicate ipset entry for it, false",
+        "!10.0.0.0/33, invalid, false"
+    })
+    void sectionOfAnEntryDecides(String entry, String why, boolean isLost) {
+        node.enabled = true;
+        node.clusterFw = "[IPSET blacklist]\n203.0.113.7\n%s\n".formatted(entry);
+        node.ignored = section("ignored", "17\ncluster.fw 5 " + why);
+        assertThat(node.fails(new Enabled())).isEqualTo(isLost);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OUT DROP -dest +guest/lan, true",
+        "OUT REJECT -dest +lan -log nolog, true",
+        "OUT ACCEPT -dest +guest/lan, false",
+        "|OUT DROP -dest +lan, false"
+    })
+    void entryOfAGuestsBlockListFails(String rule, boolean isLost, @TempDir Path root) {
+        ScriptNode files = new ScriptNode(root)
+                .file("/etc/pve/firewall/cluster.fw", "[OPTIONS]\nenable: 1\n")
+                .file("/etc/pve/local/lxc/100.conf", "")
+                .file(
+                        "/etc/pve/firewall/100.fw",
+                        "[OPTIONS]\nenable: 1\n[IPSET lan]\n192.168.0.1-192.168.0.99\n[RULES]\n" + rule + "\n");
+        node.enabled = true;
+        node.ignored = section(
+                "ignored",
+                run(
+                        files,
+                        "",
+                        "/x/100.fw (line 4) - errors in ipset 'lan': 192.168.0.1-192.168.0.99\n  cidr: invalid\n"));
+        assertThat(node.fails(new Enabled())).isEqualTo(isLost);
     }
 
     @Test

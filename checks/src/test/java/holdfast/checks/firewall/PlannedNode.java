@@ -5,7 +5,13 @@ import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.audit.check.Check;
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.Verdict;
+import holdfast.base.problem.Problems;
+import holdfast.base.yaml.Yaml;
 import holdfast.checks.Queries;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.Policy;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
@@ -38,6 +44,7 @@ final class PlannedNode {
     String controller = "203.0.113.9";
     String clusterFw = "";
     String members = "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n";
+    String corosync = absent("corosync.conf");
     String storage = "";
     String datacenter = "";
     List<FakeSource> read = List.of();
@@ -122,12 +129,19 @@ final class PlannedNode {
         return bench(check, source()).under(policy);
     }
 
+    boolean fails(Check.OfNode<?> which) {
+        Problems problems = new Problems();
+        Policy parsed = Policies.of(Yaml.read("policy.yml", policy, problems).orElseThrow(), problems)
+                .base();
+        return Evaluator.node(which, source(), parsed) instanceof Verdict.Fail;
+    }
+
     FakeSource source() {
         String services =
                 "Id=pve-firewall.service\nActiveState=active\nUnitFileState=enabled\n\nId=proxmox-firewall.service\nActiveState=active\nUnitFileState=enabled";
         return new FakeSource()
                 .among(read.toArray(FakeSource[]::new))
-                .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
+                .outputs("cluster.corosync-conf", corosync + section("nodename", "pve1"))
                 .outputs("cluster.members", members)
                 .outputs("proxmox.services", section("uptime", "1000.00") + section("units", services))
                 .outputs(

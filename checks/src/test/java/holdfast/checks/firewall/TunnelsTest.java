@@ -128,6 +128,7 @@ final class TunnelsTest {
             ''                                   | Endpoint = vpn:1                            | 25  | idle
             ''                                   | Endpoint = vpn:1;PersistentKeepalive = 25   | off | idle
             ''                                   | Endpoint = vpn:1;PersistentKeepalive = 600  | 600 | idle
+            ''                                   | Endpoint = vpn:1;PersistentKeepalive = 30   | 30  | idle
             ''                                   | Endpoint = a:1;PersistentKeepalive=5;[Peer] | 5   | idle
             """)
     void wireGuardIsOutwardOnlyWithRandomPortAndKeepalives(

@@ -49,9 +49,9 @@ final class FencingTest {
     }
 
     private static String corosync(int token, int consensus) {
-        String timeouts = "runtime.config.totem.token (u32) = %d\nruntime.config.totem.consensus (u32) = %d\n".formatted(token, consensus);
-        return section("map", Transcripts.corosync("quorate/corosync-cmapctl.txt") + timeouts)
-                + finished();
+        String timeouts = "runtime.config.totem.token (u32) = %d\nruntime.config.totem.consensus (u32) = %d\n"
+                .formatted(token, consensus);
+        return section("map", Transcripts.corosync("quorate/corosync-cmapctl.txt") + timeouts) + finished();
     }
 
     private static CheckBench withCorosync(String output) {

@@ -53,4 +53,19 @@ final class DisableChannelsTest {
                         false, "deb http://download.proxmox.com/debian/pve bookworm pve-no-subscription pvetest\n"))
                 .hasMessageContaining("split it");
     }
+
+    @Test
+    void olderAddressOfProxmoxCountsAsOfficial() throws EditException {
+        String line = "deb http://download.proxmox.com/debian trixie pve-no-subscription\n";
+        assertThat(new DisableChannels("enterprise", List.of(), false).apply(Optional.of(line)))
+                .startsWith("#");
+        assertThat(new DisableChannels("no-subscription", List.of(), false).apply(Optional.of(line)))
+                .isEqualTo(line);
+
+        String row = "/etc/apt/sources.list %s - trixie pve-no-subscription Proxmox trixie other 60 indexed";
+        assertThat(Repository.parse(row.formatted("download.proxmox.com")).isOfficial())
+                .isTrue();
+        assertThat(Repository.parse(row.formatted("mirror.example.com")).isOfficial())
+                .isFalse();
+    }
 }

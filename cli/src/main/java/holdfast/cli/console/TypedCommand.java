@@ -31,6 +31,9 @@ public record TypedCommand(
     private static final Pattern CHECKS_DIR =
             Pattern.compile(" '?--checks-dir[= ](?:(?<='--checks-dir=)[^']*+')?(?:'[^']*+'|\\\\'|[^\\s'])*+");
 
+    private static final Pattern TEMPLATES =
+            Pattern.compile(CHECKS_DIR.pattern().replace("checks-dir", "templates"));
+
     private static final Pattern FRAMEWORK =
             Pattern.compile(" (?:--framework[= ][a-z0-9,-]++|'--framework=[a-z0-9,-]++')");
 
@@ -98,7 +101,8 @@ public record TypedCommand(
                         + (command.matches("holdfast (approve|checks|history)\\b.*") ? "" : targetOptions)
                         + (command.matches("holdfast (scan|fix)\\b.*") ? checkOptions() : "")
                         // A fix must not change more than was scanned.
-                        + (command.equals("holdfast fix") ? matches(SELECTION) : "")
+                        + (command.matches("holdfast fix( --reconcile)?") ? matches(SELECTION) : "")
+                        + (command.startsWith("holdfast fix") ? matches(TEMPLATES) : "")
                         + (command.startsWith("holdfast waive ") ? matches(CHECKS_DIR) : "");
     }
 }

@@ -16,6 +16,7 @@ import holdfast.operation.journal.JournalException;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.session.TimeFactor;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -68,6 +69,7 @@ public final class ChangeOperation {
     private final Confirmation confirmation;
     private final Rollout rollout;
     private boolean logsTargets;
+    private List<String> customTemplates = List.of();
     private List<String> resumeWith = List.of();
 
     public ChangeOperation(
@@ -88,6 +90,12 @@ public final class ChangeOperation {
     /** Names the hosts that a resume must select together with the unreachable nodes. */
     ChangeOperation resumingWith(List<String> members) {
         resumeWith = members;
+        return this;
+    }
+
+    /** Has the nodes record these custom templates, so that a later run notices when one is no longer used. */
+    ChangeOperation withTemplates(List<String> names) {
+        customTemplates = names;
         return this;
     }
 
@@ -151,10 +159,11 @@ public final class ChangeOperation {
     }
 
     private List<Outcome> apply(Plan plan, JournaledRun.Scope scope) {
+        Map<String, String> about = new HashMap<>(
+                Map.of("command", run.command(), "undoes", scope.undoes().orElse("")));
+        customTemplates.forEach(name -> about.put(name, "custom"));
         try {
-            return rollout.run(
-                    plan,
-                    Map.of("command", run.command(), "undoes", scope.undoes().orElse("")));
+            return rollout.run(plan, about);
         } catch (JournalException e) {
             throw JournaledRun.unrecorded(e);
         }

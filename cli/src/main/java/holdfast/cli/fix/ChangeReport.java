@@ -30,6 +30,7 @@ final class ChangeReport {
     private final FixOptions fixing;
     private final CheckRegistry registry;
     private TypedCommand typed;
+    private DifferenceView differences = DifferenceView.NONE;
     private Optional<PlanDocument> document = Optional.empty();
 
     ChangeReport(JournaledRun journaled, RunOptions options, FixOptions fixing, CheckRegistry registry) {
@@ -44,6 +45,9 @@ final class ChangeReport {
     /** Shows the plan. If a report takes standard output, the plan is shown only for a prompt. */
     void plan(Plan plan, List<String> unreachable, List<String> unknown, List<PlanLine> advice) {
         boolean isConsole = options.printed().isEmpty();
+        if (isConsole) {
+            differences.print(screen, screen.out(), typed);
+        }
         if (isConsole
                 || (fixing.confirmation().needsPrompt() && !plan.changing().isEmpty())) {
             planView().show(plan, unreachable, unknown, advice);
@@ -63,6 +67,16 @@ final class ChangeReport {
     /** Lets advice name the overrides of this fleet. */
     void place(PolicyBlocks blocks) {
         typed = typed.with(blocks);
+    }
+
+    /** Adds the differing files to the console's plan, or to the log if a report takes standard output. */
+    void name(DifferenceView files) {
+        differences = files;
+        if (options.printed().isPresent()) {
+            files.lines()
+                    .forEach(line ->
+                            journaled.fleet().notices().accept(line.text().replace('\n', ' ')));
+        }
     }
 
     /** Adds a plan that was not applied to the reports. */
@@ -139,6 +153,9 @@ final class ChangeReport {
                                     outcome.state() == State.ROLLED_BACK || outcome.state() == State.UNCONFIRMED)) {
                 screen.out().println();
                 view().afterFix(run, applied);
+                if (!applied.isEmpty()) {
+                    differences.remind(screen, screen.out(), typed);
+                }
             }
             if (!isReviewed) {
                 outcomes.showResume(run.id(), done.outcomes());

@@ -41,6 +41,7 @@ import holdfast.operation.fix.KeyRemovals;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Planner;
+import holdfast.operation.fix.PolicyDifferences;
 import holdfast.operation.fix.Rollout;
 import holdfast.operation.fix.TargetPlan;
 import holdfast.operation.journal.Entry.State;
@@ -88,6 +89,7 @@ import picocli.CommandLine.Spec;
             "  holdfast fix --check --diff",
             "  holdfast fix --check --out plan.json --report markdown=plan.md",
             "  holdfast fix --plan plan.json --yes --detailed-exitcode",
+            "  holdfast fix --reconcile",
             "  holdfast fix -l canary -t sshd",
             "  holdfast fix --yes --serial 1,5,20%% --max-fail 2"
         })
@@ -107,6 +109,9 @@ public final class FixCommand implements Callable<Integer> {
 
     @Mixin
     private FixOptions fixing = new FixOptions();
+
+    @Mixin
+    private ReconcileOptions reconcile = new ReconcileOptions();
 
     @Mixin
     private PlanOptions review = new PlanOptions();
@@ -170,6 +175,7 @@ public final class FixCommand implements Callable<Integer> {
         CheckRegistry available = sources.load();
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
+        reconcile.validate(loaded, hosts);
         review.load(
                 fixing.confirmation().isDryRun(),
                 resume != null,
@@ -233,7 +239,13 @@ public final class FixCommand implements Callable<Integer> {
         review.requireEntire(before, in.inventory());
         before.missedMembers(in.inventory()).forEach(fleet.notices());
         Planner planner = new Planner(
-                fleet.sessions(), in.checks(), in.templates(), options.forks.changes(), in.quorumOverrides());
+                fleet.sessions(),
+                in.checks(),
+                in.templates(),
+                options.forks.changes(),
+                in.quorumOverrides(),
+                Operator.name(),
+                Operator.machine());
         List<String> unreachable = before.nodes().stream()
                 .filter(node -> node.state() != NodeResult.State.OK)
                 .map(NodeResult::name)
@@ -250,16 +262,23 @@ public final class FixCommand implements Callable<Integer> {
                                 ? " fix"
                                 : " fix --resume " + (isDryRun ? "RUN" : run.id())));
         Disputes disputes = new Disputes(in.inventory(), before, in.checks());
-        Plan plan = fleet.withProgress(
+        PolicyDifferences differences = fleet.withProgress(
                 size,
-                () -> removals.describe(
-                        disputes.addTo(planner.plan(
-                                disputes.withheld(scan),
-                                editor,
-                                new Planner.Restoring(Set.copyOf(restoredKeys), others(in)))),
-                        before));
+                () -> PolicyDifferences.of(
+                        before, in.checks(), fleet.sessions(), in.templates(), in.inventory(), options.forks.reads()));
+        Plan plan = fleet.withProgress(size, () -> {
+            Scan.Result wanted = disputes.withheld(scan);
+            if (reconcile.isEnabled()) {
+                wanted = differences.addTo(wanted, reconcile.overwritten(), disputes::againstReconciling);
+            }
+            Planner.Restoring restoring = new Planner.Restoring(Set.copyOf(restoredKeys), others(in));
+            return removals.describe(disputes.addTo(planner.plan(wanted, editor, restoring)), before);
+        });
+        DifferenceView unchanged =
+                new DifferenceView(reconcile.isEnabled() ? List.of() : differences.all(), differences.unknown());
         ChangeReport report = new ChangeReport(run, options, fixing, in.registry());
         report.place(PolicyBlocks.of(in.inventory(), before));
+        report.name(unchanged);
         Inventory shared = inventory.withoutExtraVars(in.inventory());
         AnsibleConfig ansible = inventory.ansible.ofAnsible();
         List<PlanLine> advice = Stream.concat(
@@ -277,7 +296,9 @@ public final class FixCommand implements Callable<Integer> {
         Confirmation confirmation = differs ? new Confirmation(true, false) : fixing.confirmation();
         Optional<String> saved = review.save(document);
         if (confirmation.isDryRun()) {
-            report.include(document.with(PlanRemarks.of(plan, in.registry(), advice, unknownResults(before))));
+            List<PlanLine> remarks =
+                    Stream.concat(advice.stream(), unchanged.lines().stream()).toList();
+            report.include(document.with(PlanRemarks.of(plan, in.registry(), remarks, unknownResults(before))));
         }
         if (!confirmation.isDryRun()) {
             report.plan(plan, unreachable, unknownResults(before), advice);
@@ -292,6 +313,7 @@ public final class FixCommand implements Callable<Integer> {
                 /* restartsNothing= */ false);
         ChangeOperation.Result done = new ChangeOperation(run, confirmation, settings, editor)
                 .loggingTargets()
+                .withTemplates(in.templates().customNames())
                 .resumingWith(partlyRead(before))
                 .execute(plan, scope(fleet, in), unreachable);
         archive.saveConfigChanges(done.configChanges());
@@ -313,7 +335,13 @@ public final class FixCommand implements Callable<Integer> {
                 : review.isDetailed
                         ? review.exitCode(document, before, result, selection.namesChecks(), isDryRun)
                         : result.exitCode(options.failOn);
-        int code = report.finish(done, result, done.exitCode(ofState), archive, in.files(), console);
+        int code = report.finish(
+                done,
+                result,
+                done.exitCode(reconcile.exitCode(ofState, differences, plan)),
+                archive,
+                in.files(),
+                console);
         saved.or(review::rest).ifPresent(fleet.notices());
         new AnsibleAdvice(applied(done), before, shared, ansible).notices().forEach(fleet.notices());
         return code;
@@ -374,6 +402,7 @@ public final class FixCommand implements Callable<Integer> {
                                 sources.arguments(),
                                 selection.frameworks.arguments(),
                                 fixing.arguments(),
+                                reconcile.arguments(),
                                 options.forks.arguments(),
                                 review.arguments())
                         .flatMap(List::stream)
@@ -450,6 +479,7 @@ public final class FixCommand implements Callable<Integer> {
                 inventory.sources = run.started().inventory();
             }
             recordedOptions.applyTo(customTemplates);
+            recordedOptions.applyTo(reconcile);
             recordedOptions.applyTo(sources);
             recordedOptions.applyTo(selection.frameworks);
             if (inventory.limit == null) {

@@ -14,7 +14,6 @@ import holdfast.model.accounts.PlannedLoss;
 import holdfast.model.accounts.PolicyEntry;
 import holdfast.operation.fix.AccessSummary;
 import holdfast.operation.fix.Plan;
-import holdfast.operation.fix.PlannedFile;
 import holdfast.operation.fix.Refusal;
 import holdfast.operation.fix.TargetPlan;
 import java.io.PrintStream;
@@ -470,13 +469,13 @@ public final class PlanView {
         }
     }
 
-    /** Shows the files of an undo whose journal does not say who gains or loses access. */
+    /** Shows the files of an undo whose journal does not say who gains or loses access, and those that may have manual edits. */
     private void unrecorded(List<TargetPlan> targets) {
         PlanGroups groups = new PlanGroups();
         targets.stream()
-                .filter(target -> target.access().isUnknown())
                 .forEach(target -> target.files().stream()
-                        .filter(PlannedFile::decidesAccess)
+                        .filter(file -> (target.access().isUnknown() && file.decidesAccess()) || target.showsDiff(file))
+                        .filter(file -> !file.diff().isEmpty())
                         .forEach(file -> groups.add(
                                 target.target(),
                                 file.diff().stream()

@@ -153,6 +153,11 @@ public final class RecordedOptions {
         group(ForksOption.class).ifPresent(forks::unlessGiven);
     }
 
+    /** Applies the recorded reconciliation. */
+    void applyTo(ReconcileOptions reconcile) {
+        group(ReconcileOptions.class).ifPresent(reconcile::unlessGiven);
+    }
+
     /** Applies the recorded custom templates. */
     void applyTo(TemplatesOption templates) {
         group(TemplatesOption.class).ifPresent(templates::unlessGiven);

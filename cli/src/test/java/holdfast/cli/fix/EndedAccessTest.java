@@ -144,7 +144,11 @@ final class EndedAccessTest {
             team.cluster.nodes().forEach(SimulatedNode::linkRootKeys);
 
             team.cluster.stopCorosync(team.cluster.node(2));
-            assertThat(team.first.run("fix --yes --checks sshd.authorized-keys").exits(1).text()).contains("no quorum");
+            assertThat(team.first
+                            .run("fix --yes --checks sshd.authorized-keys")
+                            .exits(1)
+                            .text())
+                    .contains("no quorum");
             team.cluster.heal();
 
             team.first.run("fix --yes --checks sshd.authorized-keys").exits(0);

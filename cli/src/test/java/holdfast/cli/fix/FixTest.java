@@ -54,15 +54,18 @@ final class FixTest extends OwnState {
 
     // ------------------------------------------------------------------ from fail to pass
 
-    /** The scan, the plan and the change; after it the checks, the login test, the confirmation and a scan. */
+    /**
+     * The scan, the comparison of holdfast's files, the plan and the change. After it the checks, the login test, the
+     * confirmation and a scan.
+     */
     @Test
-    void guardedFixLogsInSevenTimes() throws IOException {
+    void guardedFixLogsInEightTimes() throws IOException {
         try (SimulatedCluster cluster =
                 SimulatedCluster.start(1).withoutTcpDelays().withDemoFaults()) {
             Invocation fixed = fix(cluster, "--checks", "sshd.root-login");
 
             assertThat(fixed.code()).as(fixed.out()).isZero();
-            assertThat(cluster.node(1).logins()).isEqualTo(7);
+            assertThat(cluster.node(1).logins()).isEqualTo(8);
         }
     }
 

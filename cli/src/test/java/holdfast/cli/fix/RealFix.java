@@ -180,7 +180,7 @@ final class RealFix {
                     .run(Arrays.stream(nodes)
                             .map(node -> new Assignment(target(node, user), wanted))
                             .toList());
-            return new Planner(sessions(connector), selected, templates, 4, List.of())
+            return new Planner(sessions(connector), selected, templates, 4, List.of(), "tester", "lab")
                     .plan(scanned, InventoryLogins.READ_ONLY, new Planner.Restoring(Set.of(), List.of()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

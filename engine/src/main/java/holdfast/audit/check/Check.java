@@ -4,6 +4,7 @@ import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Remedy;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A check of a node or a cluster. Evaluation is pure: the same facts give the same result.
@@ -57,6 +58,24 @@ public sealed interface Check<F> {
 
         /** The fix for a member that passes. */
         Remedy setUp(F facts, Policy policy);
+    }
+
+    /** A node check whose fix writes files that can differ from the policy while the check passes. */
+    interface WithFiles<F> extends OfNode<F> {
+        List<OwnFile> ownFiles();
+
+        /** A read-only command whose output {@link #reconcile} needs in addition to the facts; empty for none. */
+        default String contextQuery() {
+            return "";
+        }
+
+        /**
+         * Returns the steps that give these files the effect that a new node would get from the policy. They are used
+         * only if a file differs. A refusal must have them in {@link Remedy.Refused#then}.
+         *
+         * @return empty if the fix was never applied to the node
+         */
+        Optional<Remedy> reconcile(F facts, Policy policy, PresentFiles present);
     }
 
     /** A check that is evaluated once per cluster, from the facts of all members. */

@@ -169,12 +169,17 @@ public record Finding(
 
     /** Returns a copy with another remedy. */
     public Finding withRemedy(Remedy other) {
+        return withRemedy(other, message);
+    }
+
+    /** Returns a copy with another remedy, and the reason for it as its message. */
+    public Finding withRemedy(Remedy other, String why) {
         return new Finding(
                 check,
                 title,
                 severity,
                 status,
-                message,
+                why,
                 expected,
                 actual,
                 evidence,

@@ -106,7 +106,7 @@ public final class FixObstacles {
      * Returns the refusal of a fix that risks a member's vote, if the cluster cannot spare it even with all votes present.
      * A vote that is only missing now may be back when the change starts.
      */
-    public static Optional<Remedy.Refused> tooSmall(Source source, boolean lacksVoteKey) {
+    public static Optional<Remedy.Refused> tooSmall(Source source, String check, boolean lacksVoteKey) {
         return MemberState.PROBE
                 .read(source)
                 .toOptional()
@@ -115,8 +115,8 @@ public final class FixObstacles {
                 .map(cluster -> Remedy.refused(
                         "the fix can cost a member its vote, and the cluster would lose quorum without that vote",
                         (lacksVoteKey ? DECLARE_VOTE + "; otherwise " : "")
-                                + "add a QDevice, or accept the risk with the option --ignore-quorum "
-                                + Shell.word(Clean.line(cluster, 100))));
+                                + "add a QDevice, or accept the risk: holdfast fix --checks %s --ignore-quorum %s"
+                                        .formatted(check, Shell.word(Clean.line(cluster, 100)))));
     }
 
     /**

@@ -71,7 +71,7 @@ final class RefusalForecast {
                                 .flatMap(fix -> node.login()
                                         .flatMap(login -> byLogin(fix, node, login))
                                         .or(() -> byMembers(fix, finding.check(), home))
-                                        .or(() -> bySize(fix, node, home, ofCluster))
+                                        .or(() -> bySize(fix, finding.check(), node, home, ofCluster))
                                         .or(() -> byQuorum(
                                                 fix,
                                                 node,
@@ -118,11 +118,12 @@ final class RefusalForecast {
                         "resolve the result of this check on %s first".formatted(name))));
     }
 
-    private static Optional<Remedy.Refused> bySize(Fix fix, ScannedNode node, Home home, boolean ofCluster) {
+    private static Optional<Remedy.Refused> bySize(
+            Fix fix, String check, ScannedNode node, Home home, boolean ofCluster) {
         return home.count()
                 .filter(count -> count.margin() < 1 && (ofCluster ? fix.risksVoteOfCluster() : fix.risksVote()))
                 .flatMap(count -> node.source(ApiUsageHistory.NONE).toOptional())
-                .flatMap(source -> FixObstacles.tooSmall(source, fix.lacksVoteKey()));
+                .flatMap(source -> FixObstacles.tooSmall(source, check, fix.lacksVoteKey()));
     }
 
     private static Optional<Remedy.Refused> byQuorum(Fix fix, ScannedNode node, Home home, boolean onlyWrites) {

@@ -144,6 +144,13 @@ public final class Templates {
         return Optional.ofNullable(custom.get(name + ".ftl")).map(CustomTemplates.CustomTemplate::file);
     }
 
+    /** Returns the names of the templates that are overridden. */
+    public List<String> customNames() {
+        return custom.keySet().stream()
+                .map(file -> file.replaceFirst("\\.ftl$", ""))
+                .toList();
+    }
+
     /**
      * Validates the custom templates before any node is contacted. Reports files that override nothing, syntax errors,
      * forbidden constructs and undefined variables.

@@ -23,7 +23,7 @@ public record PlannedLoss(String text, List<String> keys, boolean isOwn, boolean
                         .toList();
         return new PlannedLoss(
                 text + PolicyEntry.advice(query.instead().lines().toList()),
-                keys.isEmpty() ? List.of(text) : keys,
+                identity.equals(Change.Precondition.Identity.NONE) ? List.of() : keys.isEmpty() ? List.of(text) : keys,
                 /* isOwn= */ false,
                 !query.instead().isEmpty());
     }

@@ -513,7 +513,7 @@ public final class PolicyKeys {
                     Scope.FLEET,
                     new Type.ListOf(Item.SERVER),
                     p -> p.time().servers(),
-                    "The time servers to configure when applying a fix. An empty list keeps the node's current servers."),
+                    "The time servers to configure when applying a fix. fix --reconcile replaces those of an earlier fix. An empty list keeps the node's current servers."),
             new Key(
                     "time.max_offset_ms",
                     Scope.FLEET,

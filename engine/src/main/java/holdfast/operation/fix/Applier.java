@@ -459,8 +459,9 @@ final class Applier {
                 Attempt.checkInterrupted();
             }
         }
-        List<PlannedCheck> first =
-                plan.checks().stream().filter(PlannedCheck::evaluatedFirst).toList();
+        List<PlannedCheck> first = plan.checks().stream()
+                .filter(check -> check.evaluatedFirst() && check.isComplete())
+                .toList();
         if (!first.isEmpty()) {
             attempt.step("judge the merged files");
             Policy policy = plan.executor().policy();

@@ -20,9 +20,11 @@ import holdfast.remote.session.RootSession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -264,8 +266,10 @@ final class ChangeVerifier {
             }
         }
         Map<String, String> failing = new LinkedHashMap<>(inactive);
-        for (Check<?> check :
-                checks.stream().map(PlannedCheck::check).distinct().toList()) {
+        Set<Check<?>> verifying = new LinkedHashSet<>();
+        checks.forEach(planned -> verifying.add(planned.check()));
+        checks.stream().filter(planned -> !planned.isComplete()).forEach(planned -> verifying.remove(planned.check()));
+        for (Check<?> check : verifying) {
             Optional<String> problem = switch (check) {
                 case Check.OfNode<?> ofNode -> onEachNode(ofNode, attempt.plan.verifiedOn(), sources);
                 case Check.OfCluster<?> ofCluster -> onAll(ofCluster, attempt.plan.verifiedOn(), sources);

@@ -4,7 +4,9 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
+import holdfast.audit.scan.Alias;
 import holdfast.audit.scan.Scan;
+import holdfast.base.text.Advice;
 import holdfast.base.text.Clean;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.ClusterHosts;
@@ -20,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +30,7 @@ import java.util.stream.Stream;
 /** Keeps a missing approval from acting as a revocation: a plan leaves each {@link Dispute} as it is, and says so. */
 public final class Disputes {
 
+    private final Inventory inventory;
     private final Scan.Result scanned;
     private final List<OverrideGap> gaps;
     private final List<Check.OfNode<?>> nodeChecks = new ArrayList<>();
@@ -37,6 +41,7 @@ public final class Disputes {
     private final List<Dispute> disputes = new ArrayList<>();
 
     public Disputes(Inventory inventory, Scan.Result scanned, List<Check<?>> checks) {
+        this.inventory = inventory;
         this.scanned = scanned;
         List<ClusterHosts> clusters = scanned.clusterHosts(inventory);
         gaps = OverrideGap.all(inventory, clusters);
@@ -131,6 +136,39 @@ public final class Disputes {
                 .filter(dispute ->
                         dispute.target().equals(target) && dispute.check().equals(check))
                 .toList();
+    }
+
+    /** Returns why a node's files must not be reconciled with its policy: that policy may lack what is meant for it. */
+    public Optional<Remedy.Refused> againstReconciling(String node) {
+        Optional<Host> host = inventory.host(node);
+        for (OverrideGap gap : gaps) {
+            if (host.filter(gap::concerns).isPresent()) {
+                return Optional.of(Remedy.refused(
+                        Clean.line(
+                                "%s %s, so the node's policy may be incomplete"
+                                        .formatted(gap.override(), gap.problem()),
+                                1000),
+                        "extend or correct the override: " + Advice.SYNC));
+            }
+        }
+        Policy assigned = policyOf(node);
+        for (Alias alias : scanned.aliases()) {
+            if (alias.of().equals(node) && !policyOf(alias.name()).equals(assigned)) {
+                return Optional.of(Remedy.refused(
+                        "%s and %s are the same machine, but their policies differ".formatted(node, alias.name()),
+                        "assign both hosts the same policy, or exclude one with --limit"));
+            }
+        }
+        return policies.getOrDefault(node, assigned).equals(assigned)
+                ? Optional.empty()
+                : Optional.of(
+                        Remedy.refused(
+                                "the members' policies differ in an access that they share",
+                                "extend the entry to all members, or delete it; this shows where it is set: holdfast inventory list --show-policy"));
+    }
+
+    private Policy policyOf(String node) {
+        return Objects.requireNonNull(seen.get(node)).assignment().policy();
     }
 
     /** Returns the plan with a refusal for the disputed entries. */

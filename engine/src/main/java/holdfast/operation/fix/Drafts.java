@@ -13,6 +13,7 @@ import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -115,6 +116,7 @@ final class Drafts {
         }
         ofClusters.forEach((cluster, proposals) -> refuseClusterWide(scanned, cluster, proposals, refusals));
         ofClusters.values().removeIf(List::isEmpty);
+        ofClusters.values().forEach(shared -> adoptEditsOfSameFiles(shared, ofNodes));
         List<Draft> drafts = new ArrayList<>();
         ofNodes.forEach((name, proposals) -> {
             Scan.Seen seen = proposals.get(0).seen();
@@ -140,6 +142,27 @@ final class Drafts {
                 .collect(Collectors.groupingBy(Proposal::node, LinkedHashMap::new, Collectors.toList()))
                 .forEach((node, own) -> drafts.add(draft(targetName(cluster, node, scanned), cluster, own, seenOf))));
         return drafts;
+    }
+
+    /** A file is written only if it is as planned, so two targets cannot both edit a member's host.fw. */
+    private static void adoptEditsOfSameFiles(List<Proposal> shared, Map<String, List<Proposal>> ofNodes) {
+        for (Proposal proposal : List.copyOf(shared)) {
+            List<Proposal> own = ofNodes.getOrDefault(proposal.node(), List.of());
+            for (Proposal other : List.copyOf(own)) {
+                if (!Collections.disjoint(pmxcfsPaths(proposal), pmxcfsPaths(other))) {
+                    own.remove(other);
+                    shared.add(other);
+                }
+            }
+        }
+        ofNodes.values().removeIf(List::isEmpty);
+    }
+
+    private static List<String> pmxcfsPaths(Proposal proposal) {
+        return proposal.steps().changes().stream()
+                .flatMap(Change::paths)
+                .filter(path -> path.startsWith("/etc/pve/"))
+                .toList();
     }
 
     /** Where a fix only edits files, shared files are edited once for the cluster and local files on each node. */
@@ -241,6 +264,7 @@ final class Drafts {
                                                             .formatted(node.name())
                                                     : "fix %s first, then try again".formatted(node.name())))))
                     .findFirst()
+                    .or(() -> incompleteElsewhere(scanned, cluster, check))
                     .or(() -> waivedElsewhere(scanned, cluster, check))
                     .or(() -> needsCommandsElsewhere(cluster, check, proposals))
                     .ifPresent(refusal -> {
@@ -249,6 +273,29 @@ final class Drafts {
                         refusals.add(refusal);
                     });
         }
+    }
+
+    /** What one member leaves for a decision, the others must not change in the files that they share. */
+    private static Optional<Refusal> incompleteElsewhere(Scan.Result scanned, ClusterResult cluster, String check) {
+        Set<List<Change>> shared = new HashSet<>();
+        Optional<Refusal> refusal = Optional.empty();
+        for (NodeResult node : scanned.nodes()) {
+            for (Finding finding : cluster.members().contains(node.name()) ? node.findings() : List.<Finding>of()) {
+                if (finding.check().equals(check) && finding.remedy().orElse(null) instanceof Remedy.Steps steps) {
+                    shared.add(steps.changes().stream()
+                            .filter(FixObstacles::isShared)
+                            .toList());
+                    if (!steps.isComplete()) {
+                        refusal = Optional.of(new Refusal(
+                                "cluster " + cluster.name(),
+                                check,
+                                "the change affects every cluster member, and needs a decision on " + node.name(),
+                                List.of("resolve that, then try again")));
+                    }
+                }
+            }
+        }
+        return refusal.filter(any -> shared.size() > 1);
     }
 
     /** A waiver that names the earlier members must not lose its effect when a node joins. */
@@ -311,16 +358,27 @@ final class Drafts {
             return Optional.empty();
         }
         return switch (finding.remedy().get()) {
-            case Remedy.Steps steps -> Optional.of(steps);
+            case Remedy.Steps steps -> {
+                for (Change change : steps.changes()) {
+                    if (change instanceof Change.Incomplete(var rest) && rest.isPresent()) {
+                        refusals.add(refusal(target, finding, rest.get()));
+                    }
+                }
+                yield Optional.of(steps);
+            }
             case Remedy.Refused refused when refused.inquiry().isPresent() -> refused.inquiry();
             case Remedy.Refused refused -> {
-                refusals.add(new Refusal(
-                        target,
-                        finding.check(),
-                        printable(refused.reasons()),
-                        refused.instead().stream().map(Clean::block).toList()));
+                refusals.add(refusal(target, finding, refused));
                 yield Optional.empty();
             }
         };
+    }
+
+    private static Refusal refusal(String target, Finding finding, Remedy.Refused refused) {
+        return new Refusal(
+                target,
+                finding.check(),
+                printable(refused.reasons()),
+                refused.instead().stream().map(Clean::block).toList());
     }
 }

@@ -25,7 +25,12 @@ final class PlanQueries {
     /** The output can contain all firewall rules, twice. */
     private static final int REPLANNING_LIMIT = 8 << 20;
 
-    private PlanQueries() {}
+    private final String variables;
+
+    /** Creates the queries of a run by this user on this machine. */
+    PlanQueries(String operator, String controller) {
+        variables = "operator=%s controller=%s\n".formatted(Shell.quote(operator), Shell.quote(controller));
+    }
 
     /**
      * What the queries found.
@@ -46,7 +51,7 @@ final class PlanQueries {
     }
 
     /** Returns the fix as it is planned again for the users that it must keep working, if it has such a query. */
-    private static Remedy keepingUsers(Remedy.Steps steps, RootSession session) throws NodeException {
+    private Remedy keepingUsers(Remedy.Steps steps, RootSession session) throws NodeException {
         for (Change change : steps.changes()) {
             if (change instanceof Change.Precondition query && query.keeping().isPresent()) {
                 RootSession.ScriptResult result = execute(query, session);
@@ -64,14 +69,14 @@ final class PlanQueries {
     }
 
     /** A fix that is planned again can have a further query, which depends on the first one. */
-    static Result run(Remedy.Steps proposed, RootSession session) throws NodeException {
+    Result run(Remedy.Steps proposed, RootSession session) throws NodeException {
         return switch (keepingUsers(proposed, session)) {
             case Remedy.Refused refused -> Result.refused(RefusalReason.of(refused));
             case Remedy.Steps steps -> steps.equals(proposed) ? query(steps, session) : run(steps, session);
         };
     }
 
-    private static Result query(Remedy.Steps steps, RootSession session) throws NodeException {
+    private Result query(Remedy.Steps steps, RootSession session) throws NodeException {
         List<PlannedLoss> ends = new ArrayList<>();
         for (Change change : steps.changes()) {
             if (change instanceof Change.Precondition query) {
@@ -92,12 +97,11 @@ final class PlanQueries {
         return new Result(Optional.empty(), ends, Optional.of(steps));
     }
 
-    private static RootSession.ScriptResult execute(Change.Precondition query, RootSession session)
-            throws NodeException {
+    private RootSession.ScriptResult execute(Change.Precondition query, RootSession session) throws NodeException {
         boolean listsUsers = query.kind() != Change.Precondition.Kind.SUCCEEDS;
         return session.query(
                 "timeout -k 2 30 sh -c %s </dev/null 2>&1"
-                        .formatted(Shell.quote((listsUsers ? FUNCTIONS : "") + query.command())),
+                        .formatted(Shell.quote((listsUsers ? variables + FUNCTIONS : "") + query.command())),
                 Attempt.STEP_LIMIT,
                 query.keeping().isPresent() ? REPLANNING_LIMIT : Attempt.OUTPUT_LIMIT);
     }

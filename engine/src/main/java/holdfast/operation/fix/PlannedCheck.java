@@ -32,6 +32,11 @@ public record PlannedCheck(
         List<PlannedLoss> losses,
         List<Source> members) {
 
+    /** Whether the check must pass afterward. */
+    boolean isComplete() {
+        return changes.stream().noneMatch(Change.Incomplete.class::isInstance);
+    }
+
     public List<String> ends() {
         return losses.stream().map(PlannedLoss::text).toList();
     }

@@ -54,6 +54,7 @@ public final class Planner {
 
     private final int forks;
     private final List<String> ignoreQuorum;
+    private final PlanQueries queries;
 
     /**
      * Creates a planner.
@@ -61,9 +62,18 @@ public final class Planner {
      * @param checks the selected checks
      * @param forks how many nodes are queried in parallel
      * @param ignoreQuorum the clusters for which the operator disabled the quorum check
+     * @param operator the local user, as the nodes record it
+     * @param controller this machine, likewise
      */
     public Planner(
-            Sessions sessions, List<Check<?>> checks, Templates templates, int forks, List<String> ignoreQuorum) {
+            Sessions sessions,
+            List<Check<?>> checks,
+            Templates templates,
+            int forks,
+            List<String> ignoreQuorum,
+            String operator,
+            String controller) {
+        this.queries = new PlanQueries(operator, controller);
         this.ignoreQuorum = List.copyOf(ignoreQuorum);
         this.sessions = sessions;
         this.checks = List.copyOf(checks);
@@ -114,7 +124,7 @@ public final class Planner {
 
     private List<TargetPlan> make(List<Draft> drafts, Map<String, AdminHandover> handovers, List<Refusal> refusals)
             throws InterruptedException {
-        Preconditions preconditions = new Preconditions(sessions, handovers, ignoreQuorum);
+        Preconditions preconditions = new Preconditions(sessions, handovers, ignoreQuorum, queries);
         List<TargetPlan> targets = new ArrayList<>();
         for (PlanResult result : Parallel.map(forks, drafts, draft -> make(draft, preconditions))) {
             result.plan().ifPresent(targets::add);

@@ -32,13 +32,16 @@ final class Preconditions {
     private final Sessions sessions;
     private final Map<String, AdminHandover> handovers;
     private final List<String> ignoreQuorum;
+    private final PlanQueries queries;
 
     /**
      * Creates an instance.
      *
      * @param handovers the state of the administrator account, by node
      */
-    Preconditions(Sessions sessions, Map<String, AdminHandover> handovers, List<String> ignoreQuorum) {
+    Preconditions(
+            Sessions sessions, Map<String, AdminHandover> handovers, List<String> ignoreQuorum, PlanQueries queries) {
+        this.queries = queries;
         this.ignoreQuorum = ignoreQuorum;
         this.sessions = sessions;
         this.handovers = handovers;
@@ -60,7 +63,7 @@ final class Preconditions {
                             .findFirst());
             PlanQueries.Result result =
                     problem.isPresent() ? PlanQueries.Result.refused(problem.get()) : query(proposal, draft, session);
-            tooSmall(result.steps().orElse(proposal.steps()), draft)
+            tooSmall(proposal.finding().check(), result.steps().orElse(proposal.steps()), draft)
                     .ifPresent(reason -> refused.merge(proposal.finding().check(), reason, RefusalReason::and));
             if (result.refusal().isPresent()) {
                 refused.merge(proposal.finding().check(), result.refusal().get(), RefusalReason::and);
@@ -94,7 +97,7 @@ final class Preconditions {
     }
 
     /** The quorum gate would refuse the node's other fixes too, and end the run. */
-    private Optional<RefusalReason> tooSmall(Remedy.Steps steps, Draft draft) {
+    private Optional<RefusalReason> tooSmall(String check, Remedy.Steps steps, Draft draft) {
         return draft.executor()
                 .source()
                 .toOptional()
@@ -103,8 +106,8 @@ final class Preconditions {
                 .filter(source -> QuorumGuard.cluster(source)
                         .filter(ignoreQuorum::contains)
                         .isEmpty())
-                .flatMap(source ->
-                        FixObstacles.tooSmall(source, steps.changes().stream().anyMatch(FixObstacles::lacksVoteKey)))
+                .flatMap(source -> FixObstacles.tooSmall(
+                        source, check, steps.changes().stream().anyMatch(FixObstacles::lacksVoteKey)))
                 .map(RefusalReason::of);
     }
 
@@ -112,10 +115,10 @@ final class Preconditions {
     private PlanQueries.Result query(Proposal proposal, Draft draft, RootSession session) throws NodeException {
         if (proposal.node().equals(draft.executor().assignment().target().name())
                 || !PlanQueries.needsSession(proposal.steps())) {
-            return PlanQueries.run(proposal.steps(), session);
+            return queries.run(proposal.steps(), session);
         }
         try (RootSession own = sessions.open(proposal.seen().assignment().target())) {
-            return PlanQueries.run(proposal.steps(), own);
+            return queries.run(proposal.steps(), own);
         }
     }
 

@@ -188,6 +188,11 @@ public record TargetPlan(
                 .toList();
     }
 
+    /** Whether the plan may discard the owner's settings in a file. */
+    public boolean showsDiff(PlannedFile file) {
+        return checks.stream().anyMatch(check -> check.changes().contains(new Change.ShowDiff(file.named())));
+    }
+
     /** Whether there is anything to do. */
     public boolean changes() {
         return leftBy.isPresent()

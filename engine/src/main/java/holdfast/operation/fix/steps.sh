@@ -65,6 +65,19 @@ look() {
     fi
 }
 
+# own PATH: like look, for a file that exists. For each confirmed run that wrote it, also prints the digest that the run
+# left, whether it was an undo, and its custom templates.
+own() {
+    [ -e "$1" ] || return 0
+    look "$1" shown
+    grep -lsxF -- "$real" "$BASE"/*/files/*/path | while IFS= read -r record; do
+        d=${record%/files/*}
+        [ -s "${record%/path}/after" ] && grep -qsx confirmed "$d/outcome" || continue
+        if grep -qs '^undoes=.' "$d/holder"; then kind=undo; else kind=fix; fi
+        printf '@written %s %s %s\n' "$(cat "${record%/path}/after")" "$kind" "$(sed -n 's/=custom$//p' "$d/holder" | tr '\n' ' ')"
+    done
+}
+
 # ------------------------------------------------------------------ the lock
 
 # Whether a run's timer is still pending or its rollback is in progress.

@@ -61,6 +61,10 @@ public sealed interface Change {
          */
         public record Identity(List<String> keys, boolean byFirstWord) {
             public static final Identity TEXT = of(List.of());
+
+            /** For a line that depends on the operator, and that a saved plan therefore does not compare. */
+            public static final Identity NONE = of(List.of(""));
+
             public static final Identity FIRST_WORD = new Identity(List.of(), true);
 
             public static Identity of(List<String> keys) {
@@ -152,6 +156,16 @@ public sealed interface Change {
 
     /** A general remark, which only a verbose plan shows. */
     record Caveat(String text) implements Description {}
+
+    /**
+     * Declares that the check can still fail after the other changes, so that its result does not verify them.
+     *
+     * @param rest what the fix leaves for a decision
+     */
+    record Incomplete(Optional<Remedy.Refused> rest) implements Description {}
+
+    /** Names a file that may have settings of the owner, which the change discards. The plan always shows its diff. */
+    record ShowDiff(String path) implements Description {}
 
     /** Names an access that the other changes give. Nothing is run for it, and the plan's summary shows it. */
     record Gain(String access) implements Description {

@@ -161,6 +161,18 @@ public sealed interface Remedy {
             return describing(new Change.Caveat(text));
         }
 
+        /** Whether the check must pass afterward. */
+        public boolean isComplete() {
+            return changes.stream().noneMatch(Change.Incomplete.class::isInstance);
+        }
+
+        /** Returns these steps as the part of a fix that needs no decision. */
+        public Steps leaving(Refused rest) {
+            return describing(new Change.Incomplete(Optional.of(rest)))
+                    .advising(Stream.concat(advice().stream(), rest.instead().stream())
+                            .toList());
+        }
+
         /** Marks the remedy as able to cut off access. */
         public Steps guarded() {
             return new Steps(changes, FixRisk.GUARDED, needs, evaluatedBeforeReload, settle, notes, manual, member);

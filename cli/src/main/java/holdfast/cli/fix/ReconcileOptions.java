@@ -1,0 +1,80 @@
+package holdfast.cli.fix;
+
+import holdfast.base.problem.ExitCode;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.cli.console.UsageError;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.operation.fix.Plan;
+import holdfast.operation.fix.PolicyDifferences;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine.Option;
+
+/** The options of {@code fix} that apply the policy to the files of checks that pass. */
+final class ReconcileOptions {
+    @Option(
+            names = "--reconcile",
+            description =
+                    "Also update holdfast's own files where they differ from the policy or the custom templates; this can loosen settings and stop backups")
+    private boolean isEnabled;
+
+    @Option(
+            names = "--overwrite",
+            paramLabel = "FILE",
+            description = "Let --reconcile discard the manual edits of this file on the nodes; repeatable")
+    private List<String> overwritten = new ArrayList<>();
+
+    boolean isEnabled() {
+        return isEnabled;
+    }
+
+    Set<String> overwritten() {
+        return Set.copyOf(overwritten);
+    }
+
+    /** Validates the options before any node is contacted. A forgotten policy would revert the nodes to the profile. */
+    void validate(Inventory inventory, List<Host> hosts) {
+        if (!isEnabled && !overwritten.isEmpty()) {
+            throw new UsageError("--overwrite applies only to a reconciliation; add --reconcile");
+        }
+        List<String> withoutPolicy = hosts.stream()
+                .filter(host -> isEnabled && !inventory.hasPolicy(host))
+                .map(Host::name)
+                .toList();
+        if (!withoutPolicy.isEmpty()) {
+            throw new UsageError(
+                    "--reconcile needs your policy, but no policy file sets a key for %s; run it in the project's directory, or add --policy FILE, which must set at least 'profile'"
+                            .formatted(Clean.line(Plural.list(withoutPolicy, 5), 300)));
+        }
+    }
+
+    /** Returns the options for the journal. */
+    List<String> arguments() {
+        List<String> arguments = new ArrayList<>(isEnabled ? List.of("--reconcile") : List.of());
+        overwritten.forEach(file -> arguments.addAll(List.of("--overwrite", file)));
+        return arguments;
+    }
+
+    void unlessGiven(ReconcileOptions recorded) {
+        isEnabled |= recorded.isEnabled;
+        overwritten = overwritten.isEmpty() ? recorded.overwritten : overwritten;
+    }
+
+    /** Returns the exit code of a run, which is not a success if a reconciliation left a file as it was. */
+    int exitCode(int ofChecks, PolicyDifferences differences, Plan plan) {
+        if (!isEnabled || (ofChecks != ExitCode.OK && ofChecks != ExitCode.PENDING)) {
+            return ofChecks;
+        }
+        if (!differences.unknown().isEmpty()) {
+            return ExitCode.INCOMPLETE;
+        }
+        boolean isRefused = differences.all().stream()
+                .anyMatch(difference -> plan.refusals().stream()
+                        .anyMatch(refusal -> refusal.target().equals(difference.node())
+                                && refusal.check().equals(difference.check())));
+        return isRefused ? ExitCode.NEGATIVE : ofChecks;
+    }
+}
