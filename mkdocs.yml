@@ -47,6 +47,7 @@ nav:
       - reference/notifications.md
       - reference/history.md
       - reference/fixes.md
+      - reference/policy-changes.md
       - reference/reloads.md
       - reference/quorum.md
       - reference/maintenance.md
