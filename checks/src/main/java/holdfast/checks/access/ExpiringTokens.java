@@ -48,8 +48,9 @@ public final class ExpiringTokens implements AccessCheck {
                                                 token.id(),
                                                 day(token.expires()),
                                                 count(days(access.now(), token.expires()), "day", "days"))),
-                        "if the token is still needed, switch its clients to a new token with the same ACL entries (pveum user token add), then run: "
-                                + PveumAdvice.removeToken(access.config(), token),
+                        "if the token is still needed, create a replacement with the same permissions: holdfast token rotate %s --secret-file FILE"
+                                .formatted(PveumAdvice.quote(token.id())),
+                        "switch its clients to the new token, and repeat that command to remove the old one",
                         tokenPolicy.disallowExtension()
                                 ? "the expiry date cannot be extended: token-policy in datacenter.cfg sets disallow-expiry-extension"
                                 : "or extend the expiry date and keep the current secret: "

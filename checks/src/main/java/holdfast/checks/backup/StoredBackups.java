@@ -10,9 +10,12 @@ import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,7 +32,7 @@ import java.util.stream.Stream;
  * @param unreachable by storage, why its backups could not be listed
  * @param hosts by storage, the other member on which its server runs
  * @param unknownLocation by storage, its file system type, if that is not known to be local or remote
- * @param created the creation times of guests, where known
+ * @param created for each guest, the latest time after which it is known to have been created
  * @param known the guests that existed when the backups were listed
  */
 record StoredBackups(
@@ -107,22 +110,48 @@ record StoredBackups(
                     Perl.command(ClusterFiles.COMMON + ScriptFile.beside(StoredBackups.class, "stored-backups.pl")),
                     Duration.ofSeconds(30),
                     output -> output.ok()
-                            ? Sections.parse(output.stdout())
-                                    .finished()
-                                    .text("backups")
-                                    .map(text -> parse(text))
+                            ? read(Sections.parse(output.stdout()).finished())
                             : Reading.unknown("backup.stored: %s", output.errorMessage())),
-            new CacheMode.Daily(listing -> !listing.contains("\nsilent\t")));
+            new CacheMode.Daily(
+                    listing -> !listing.contains("\nsilent\t"),
+                    CacheMode.Daily.Dating.LAST_SCAN_WITHOUT_IT,
+                    StoredBackups::withGuestsDated));
 
     static final Probe<StoredBackups> PROBE =
             ExpectedLines.of(COMMAND, "backup.stored", Map.of("backups", ROW.pattern()));
 
-    private static StoredBackups parse(String text) {
+    /** A clone has the creation time of its source, and its task has the source's VMID. Only earlier scans can date it. */
+    private static String withGuestsDated(String output) {
+        return Sections.parse(output)
+                .finished()
+                .required("backups")
+                .lines()
+                .filter(line -> line.startsWith("known\t"))
+                .map(line -> line.substring(line.indexOf('\t') + 1) + "\n")
+                .collect(Collectors.joining("", output + "#: " + CacheMode.Daily.DATED + "\n", "#= 0\n"));
+    }
+
+    private static Reading<StoredBackups> read(Sections sections) {
+        List<String> guests =
+                sections.text(CacheMode.Daily.DATED).orElse("").lines().toList();
+        List<Instant> times = CacheMode.Daily.firstSeen(sections);
+        Map<Integer, Instant> lastAbsent = new HashMap<>();
+        for (int i = 0; i < Math.min(guests.size(), times.size() - 1); i++) {
+            lastAbsent.put(Integer.valueOf(guests.get(i)), times.get(i + 1));
+        }
+        return sections.text("backups").map(text -> parse(text, lastAbsent));
+    }
+
+    private static StoredBackups parse(String text, Map<Integer, Instant> lastAbsent) {
         Map<String, List<String[]>> all = text.lines()
                 .filter(ROW.asMatchPredicate())
                 .map(line -> line.split("\t", -1))
                 .collect(Collectors.groupingBy(row -> row[0]));
         Function<String, Stream<String[]>> rows = kind -> all.getOrDefault(kind, List.of()).stream();
+        Map<Integer, Instant> created = new HashMap<>(lastAbsent);
+        rows.apply("made")
+                .forEach(row -> created.merge(
+                        Integer.valueOf(row[1]), second(row[2]), BinaryOperator.maxBy(Comparator.naturalOrder())));
         return new StoredBackups(
                 rows.apply("storage")
                         .map(row ->
@@ -140,9 +169,7 @@ record StoredBackups(
                 byStorage(rows.apply("silent")),
                 byStorage(rows.apply("host")),
                 byStorage(rows.apply("unplaced")),
-                rows.apply("made")
-                        .collect(Collectors.toUnmodifiableMap(
-                                row -> Integer.valueOf(row[1]), row -> second(row[2]), (first, last) -> last)),
+                Map.copyOf(created),
                 rows.apply("known").map(row -> Integer.valueOf(row[1])).collect(Collectors.toUnmodifiableSet()));
     }
 

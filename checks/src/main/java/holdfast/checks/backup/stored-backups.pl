@@ -144,9 +144,10 @@ for my $guest (@guests) {
     $host{ lc $_ } = $home{$guest} for map { (/\b((?:[0-9a-f]{2}:){5}[0-9a-f]{2})\b/i, m{\bip6?=([0-9a-f.:]+)/}gi) } $text =~ /^(?:net|ipconfig)\d+:(.*)/mg;
 }
 # A container's configuration has no creation time, but the task list does (pve-common, RESTEnvironment.pm).
+# A guest is also younger than the destruction of an earlier one with its ID.
 for my $file ("/var/log/pve/tasks/index.1", "/var/log/pve/tasks/index") {
     my $tasks = slurp($file) // "";
-    $rows .= row("made", $2, hex $1) while $tasks =~ /^UPID:[^:]+:[^:]+:[^:]+:([0-9A-F]{8}):vz(?:create|restore):(\d+):.* OK$/mg;
+    $rows .= row("made", $2, hex $1) while $tasks =~ /^UPID:[^:]+:[^:]+:[^:]+:([0-9A-F]{8}):(?:vz(?:create|restore|destroy)|qmdestroy):(\d+):.* OK$/mg;
 }
 
 sub address {

@@ -1,5 +1,6 @@
 package holdfast.checks.config;
 
+import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
@@ -73,10 +74,19 @@ record ApiChange(Instant at, String user, String address, String method, String 
     }
 
     /** Returns the pattern of the API paths that write an item of a {@link ConfigSnapshot}. */
-    static Optional<Pattern> pathsOf(String item) {
-        String owner = Pattern.quote(ConfigSnapshot.ownerOf(item).orElse(""));
+    static Optional<Pattern> pathsOf(ConfigItem item) {
+        String owner = Pattern.quote(item.owner().orElse(""));
         String guest = "/nodes/[^/]+/(?:qemu|lxc)/" + owner;
-        String paths = switch (item.replaceFirst("^[^/]*:(?=/)", "").replaceFirst("\\d+", "N")) {
+        String paths = switch (item) {
+            case ConfigItem.GuestFirewall firewall -> guest + "(?:/firewall.*)?";
+            case ConfigItem.GuestDevices devices -> guest + "(?:/config|/snapshot/.*)?";
+            default -> pathsOfFile(item.path(), owner);
+        };
+        return paths.isEmpty() ? Optional.empty() : Optional.of(Pattern.compile(paths));
+    }
+
+    private static String pathsOfFile(String path, String owner) {
+        return switch (path) {
             case "/etc/pve/user.cfg" -> "/(?:access/(?:users|groups|roles|acl|domains/[^/]+/sync)|pools).*";
             case "/etc/pve/domains.cfg" -> "/access/domains(?:/[^/]*)?";
             case "/etc/pve/priv/tfa.cfg" -> "/access/tfa/.*";
@@ -88,11 +98,8 @@ record ApiChange(Instant at, String user, String address, String method, String 
             case "/etc/pve/firewall/cluster.fw" -> "/cluster/firewall.*";
             case "/etc/pve/local/host.fw" -> "/nodes/" + owner + "/firewall.*";
             case "/etc/network/interfaces" -> "/nodes/" + owner + "/network.*";
-            case "/etc/pve/firewall/N.fw" -> guest + "(?:/firewall.*)?";
-            case "vm:N", "ct:N" -> guest + "(?:/config|/snapshot/.*)?";
             default -> "";
         };
-        return paths.isEmpty() ? Optional.empty() : Optional.of(Pattern.compile(paths));
     }
 
     String describe() {

@@ -1,11 +1,16 @@
 package holdfast.checks.config;
 
+import holdfast.audit.check.ConfigNotes;
 import holdfast.model.access.UserEntry;
+import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ConfigOrigins;
+import holdfast.remote.cached.ConfigChange;
+import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Sorts the changes of a cluster into those that fail the check and those that are only listed. */
@@ -28,86 +34,141 @@ final class Comparison {
     final ExpectedConfig withRoutine;
 
     private final OwnTimers timers;
-
+    private final GuestChanges guests;
+    private final Routine rules;
+    private final Optional<Difference> lostBaseline;
     private final List<Difference> unexplained = new ArrayList<>();
     private final List<Difference> routine = new ArrayList<>();
     private final Set<String> routineWork = new LinkedHashSet<>();
     private final Set<String> inEitherMode = new LinkedHashSet<>();
+    private final AcceptedWork accepted = new AcceptedWork();
 
     Comparison(
-            ConfigSnapshot.Approved approved,
-            ExpectedConfig expected,
-            Map<String, String> now,
-            boolean acceptsRoutine) {
+            ConfigSnapshot.Approved approved, Map<String, String> read, GuestChanges.Present present, Policy policy) {
         this.approved = approved;
-        this.expected = expected;
-        this.now = now;
-        this.acceptsRoutine = acceptsRoutine;
+        this.acceptsRoutine = policy.acceptsRoutineChanges();
+        this.expected = new ExpectedConfig(approved, acceptsRoutine);
         this.withRoutine = acceptsRoutine ? expected : new ExpectedConfig(approved, true);
+        LostBaseline lost = new LostBaseline(approved, read);
+        this.lostBaseline = lost.difference();
+        this.now = lost.comparable(expected.items());
         this.timers = new OwnTimers(now, UserEntry.all(now.getOrDefault(ConfigSnapshot.USERS, "")));
+        this.guests = new GuestChanges(approved, expected, now, present);
+        this.rules = new Routine(guests, policy);
     }
 
-    void add(Collection<String> changedItems, OwnRuns runs, Routine rules) {
+    /** Compares the items for which {@code wasRead} holds. */
+    void compare(Predicate<ConfigItem> wasRead, OwnRuns runs) {
         if (acceptsRoutine) {
+            routineWork.addAll(acceptedEarlier());
             listAccessCommands();
         }
+        Set<String> changed =
+                new TreeSet<>(Difference.changedKeys(expected.items(), now).toList());
         // The entries of user.cfg can differ from the expected ones although its text does not.
-        Stream.concat(
-                        changedItems.stream(),
-                        Stream.of(ConfigSnapshot.USERS)
-                                .filter(item -> !expected.users().equals(timers.users())))
-                .distinct()
-                .filter(item -> !timers.isTimer(item, runs))
-                .filter(item -> !ConfigSnapshot.isContext(item) && isCompared(item))
-                .map(this::change)
-                .filter(change -> !happensByItself(change))
-                .collect(Collectors.groupingBy(ItemChange::node, TreeMap::new, Collectors.toList()))
-                .forEach((node, changes) -> {
-                    PackageChanges packages = new PackageChanges(
-                            node, ConfigOrigins.of(expected.items(), node), ConfigOrigins.of(now, node));
-                    changes.stream()
-                            .filter(change -> !packages.isRegenerated(
-                                    change, approved.items().get(change.item()), changes))
-                            .forEach(change -> add(change, packages, rules));
-                });
+        if (!expected.users().equals(timers.users())) {
+            changed.add(ConfigSnapshot.USERS);
+        }
+        Map<String, List<ItemChange>> byNode = new TreeMap<>();
+        for (String key : changed) {
+            ConfigItem item = ConfigItem.of(key);
+            boolean isWatched = !(item instanceof ConfigItem.Context) && wasRead.test(item) && isInApprovedGroup(item);
+            if (isWatched && !timers.isTimer(item, runs) && !happensByItself(change(item))) {
+                byNode.computeIfAbsent(item.owner().orElse(""), first -> new ArrayList<>())
+                        .add(change(item));
+            }
+        }
+        byNode.forEach(this::sort);
+        guests.acceptedLists().forEach(accepted::add);
     }
 
-    private void add(ItemChange change, PackageChanges packages, Routine rules) {
-        String original = approved.items().get(change.item());
-        boolean wasFixed = !ConfigSnapshot.isExtended(change.item())
-                && original != null
-                && !Objects.equals(original, change.before());
-        Optional<String> upgrade = wasFixed ? Optional.empty() : packages.upgrade(change);
-        Optional<String> neverDrift = upgrade.or(() -> timers.schedule(change));
-        if (neverDrift.isPresent() && ConfigSnapshot.isExtended(change.item())) {
-            inEitherMode.add(neverDrift.get());
-            return;
-        }
-        Optional<String> ofPackage = upgrade.or(() -> packages.installation(change));
-        List<Difference> differences = packages.removal(change)
-                .or(() -> packages.deviation(change))
-                .map(List::of)
-                .orElseGet(() -> differences(change));
-        Set<String> reported = differences.stream()
-                .filter(difference -> ofPackage.isEmpty() && !rules.isRoutine(difference) && !isOwnRoutine(difference))
-                .map(Difference::text)
-                .collect(Collectors.toSet());
-        for (Difference difference : differences) {
-            // The name of a new user is a part of its creation.
-            if (reported.contains(difference.text())) {
-                unexplained.add(difference);
+    /** Sorts the changes of one node or guest, or those of the shared files. */
+    private void sort(String owner, List<ItemChange> changes) {
+        PackageChanges packages =
+                new PackageChanges(owner, ConfigOrigins.of(expected.items(), owner), ConfigOrigins.of(now, owner));
+        Map<ItemChange, PackageChanges.Explanation> explained = new LinkedHashMap<>();
+        List<ItemChange> others = new ArrayList<>();
+        for (ItemChange change : changes) {
+            if (packages.isRegenerated(change, expected.withoutRuns(change.key()), changes)) {
+                if (packages.hasOnlyUpgradedProfiles(changes)) {
+                    accepted.add(change);
+                }
+                continue;
+            }
+            Optional<PackageChanges.Explanation> upgrade =
+                    wasFixed(change) ? Optional.empty() : packages.upgrade(change);
+            Optional<PackageChanges.Explanation> ofPackage = upgrade.or(() -> packages.installation(change));
+            Optional<String> schedule = timers.schedule(change);
+            Optional<String> ofGuest = rules.ofGuest(change);
+            if (ofPackage.isPresent()) {
+                explained.put(change, ofPackage.get());
+                boolean isNeverDrift = upgrade.isPresent() && change.item().group() != ConfigItem.Group.BASIC;
+                list(ofPackage.get().text(), isNeverDrift, differences(change, packages));
+            } else if (schedule.isPresent() || ofGuest.isPresent()) {
+                String sentence = schedule.or(() -> ofGuest).orElseThrow();
+                accepted.add(change);
+                accepted.describe(sentence);
+                list(sentence, schedule.isPresent(), differences(change, packages));
             } else {
-                routine.add(difference);
-                routineWork.add(ofPackage.orElseGet(() -> rules.describe(difference)));
+                others.add(change);
+                sortParts(change, differences(change, packages));
+            }
+        }
+        accepted.addPackages(packages, explained, others);
+    }
+
+    private void list(String sentence, boolean isNeverDrift, List<Difference> differences) {
+        if (isNeverDrift) {
+            inEitherMode.add(sentence);
+        } else {
+            routineWork.add(sentence);
+            routine.addAll(differences);
+        }
+    }
+
+    /** An entry of {@code user.cfg} is accepted by itself, and any other file only without drift. */
+    private void sortParts(ItemChange change, List<Difference> differences) {
+        Set<String> reported = new HashSet<>();
+        for (Difference difference : differences) {
+            if (!rules.isRoutine(difference) && !isOwnRoutine(difference)) {
+                reported.add(difference.changeKey());
+            }
+        }
+        boolean isAcceptedAsFile = reported.isEmpty() && !change.key().equals(ConfigSnapshot.USERS);
+        if (isAcceptedAsFile) {
+            accepted.add(change);
+        }
+        for (Difference difference : differences) {
+            if (reported.contains(difference.changeKey())) {
+                unexplained.add(difference);
+                continue;
+            }
+            routine.add(difference);
+            routineWork.add(difference.text());
+            difference.entry().ifPresent(entry -> accepted.add(entry.key(), difference.after()));
+            if (isAcceptedAsFile || difference.entry().isPresent()) {
+                accepted.describe(difference.text());
             }
         }
     }
 
-    private List<Difference> differences(ItemChange change) {
-        return change.item().equals(ConfigSnapshot.USERS)
-                        && !expected.users().equals(UserEntry.all(Objects.requireNonNullElse(change.before(), "")))
-                ? new UserDifferences(expected.users(), timers.users()).all()
-                : change.differences();
+    /** An upgrade that replaces the fixed text of a basic item reverts the fix. */
+    private boolean wasFixed(ItemChange change) {
+        String original = expected.withoutRuns(change.key());
+        return change.item().group() == ConfigItem.Group.BASIC && original != null && !original.equals(change.before());
+    }
+
+    private List<Difference> differences(ItemChange change, PackageChanges packages) {
+        boolean hasOtherEntries = change.key().equals(ConfigSnapshot.USERS)
+                && !expected.users().equals(UserEntry.all(Objects.requireNonNullElse(change.before(), "")));
+        if (hasOtherEntries) {
+            return new UserDifferences(expected.users(), timers.users()).all();
+        }
+        return packages.removal(change)
+                .or(() -> packages.upgradeFromFile(change))
+                .or(() -> packages.deviation(change))
+                .map(List::of)
+                .orElseGet(change::differences);
     }
 
     private boolean isOwnRoutine(Difference difference) {
@@ -117,52 +178,77 @@ final class Comparison {
 
     /** Their results are expected, so that reverting one, such as an offboarding, is drift. */
     private void listAccessCommands() {
-        ExpectedConfig without = new ExpectedConfig(approved, false);
-        Stream.concat(
-                        new UserDifferences(without.users(), expected.users()).all().stream(),
-                        Difference.changedKeys(without.items(), expected.items())
-                                .filter(item -> !item.equals(ConfigSnapshot.USERS))
-                                .sorted()
-                                .flatMap(item -> new ItemChange(
-                                                item,
-                                                without.items().get(item),
-                                                expected.items().get(item))
-                                        .differences().stream()))
-                .sorted(Comparator.comparing(Difference::rank))
-                .forEach(difference -> routineWork.add(difference.text()));
+        ExpectedConfig without = new ExpectedConfig(approved.without(ConfigChange.Kind.ACCESS), true);
+        List<Difference> all = new ArrayList<>(new UserDifferences(without.users(), expected.users()).all());
+        for (String key : Difference.changedKeys(without.items(), expected.items())
+                .sorted()
+                .toList()) {
+            if (!key.equals(ConfigSnapshot.USERS)) {
+                all.addAll(new ItemChange(
+                                ConfigItem.of(key),
+                                without.items().get(key),
+                                expected.items().get(key))
+                        .differences());
+            }
+        }
+        all.sort(Comparator.comparing(Difference::rank));
+        all.forEach(difference -> routineWork.add(difference.text()));
     }
 
-    ItemChange change(String item) {
-        return new ItemChange(item, expected.items().get(item), now.get(item));
+    ItemChange change(ConfigItem item) {
+        return new ItemChange(item, expected.items().get(item.key()), now.get(item.key()));
     }
 
-    /** A reboot empties {@code /run}. Proxmox VE rewrites the comments of its cron file, as when a guest is purged. */
+    /**
+     * Proxmox VE rewrites the comments of its cron file, as when a guest is purged, and its list of kernels. A reboot
+     * empties {@code /run}.
+     */
     private boolean happensByItself(ItemChange change) {
-        String backups = change.node() + ":" + ConfigSnapshot.CRON_BACKUPS;
-        return change.path().equals("/etc/cron.d/vzdump")
-                ? now.containsKey(backups)
-                        && now.get(backups).equals(approved.items().get(backups))
-                : change.after() == null && change.path().startsWith("/run/");
+        String node = change.node() + ":";
+        if (change.path().equals("/etc/cron.d/vzdump")) {
+            String backups = now.get(node + ConfigSnapshot.CRON_BACKUPS);
+            return backups != null && backups.equals(approved.items().get(node + ConfigSnapshot.CRON_BACKUPS));
+        }
+        if (change.path().equals(ConfigSnapshot.KERNEL_LIST)) {
+            // For an older approval, the file counts as one without other directives.
+            String directives = node + ConfigSnapshot.KERNEL_DIRECTIVES;
+            return approved.items().getOrDefault(directives, "").equals(now.get(directives));
+        }
+        return change.after() == null && change.path().startsWith("/run/");
     }
 
-    private boolean isCompared(String item) {
-        return !ConfigSnapshot.isExtended(item)
-                || approved.items()
-                        .containsKey(ConfigSnapshot.ownerOf(item)
-                                .map(node -> node + ":" + ConfigSnapshot.PACKAGES)
-                                .orElse(ConfigSnapshot.GUESTS));
+    private boolean isInApprovedGroup(ConfigItem item) {
+        String node = item.node();
+        return switch (item.group()) {
+            case BASIC -> true;
+            case SYSTEM ->
+                approved.items()
+                        .containsKey(node.isEmpty() ? ConfigSnapshot.GUESTS : node + ":" + ConfigSnapshot.PACKAGES);
+            case SSHD -> approved.items().containsKey(node + ":" + ConfigSnapshot.SSHD_READ);
+        };
     }
 
-    /** Whether the approved run is older than the extended items. */
-    boolean isPartial() {
-        return now.keySet().stream().anyMatch(item -> ConfigSnapshot.isContext(item) && !isCompared(item));
+    /** The watched items that the approved run is too old for. */
+    ConfigNotes.Lacking lacking() {
+        ConfigNotes.Lacking lacking = ConfigNotes.Lacking.NOTHING;
+        for (String key : now.keySet()) {
+            if (ConfigItem.of(key) instanceof ConfigItem.Context item && !isInApprovedGroup(item)) {
+                if (item.group() == ConfigItem.Group.SYSTEM) {
+                    return ConfigNotes.Lacking.SYSTEM;
+                }
+                lacking = ConfigNotes.Lacking.SSHD;
+            }
+        }
+        return lacking;
     }
 
     /** The differences that fail the check, the worst first. */
     List<Difference> open() {
-        return Stream.concat(
-                        unexplained.stream().sorted(Comparator.comparing(Difference::rank)), reportedRoutine().stream())
-                .toList();
+        List<Difference> all = new ArrayList<>(unexplained);
+        lostBaseline.ifPresent(all::add);
+        all.sort(Comparator.comparing(Difference::rank));
+        all.addAll(reportedRoutine());
+        return all;
     }
 
     /** Those of them that the policy could accept. */
@@ -170,10 +256,21 @@ final class Comparison {
         return acceptsRoutine ? List.of() : routine;
     }
 
-    /** The changes that do not fail it. */
+    /** The changes since the approved run that do not fail it. */
     List<String> accepted() {
         return Stream.concat(acceptsRoutine ? routineWork.stream() : Stream.empty(), inEitherMode.stream())
                 .distinct()
                 .toList();
+    }
+
+    /** The state of the work that no earlier scan has accepted. Without the approved CA, it could not be compared later. */
+    Optional<ConfigSnapshot.Accepted> newlyAccepted() {
+        return acceptsRoutine && lostBaseline.isEmpty() && approved.moved().isEmpty()
+                ? accepted.since(approved.run(), acceptedEarlier())
+                : Optional.empty();
+    }
+
+    private List<String> acceptedEarlier() {
+        return ItemChange.lines(expected.items().get(ConfigSnapshot.ACCEPTED));
     }
 }

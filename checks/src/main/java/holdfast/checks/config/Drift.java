@@ -17,6 +17,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Source;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,7 @@ import java.util.stream.Collectors;
         severity = Severity.MEDIUM,
         tags = {"audit"},
         references = {"Proxmox VE Administration Guide, Proxmox Cluster File System", "holdfast approve"})
-public final class Drift implements Check.OfCluster<Drift.Facts> {
+public final class Drift implements Check.OfConfig<Drift.Facts> {
 
     record Facts(
             ConfigFiles files,
@@ -67,59 +68,94 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
         if (read.isEmpty()) {
             return Member.unread(members).orElseThrow();
         }
-        if (read.getFirst()
-                .approved()
-                .filter(approved -> !approved.items().isEmpty())
-                .isEmpty()) {
+        Optional<ConfigSnapshot.Approved> found = approved(read);
+        if (found.isEmpty()) {
             return Verdict.skip(
                     SkipReason.NO_APPROVAL,
                     "no approved run of all checks or of the same selection includes this check; see holdfast approve --help");
         }
-        ConfigSnapshot.Approved approved = read.getFirst().approved().orElseThrow();
-        // A member that the approved run could not read has nothing to be compared with.
-        Map<Boolean, List<ConfigFiles>> wasRead = read.stream()
-                .map(Facts::files)
-                .collect(Collectors.partitioningBy(files -> approved.items().containsKey(files.node() + ":/")));
-        ConfigSnapshot now =
-                ConfigFiles.snapshot(read.stream().map(Facts::files).toList());
-        ExpectedConfig expected = new ExpectedConfig(approved, policy.acceptsRoutineChanges());
-        Set<String> changed = now.changedSince(expected.items());
-        List<ConfigFiles> unapproved = wasRead.getOrDefault(false, List.of());
-        unapproved.forEach(files -> changed.removeIf(
-                item -> files.own().containsKey(item) && !approved.items().containsKey(item)));
-        Comparison comparison = new Comparison(approved, expected, now.items(), policy.acceptsRoutineChanges());
-        Set<String> present =
-                read.stream().flatMap(facts -> facts.files().all().stream()).collect(Collectors.toSet());
-        OwnRuns own = new OwnRuns(read.stream()
-                .collect(Collectors.toMap(facts -> facts.files().node(), Facts::runs, (first, other) -> first)));
-        comparison.add(changed, own, new Routine(approved.items(), now.items(), present, policy));
-        ConfigNotes notes = new ConfigNotes(comparison.accepted(), comparison.isPartial());
+        ConfigSnapshot.Approved approved = found.get();
+        Comparison comparison = compare(read, approved, policy);
         if (!comparison.open().isEmpty()) {
-            return failure(comparison, own, notes, read);
+            return new DriftFailure(comparison, ownRuns(read), callsSince(approved, read)).verdict();
         }
+        if (approved.moved().isPresent()) {
+            return Verdict.unknown(
+                    "the Proxmox VE CA cannot be read, or another host has the same CA and name; no other item has changed since run %s",
+                    approved.run());
+        }
+        List<String> unapproved =
+                unapproved(read, approved).stream().map(ConfigFiles::node).toList();
         if (!unapproved.isEmpty()) {
             return Verdict.unknown(
                     "the approved run did not read %s; approve a run that includes every member",
-                    Plural.list(unapproved.stream().map(ConfigFiles::node).toList(), SHOWN));
+                    Plural.list(unapproved, SHOWN));
         }
-        return Member.unread(members).orElseGet(() -> pass(approved.run(), expected.exception(), notes));
+        ConfigNotes notes = new ConfigNotes(comparison.accepted(), comparison.lacking(), List.of());
+        return Member.unread(members).orElseGet(() -> pass(approved.run(), comparison.expected.exception(), notes));
     }
 
-    private static Verdict failure(Comparison comparison, OwnRuns own, ConfigNotes notes, List<Facts> read) {
-        Verdict.Fail fail = new DriftFailure(
-                        comparison,
-                        own,
-                        read.stream()
-                                .flatMap(facts -> facts.calls().stream())
-                                .filter(call -> !call.at()
-                                        .isBefore(comparison.approved.at().truncatedTo(ChronoUnit.SECONDS)))
-                                .sorted(Comparator.comparing(ApiChange::at).reversed())
-                                .toList())
-                .verdict();
-        for (FaultId detail : notes.details()) {
-            fail = detail.recordIn(fail);
+    /** Without quorum, a member's files can be outdated. */
+    @Override
+    public Optional<ConfigSnapshot.Accepted> accepted(List<Member<Facts>> members, Policy policy) {
+        List<Facts> read = List.copyOf(Member.known(members).values());
+        if (!policy.acceptsRoutineChanges()
+                || read.isEmpty()
+                || !read.stream().allMatch(facts -> facts.files().quorate())) {
+            return Optional.empty();
         }
-        return fail;
+        return approved(read)
+                .flatMap(approved -> compare(read, approved, policy).newlyAccepted());
+    }
+
+    private static Optional<ConfigSnapshot.Approved> approved(List<Facts> read) {
+        return read.getFirst()
+                .approved()
+                .filter(run -> !run.items().isEmpty() || run.moved().isPresent());
+    }
+
+    /** A member that the approved run could not read has nothing to be compared with. */
+    private static List<ConfigFiles> unapproved(List<Facts> read, ConfigSnapshot.Approved approved) {
+        return read.stream()
+                .map(Facts::files)
+                .filter(files -> !approved.items().containsKey(files.node() + ":/"))
+                .toList();
+    }
+
+    private static Comparison compare(List<Facts> read, ConfigSnapshot.Approved approved, Policy policy) {
+        List<ConfigFiles> members = read.stream().map(Facts::files).toList();
+        ConfigSnapshot now = ConfigFiles.snapshot(members);
+        Set<String> guests = new HashSet<>();
+        Set<String> templates = new HashSet<>();
+        for (ConfigFiles member : members) {
+            guests.addAll(member.all());
+            templates.addAll(member.templates());
+        }
+        Set<String> unapprovedItems = new HashSet<>();
+        unapproved(read, approved)
+                .forEach(member -> unapprovedItems.addAll(member.own().keySet()));
+        unapprovedItems.removeAll(approved.items().keySet());
+        Comparison comparison = new Comparison(
+                approved, now.items(), new GuestChanges.Present(guests, now.unread(), templates), policy);
+        comparison.compare(
+                item -> !approved.items().isEmpty()
+                        && item.owner().filter(now.unread()::contains).isEmpty()
+                        && !unapprovedItems.contains(item.key()),
+                ownRuns(read));
+        return comparison;
+    }
+
+    private static OwnRuns ownRuns(List<Facts> read) {
+        return new OwnRuns(read.stream()
+                .collect(Collectors.toMap(facts -> facts.files().node(), Facts::runs, (first, other) -> first)));
+    }
+
+    private static List<ApiChange> callsSince(ConfigSnapshot.Approved approved, List<Facts> read) {
+        return read.stream()
+                .flatMap(facts -> facts.calls().stream())
+                .filter(call -> !call.at().isBefore(approved.at().truncatedTo(ChronoUnit.SECONDS)))
+                .sorted(Comparator.comparing(ApiChange::at).reversed())
+                .toList();
     }
 
     private static Verdict pass(String run, String ownRuns, ConfigNotes notes) {
@@ -131,7 +167,7 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                                 + Plural.count(accepted.size(), "routine change"));
         Verdict.Pass pass = Verdict.pass("unchanged since run %s%s", run, exception)
                 .and(accepted.isEmpty() ? "" : ": " + Plural.list(accepted, SHOWN))
-                .and(notes.isPartial() ? "; " + ConfigNotes.PARTIAL_TEXT : "")
+                .and(notes.isPartial() ? "; " + notes.lacking().text() : "")
                 .evidence(
                         "the digests of the configuration files equal those of the approved run" + exception,
                         "holdfast history " + run);

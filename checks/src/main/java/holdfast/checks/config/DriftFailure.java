@@ -4,18 +4,21 @@ import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
 import com.github.difflib.patch.Patch;
+import holdfast.audit.check.ConfigNotes;
+import holdfast.audit.check.ConfigNotes.Change;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Verdict;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.remote.cached.ConfigChange;
+import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
 
-    private static final int SHOWN_CHANGES = 4;
-    private static final int SENTENCE = 160;
+    private static final int ID_LENGTH = 16;
     private static final int SHOWN_CALLS = 3;
 
     /** A finding keeps 40 lines of evidence. */
@@ -38,65 +40,65 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
 
     Verdict.Fail verdict() {
         List<Difference> open = comparison.open();
-        Map<String, List<Difference>> byItem =
-                open.stream().collect(Collectors.groupingBy(Difference::item, LinkedHashMap::new, Collectors.toList()));
-        List<Difference> distinct = List.copyOf(open.stream()
-                .collect(Collectors.toMap(Difference::text, one -> one, (first, other) -> first, LinkedHashMap::new))
-                .values());
-        long routine = comparison.reportedRoutine().stream()
-                .map(Difference::text)
-                .distinct()
-                .count();
+        Map<ConfigItem, List<Difference>> byItem = grouped(open, Difference::item);
+        List<Change> changes = grouped(open, Difference::changeKey).values().stream()
+                .map(this::change)
+                .toList();
+        int routine =
+                grouped(comparison.reportedRoutine(), Difference::changeKey).size();
         String hint = routine == 0
                 ? ""
                 : "; %s routine work, which passes with config.routine_changes: accept"
                         .formatted(
-                                routine == distinct.size()
+                                routine == changes.size()
                                         ? "this is"
                                         : routine + " of these " + Plural.of(routine, "is", "are"));
-        return FaultId.addTo(
-                        Verdict.fail("%s%s", message(distinct), hint),
-                        byItem.entrySet().stream().map(item -> id(item.getKey(), item.getValue())))
+        Verdict.Fail fail = FaultId.addTo(
+                        Verdict.fail("%s%s", ConfigNotes.sentence(changes), hint),
+                        byItem.entrySet().stream().map(item -> id(item.getKey().key(), item.getValue())))
                 .expected("the configuration of run " + comparison.approved.run() + comparison.expected.exception())
-                .actual(Plural.count(distinct.size(), "difference"))
-                .evidence(evidence(distinct, byItem))
+                .actual(Plural.count(changes.size(), "difference"))
+                .evidence(evidence(changes, byItem))
                 .advice(
                         "show the diff: holdfast scan --checks config.drift -v",
                         "revert the changes; or, to accept them, first repeat your usual scan: holdfast scan",
                         "then approve that scan: holdfast approve last --why 'changes reviewed'");
+        for (FaultId detail : new ConfigNotes(comparison.accepted(), comparison.lacking(), changes).details()) {
+            fail = detail.recordIn(fail);
+        }
+        return fail;
+    }
+
+    private static <K> Map<K, List<Difference>> grouped(List<Difference> all, Function<Difference, K> key) {
+        return all.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
+    }
+
+    private Change change(List<Difference> same) {
+        Difference first = same.getFirst();
+        return new Change(
+                Digests.sha256(first.changeKey() + states(same)).substring(0, ID_LENGTH), first.text(), author(first));
+    }
+
+    private static String states(List<Difference> differences) {
+        return differences.stream()
+                .map(one -> one.part() + " " + ConfigChange.digest(one.after()))
+                .sorted()
+                .collect(Collectors.joining("\n"));
     }
 
     /** Accepted work in the same file leaves the fault as it is, so that it is not notified again. */
     private FaultId id(String item, List<Difference> open) {
-        String state = comparison.acceptsRoutine
-                        && List.of(ConfigSnapshot.USERS, ItemChange.JOBS).contains(item)
-                ? open.stream()
-                        .map(one -> one.part() + " " + ConfigChange.digest(one.after()))
-                        .sorted()
-                        .collect(Collectors.joining("\n"))
-                : comparison.now.get(item);
+        boolean hasAcceptedParts = comparison.acceptsRoutine
+                && List.of(ConfigSnapshot.USERS, ItemChange.JOBS).contains(item);
+        boolean isNoFile = open.getFirst().rank() == Difference.Rank.BASELINE;
+        String state = hasAcceptedParts || isNoFile ? states(open) : comparison.now.get(item);
         return FaultId.of("changed", item, state == null ? "removed" : Digests.sha256(state));
     }
 
-    private String message(List<Difference> all) {
-        List<String> authors =
-                all.stream().limit(SHOWN_CHANGES).map(one -> author(one)).toList();
-        StringBuilder message = new StringBuilder();
-        for (int i = 0; i < authors.size(); i++) {
-            boolean isLast = i == authors.size() - 1;
-            message.append(Clean.line(all.get(i).text(), SENTENCE))
-                    .append(isLast || !authors.get(i).equals(authors.get(i + 1)) ? authors.get(i) : "")
-                    .append(isLast ? "" : "; ");
-        }
-        return message + Plural.moreClauses(all.size(), SHOWN_CHANGES);
-    }
-
-    /** Every change comes before the first diff. */
-    private List<String> evidence(List<Difference> all, Map<String, List<Difference>> byItem) {
-        List<String> evidence = new ArrayList<>(all.stream()
-                .limit(SHOWN_LINES)
-                .map(one -> one.text() + author(one))
-                .toList());
+    /** Each change has one line, and these come before the first diff. Notifications rely on that. */
+    private List<String> evidence(List<Change> all, Map<ConfigItem, List<Difference>> byItem) {
+        List<String> evidence = new ArrayList<>(
+                all.stream().limit(SHOWN_LINES).map(Change::withAuthor).toList());
         if (all.size() > SHOWN_LINES) {
             evidence.add("and " + Plural.count(all.size() - SHOWN_LINES, "more change"));
             return evidence;
@@ -107,13 +109,12 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
                     .map(ApiChange::describe)
                     .toList());
             ItemChange change = comparison.change(item);
-            if (!ConfigSnapshot.isExtended(item)
-                    || change.isPam()
-                    || (open.getFirst().part().isEmpty() && !change.path().startsWith(ConfigSnapshot.ACCOUNT))) {
+            boolean isNotSplit = open.getFirst().part().isEmpty() && !(item instanceof ConfigItem.Account);
+            if (item.group() == ConfigItem.Group.BASIC || change.isPam() || isNotSplit) {
                 details.addAll(diff(readable(change.before()), readable(change.after())));
             }
             if (!details.isEmpty()) {
-                evidence.add(item + ":");
+                evidence.add((item instanceof ConfigItem.NodeFile ? change.name() : item.key()) + ":");
                 evidence.addAll(details);
             }
         });
@@ -134,7 +135,7 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
                 .toList();
     }
 
-    private List<ApiChange> callsFor(String item) {
+    private List<ApiChange> callsFor(ConfigItem item) {
         return ApiChange.pathsOf(item)
                 .map(paths -> calls.stream()
                         .filter(call -> paths.matcher(call.path()).matches())
@@ -143,12 +144,12 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
     }
 
     private String author(Difference difference) {
-        String item = difference.item();
+        ConfigItem item = difference.item();
         List<String> authors = new ArrayList<>(comparison
                 .withRoutine
                 .runAfter(difference)
                 .map("the file had changed before holdfast run %s wrote it"::formatted)
-                .or(() -> own.authorsOf(item, comparison.approved.at(), comparison.now.containsKey(item)))
+                .or(() -> own.authorsOf(item, comparison.approved.at(), comparison.now.containsKey(item.key())))
                 .stream()
                 .toList());
         List<String> users =
@@ -156,7 +157,7 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
         if (!users.isEmpty()) {
             authors.add("API calls by " + Plural.list(users, SHOWN_CALLS));
         }
-        return " (%s)".formatted(authors.isEmpty() ? "author unknown" : String.join("; ", authors));
+        return String.join("; ", authors);
     }
 
     private static List<String> diff(List<String> before, List<String> after) {

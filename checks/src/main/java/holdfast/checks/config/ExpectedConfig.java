@@ -5,6 +5,7 @@ import holdfast.model.access.UserEntry;
 import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigChange.Kind;
+import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,12 +18,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The approved configuration with the changes of holdfast's confirmed runs since then. */
+/** The approved configuration with the changes of holdfast's confirmed runs since then, and with the accepted routine work. */
 final class ExpectedConfig {
 
     private static final int SHOWN = 3;
 
     private final boolean withRoutine;
+
+    /** The state without the changes of runs. */
     private final Map<String, String> approved;
 
     /** The items, and the entries of {@code user.cfg} by their keys. */
@@ -35,7 +38,7 @@ final class ExpectedConfig {
     private final Map<String, String> items = new HashMap<>();
     private final Map<UserEntry, String> users = new LinkedHashMap<>();
 
-    /** With routine work, it includes the changes of token and access commands. */
+    /** With routine work, it includes what scans have accepted, and the changes of token and access commands. */
     ExpectedConfig(ConfigSnapshot.Approved baseline, boolean withRoutine) {
         this.withRoutine = withRoutine;
         this.approved = new LinkedHashMap<>(baseline.items());
@@ -50,6 +53,12 @@ final class ExpectedConfig {
         return items;
     }
 
+    /** Returns an item's text in the approved run, or as it was last accepted. */
+    @Nullable
+    String withoutRuns(String item) {
+        return approved.get(item);
+    }
+
     /** The entries of {@code user.cfg}. Its text in {@link #items} lacks the runs that shared the file with other changes. */
     Map<UserEntry, String> users() {
         return users;
@@ -59,7 +68,9 @@ final class ExpectedConfig {
         return difference
                 .entry()
                 .map(entry -> Objects.equals(users.get(entry), difference.after()))
-                .orElseGet(() -> Objects.equals(items.get(difference.item()), now.get(difference.item())));
+                .orElseGet(() -> Objects.equals(
+                        items.get(difference.item().key()),
+                        now.get(difference.item().key())));
     }
 
     /** Returns the first run that wrote the file when it already had such a difference. */
@@ -67,7 +78,8 @@ final class ExpectedConfig {
         return difference
                 .entry()
                 .map(entry -> writtenAfterOthers.get(entry.key()))
-                .or(() -> Optional.ofNullable(writtenAfterOthers.get(difference.item())));
+                .or(() -> Optional.ofNullable(
+                        writtenAfterOthers.get(difference.item().key())));
     }
 
     /** The clause that follows the approved run in a message; empty without fixes. */
@@ -83,14 +95,19 @@ final class ExpectedConfig {
     private void replay(ConfigChange change) {
         String item = change.item();
         String after = change.after().orElse(null);
-        if (change.kind() == Kind.FOUND) {
+        if (change.kind() == Kind.ACCEPTED) {
+            if (withRoutine) {
+                approved.compute(item, (key, old) -> after);
+                set(item, after);
+            }
+        } else if (change.kind() == Kind.FOUND) {
             found.compute(item, (key, old) -> after);
             if (item.equals(ConfigSnapshot.USERS)) {
                 Difference.changedKeys(state, entries(after))
                         .filter(key -> UserEntry.ofKey(key).isPresent())
                         .forEach(key -> writtenAfterOthers.putIfAbsent(key, change.run()));
             }
-        } else if (ConfigSnapshot.isContext(item)) {
+        } else if (ConfigItem.of(item) instanceof ConfigItem.Context) {
             state.computeIfPresent(item, (key, old) -> old + change.after().orElse(""));
         } else if (!change.before().equals(ConfigChange.digest(state.get(item))) && !followsPackage(change)) {
             // A fix of an already modified file keeps that modification. For user.cfg, the entries show which.
@@ -127,13 +144,13 @@ final class ExpectedConfig {
     /** Whether only a package had changed the file before the run, in a way that is no drift itself. */
     private boolean followsPackage(ConfigChange change) {
         String item = change.item();
-        ItemChange meanwhile = new ItemChange(item, state.get(item), found.get(item));
+        ItemChange meanwhile = new ItemChange(ConfigItem.of(item), state.get(item), found.get(item));
         String node = meanwhile.node();
         PackageChanges packages =
                 new PackageChanges(node, ConfigOrigins.of(state, node), ConfigOrigins.of(found, node));
         return change.before().equals(ConfigChange.digest(meanwhile.after()))
                 && (ConfigOrigins.isRegenerated(meanwhile.before(), meanwhile.after())
-                        || ((withRoutine || ConfigSnapshot.isExtended(item))
+                        || ((withRoutine || meanwhile.item().group() != ConfigItem.Group.BASIC)
                                 && packages.upgrade(meanwhile).isPresent())
                         || (withRoutine && packages.installation(meanwhile).isPresent()));
     }

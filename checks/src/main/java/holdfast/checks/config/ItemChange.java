@@ -4,6 +4,7 @@ import holdfast.base.text.Plural;
 import holdfast.checks.config.Difference.Rank;
 import holdfast.model.access.UserEntry;
 import holdfast.model.proxmox.ConfigOrigins;
+import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,15 +12,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Splits the change of one item into its differences. A text is null if the item does not exist. */
 record ItemChange(
-        String item, @Nullable String before, @Nullable String after) {
+        ConfigItem item, @Nullable String before, @Nullable String after) {
 
     static final String JOBS = "/etc/pve/jobs.cfg";
 
@@ -27,7 +28,7 @@ record ItemChange(
 
     /** A change that cannot be split is one difference, so that none is lost. */
     List<Difference> differences() {
-        List<Difference> parts = switch (item) {
+        List<Difference> parts = switch (item.key()) {
             case ConfigSnapshot.USERS ->
                 new UserDifferences(UserEntry.all(text(before)), UserEntry.all(text(after))).all();
             case "/etc/pve/storage.cfg" -> sections("%s storage %s"::formatted);
@@ -45,15 +46,15 @@ record ItemChange(
     }
 
     Difference entire(String what) {
-        return described(name() + " " + what);
+        return difference("", before, after, name() + " " + what);
     }
 
-    Difference described(String text) {
-        return difference("", before, after, text);
+    Difference ofPackage(String name, String text) {
+        return new Difference(item, "", new Difference.OfPackage(name), before, after, rank(""), text);
     }
 
     private List<Difference> ofFile() {
-        if (path().startsWith(ConfigSnapshot.ACCOUNT)) {
+        if (item instanceof ConfigItem.Account) {
             return options("", name(), before, after);
         }
         if (path().startsWith("/etc/pve/") && path().endsWith(".fw")) {
@@ -62,26 +63,50 @@ record ItemChange(
         if (path().contains("/pam.d/") && before != null && after != null) {
             return changedLines(pamRules(before), pamRules(after), this::inFile);
         }
+        if (isSshdSettings()) {
+            return changedLines(sshdSettings(before), sshdSettings(after), this::inFile);
+        }
         return List.of();
     }
 
+    String key() {
+        return item.key();
+    }
+
     String path() {
-        return ConfigSnapshot.pathOf(item);
+        return item.path();
     }
 
     String node() {
-        return ConfigSnapshot.ownerOf(item).orElse("");
+        return item.node();
     }
 
-    private String name() {
-        String last = path().substring(path().lastIndexOf('/') + 1);
-        if (path().startsWith(ConfigSnapshot.ACCOUNT)) {
-            return "Linux account %s on %s".formatted(last, node());
+    String name() {
+        return switch (item) {
+            case ConfigItem.Account account -> "Linux account %s on %s".formatted(account.name(), node());
+            case ConfigItem.PackageUnits units -> "systemd files of package %s on %s".formatted(units.name(), node());
+            case ConfigItem.Member member -> "member " + member.node();
+            case ConfigItem.GuestDevices devices -> "network devices of " + devices.key();
+            case ConfigItem.NodeFile file -> file.node() + ":" + file.path();
+            default -> key();
+        };
+    }
+
+    private boolean isSshdSettings() {
+        return item.group() == ConfigItem.Group.SSHD
+                && !List.of("/etc/default/ssh", "/etc/ssh/sshrc").contains(path());
+    }
+
+    /** The settings after a Match line apply only to its connections. */
+    private static List<String> sshdSettings(@Nullable String text) {
+        List<String> settings = new ArrayList<>();
+        String block = "";
+        for (String line : lines(text)) {
+            boolean isMatch = line.toLowerCase(Locale.ROOT).startsWith("match ");
+            settings.add("sshd setting '%s'%s".formatted(line, isMatch ? "" : block));
+            block = isMatch ? " under '%s'".formatted(line) : block;
         }
-        if (path().startsWith(ConfigSnapshot.UNITS_OF)) {
-            return "systemd files of package %s on %s".formatted(last, node());
-        }
-        return item.endsWith(":/") ? "member " + node() : item.contains("/") ? item : "network devices of " + item;
+        return settings;
     }
 
     boolean isPam() {
@@ -90,18 +115,21 @@ record ItemChange(
 
     private Rank rank(String part) {
         if (isPam()
+                || item.group() == ConfigItem.Group.SSHD
                 || path().matches(
                                 "/etc/(?:passwd/|sudoers|nsswitch|pve/(?:domains|priv/(?:tfa|realm))).*|.*/\\.ssh/.*")) {
             return Rank.AUTHENTICATION;
         }
-        if (path().matches("[^/]*|/|/etc/pve/.*\\.fw|/etc/(?:network|default)/.*")) {
+        if (item instanceof ConfigItem.GuestDevices
+                || item instanceof ConfigItem.Member
+                || path().matches("/etc/pve/.*\\.fw|/etc/(?:network|default)/.*")) {
             return Rank.NETWORK;
         }
-        return !item.startsWith("/") || part.endsWith(" script") ? Rank.RUNS_AS_ROOT : Rank.OTHER;
+        return !node().isEmpty() || part.endsWith(" script") ? Rank.RUNS_AS_ROOT : Rank.OTHER;
     }
 
     private Difference difference(String part, @Nullable String old, @Nullable String now, String text) {
-        return new Difference(item, part, Optional.empty(), old, now, rank(part), text);
+        return new Difference(item, part, new Difference.Plain(), old, now, rank(part), text);
     }
 
     /** A snapshot has neither indentation nor empty lines, so a section ends at the next header. */
@@ -122,7 +150,7 @@ record ItemChange(
                     String[] words = header.split(": ", 2);
                     return options(
                             header,
-                            words.length < 2 ? item : name.apply(words[0], words[1]),
+                            words.length < 2 ? key() : name.apply(words[0], words[1]),
                             old.get(header),
                             now.get(header))
                             .stream();
@@ -148,20 +176,55 @@ record ItemChange(
                                     + (Difference.isHidden(option.getValue()) ? "" : " " + option.getValue()))
                             .strip())
                     .toList();
-            return List.of(difference(
-                    part,
-                    oldText,
-                    newText,
-                    name + " " + Difference.verb(oldText, newText)
-                            + (set.isEmpty() ? "" : " with " + Plural.list(set, SHOWN_OPTIONS))));
+            String text = name + " " + Difference.verb(oldText, newText)
+                    + (set.isEmpty() ? "" : " with " + Plural.list(set, SHOWN_OPTIONS));
+            return List.of(new Difference(item, part, new Difference.Section(), oldText, newText, rank(part), text));
         }
-        return Difference.changedKeys(old, now)
-                .map(key -> difference(
-                        part + " " + key,
-                        old.get(key),
-                        now.get(key),
-                        name + ": " + Difference.ofOption(key, old.get(key), now.get(key))))
-                .toList();
+        List<Difference> all = new ArrayList<>();
+        for (String key : Difference.changedKeys(old, now).toList()) {
+            boolean isGuestList =
+                    key().equals(JOBS) && List.of("vmid", "exclude").contains(key) && old.containsKey(key);
+            List<Difference> guests =
+                    isGuestList ? listedGuests(part, name, key, old.get(key), now.get(key)) : List.of();
+            all.addAll(guests);
+            if (guests.isEmpty()) {
+                String text = name + ": " + Difference.ofOption(key, old.get(key), now.get(key));
+                all.add(difference(part + " " + key, old.get(key), now.get(key), text));
+            }
+        }
+        return all;
+    }
+
+    /** Names only the guests that a list of a backup job has gained or lost. */
+    private List<Difference> listedGuests(
+            String part, String job, String option, @Nullable String oldList, @Nullable String newList) {
+        List<String> old = ids(oldList);
+        List<String> now = ids(newList);
+        boolean isExclusion = option.equals("exclude");
+        List<Difference> all = new ArrayList<>();
+        for (String id : new TreeSet<>(Stream.concat(old.stream(), now.stream()).toList())) {
+            if (old.contains(id) != now.contains(id)) {
+                boolean isAdded = now.contains(id);
+                all.add(new Difference(
+                        item,
+                        String.join(" ", part, option, id),
+                        new Difference.ListedGuest(id, isExclusion),
+                        isAdded ? null : id,
+                        isAdded ? id : null,
+                        Rank.OTHER,
+                        "guest %s %s %s%s"
+                                .formatted(
+                                        id,
+                                        isAdded ? "added to" : "removed from",
+                                        isExclusion ? "the exclusions of " : "",
+                                        job)));
+            }
+        }
+        return all;
+    }
+
+    static List<String> ids(@Nullable String list) {
+        return list == null ? List.of() : List.of(list.split(",", -1));
     }
 
     private List<Difference> changedLines(
@@ -185,7 +248,7 @@ record ItemChange(
     }
 
     private String inFile(String line, String verb) {
-        return "%s %s %s".formatted(line.replaceAll("\\(hidden, \\w+\\)", "..."), verb, item);
+        return "%s %s %s".formatted(line.replaceAll("\\(hidden, \\w+\\)", "..."), verb, name());
     }
 
     private static String factor(String line, String verb) {

@@ -2,6 +2,7 @@ package holdfast.checks.config;
 
 import holdfast.base.text.Plural;
 import holdfast.model.record.NodeRecord;
+import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -26,9 +27,9 @@ record OwnRuns(Map<String, List<NodeRecord>> byNode) {
                             .split(" "))));
 
     /** Names the runs that have changed an item of a {@link ConfigSnapshot} since the approval. */
-    Optional<String> authorsOf(String item, Instant approved, boolean exists) {
-        Optional<String> owner = ConfigSnapshot.ownerOf(item).filter(name -> !item.startsWith("/"));
-        String path = item.substring(item.indexOf(':') + 1);
+    Optional<String> authorsOf(ConfigItem item, Instant approved, boolean exists) {
+        Optional<String> owner = Optional.of(item.node()).filter(name -> !name.isEmpty());
+        String path = item.path();
         String real = path.replace("/local/", "/nodes/%s/".formatted(owner.orElse("")));
         List<NodeRecord> runs = byNode.entrySet().stream()
                 .filter(node -> owner.stream().allMatch(node.getKey()::equals))

@@ -3,20 +3,32 @@ package holdfast.checks.config;
 import holdfast.base.text.PackageVersion;
 import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.model.proxmox.ConfigOrigins.State;
-import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.cached.ConfigItem;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which changes of a node's files only follow from its packages. Each explanation is a sentence. */
+/** Decides which changes of a node's files only follow from its packages. */
 record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
+
+    /** The package whose installation or upgrade has changed a file, and a sentence that says so. */
+    record Explanation(String name, String text) {}
 
     private static final Pattern TRUSTED = Pattern.compile(
             "/etc/sudoers.*|/etc/apt/(?!apt\\.conf\\.d/|listchanges).*|/usr/share/keyrings/.*|.*/userdb/.*");
 
+    /** Explains the files of an upgraded package, unless its version is from a package file. */
+    Optional<Explanation> upgrade(ItemChange change) {
+        return upgraded(change)
+                .filter(name -> !now.fromFile().contains(name))
+                .filter(name -> change.item().group() != ConfigItem.Group.BASIC || isOffered(change))
+                .map(name ->
+                        new Explanation(name, "package %s upgraded%s on %s".formatted(name, toVersion(name), node)));
+    }
+
     /** An upgrade does not explain the loss of a local change, or the return of a file that was deleted. */
-    Optional<String> upgrade(ItemChange change) {
+    private Optional<String> upgraded(ItemChange change) {
         String path = change.path();
         boolean wasUntouched =
                 change.before() == null ? !before.files().containsKey(path) : before.is(path, State.SHIPPED);
@@ -25,10 +37,19 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
         return now.packageOf(path)
                 .filter(this::isUpgraded)
                 .or(() -> before.packageOf(path).filter(this::isUpgraded))
-                .filter(name -> wasUntouched && isUntouched)
-                .filter(name -> ConfigSnapshot.isExtended(change.item()) || isOffered(change))
-                .map(name -> "package %s upgraded%s on %s"
-                        .formatted(name, now.versions().getOrDefault(name, "").replaceFirst("^(?=.)", " to "), node));
+                .filter(name -> wasUntouched && isUntouched);
+    }
+
+    private String toVersion(String name) {
+        return now.versions().getOrDefault(name, "").replaceFirst("^(?=.)", " to ");
+    }
+
+    /** Names an upgrade from a package file once, instead of each of its files. */
+    Optional<Difference> upgradeFromFile(ItemChange change) {
+        return upgraded(change)
+                .filter(now.fromFile()::contains)
+                .map(name -> change.ofPackage(
+                        name, "package %s upgraded%s from a local file on %s".formatted(name, toVersion(name), node)));
     }
 
     /** Whether the package that ships the file, or that shipped a removed one, is from a configured repository. */
@@ -52,7 +73,7 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
     /**
      * Whether pam-auth-update has only applied upgraded profiles to a file, or has left its rules as they were.
      *
-     * @param approved the file's text in the approved run
+     * @param approved the file's text in the approved run, or as it was last accepted
      * @param all the changes of this node
      */
     boolean isRegenerated(ItemChange change, @Nullable String approved, List<ItemChange> all) {
@@ -61,21 +82,28 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
         if (old.isEmpty() || present.isEmpty() || !old.getLast().startsWith(ConfigOrigins.LOCAL_CHANGES)) {
             return false;
         }
-        List<ItemChange> profiles = all.stream()
-                .filter(other -> other.path().startsWith("/usr/share/pam"))
-                .toList();
+        boolean hasOtherProfiles = all.stream().anyMatch(PackageChanges::isProfile);
         // A fix keeps the rules of a foreign profile. They are drift once that profile no longer shows as drift itself.
         List<String> rules = ItemChange.pamRules(change.after());
         return (rules.equals(ItemChange.pamRules(change.before()))
-                        && (!profiles.isEmpty() || rules.equals(ItemChange.pamRules(approved))))
-                || (old.getLast().equals(present.getLast())
-                        && !profiles.isEmpty()
-                        && profiles.stream()
-                                .allMatch(profile -> upgrade(profile).isPresent()));
+                        && (hasOtherProfiles || rules.equals(ItemChange.pamRules(approved))))
+                || (old.getLast().equals(present.getLast()) && hasOnlyUpgradedProfiles(all));
+    }
+
+    /** Whether profiles of pam-auth-update are among these changes, and upgrades explain all of them. */
+    boolean hasOnlyUpgradedProfiles(List<ItemChange> all) {
+        List<ItemChange> profiles =
+                all.stream().filter(PackageChanges::isProfile).toList();
+        return !profiles.isEmpty()
+                && profiles.stream().allMatch(profile -> upgrade(profile).isPresent());
+    }
+
+    private static boolean isProfile(ItemChange change) {
+        return change.path().startsWith("/usr/share/pam");
     }
 
     /** Explains the files of a new package from a repository. A removal can end a protection, so it is not routine. */
-    Optional<String> installation(ItemChange change) {
+    Optional<Explanation> installation(ItemChange change) {
         String path = change.path();
         if (before.versions().isEmpty()
                 || change.after() == null
@@ -85,8 +113,10 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
             return Optional.empty();
         }
         return now.packageOf(path)
-                .filter(name -> !before.versions().containsKey(name) && isOffered(change))
-                .map(name -> "package %s installed on %s".formatted(name, node));
+                .filter(name -> !before.versions().containsKey(name)
+                        && isOffered(change)
+                        && !now.fromFile().contains(name))
+                .map(name -> new Explanation(name, "package %s installed on %s".formatted(name, node)));
     }
 
     /** Names a removed package once, instead of each of its files. */
@@ -95,7 +125,7 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
                 .filter(name -> change.after() == null
                         && !now.versions().isEmpty()
                         && !now.versions().containsKey(name))
-                .map(name -> change.described("package %s removed from %s".formatted(name, node)));
+                .map(name -> change.ofPackage(name, "package %s removed from %s".formatted(name, node)));
     }
 
     /** A systemd file in {@code /usr} is an item only while it differs from its package, so "added" would mislead. */

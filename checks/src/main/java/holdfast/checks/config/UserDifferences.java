@@ -4,6 +4,7 @@ import holdfast.checks.config.Difference.Rank;
 import holdfast.model.access.Privileges;
 import holdfast.model.access.UserEntry;
 import holdfast.model.access.UserEntry.Kind;
+import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.time.Instant;
 import java.util.List;
@@ -24,14 +25,25 @@ record UserDifferences(Map<UserEntry, String> before, Map<UserEntry, String> aft
                 .collect(Collectors.toSet());
         return Difference.changedKeys(before, after)
                 .map(entry -> new Difference(
-                        ConfigSnapshot.USERS,
+                        ConfigItem.of(ConfigSnapshot.USERS),
                         String.join(" ", entry.kind().name(), entry.subject(), entry.part(), entry.path()),
-                        Optional.of(entry),
+                        new Difference.OfUsers(entry, whole(entry)),
                         before.get(entry),
                         after.get(entry),
                         rank(entry, administrators),
                         text(entry)))
                 .toList();
+    }
+
+    /** Returns the object that an attribute or a privilege was added or removed with. */
+    private Optional<UserEntry> whole(UserEntry entry) {
+        Optional<Kind> kind = switch (entry.kind()) {
+            case USER, TOKEN, GROUP, POOL, ROLE -> Optional.of(entry.kind());
+            case PRIVILEGE -> Optional.of(Kind.ROLE);
+            case ACL, MEMBER, POOL_GUEST, POOL_STORAGE, UNRECOGNIZED -> Optional.empty();
+        };
+        return kind.map(of -> new UserEntry(of, entry.subject(), ""))
+                .filter(object -> !before.containsKey(object) || !after.containsKey(object));
     }
 
     private boolean isAdministrative(String role) {

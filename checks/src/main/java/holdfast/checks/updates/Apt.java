@@ -58,7 +58,7 @@ record Apt(
                     Perl.command(SourceReader.code(SourceReader.APT) + ScriptFile.beside(Apt.class, "apt.pl")),
                     Duration.ofSeconds(60),
                     output -> parse(output.stdout())),
-            new CacheMode.Daily(output -> true, /* isDated= */ true));
+            new CacheMode.Daily(output -> true, CacheMode.Daily.Dating.FIRST_SCAN_WITH_IT));
 
     static Apt parse(String output) {
         Sections sections = Sections.parse(output).finished();

@@ -22,6 +22,7 @@ import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -51,7 +52,13 @@ public final class Running implements Check.OfNode<Running.Facts> {
     /** Services whose restart affects neither guests nor the cluster. */
     private static final Pattern RESTARTABLE = Pattern.compile(
             "(?:ssh|cron|chrony|rsyslog|postfix(?:@-)?|fail2ban|smartmontools|rpcbind|rrdcached|zfs-zed|getty@tty\\d"
-                    + "|systemd-(?:journald|udevd|timesyncd)|pve(?:proxy|daemon|statd|fw-logger)|spiceproxy)\\.service");
+                    + "|systemd-(?:journald|udevd|timesyncd|logind)|pve(?:proxy|daemon|statd|fw-logger)|spiceproxy)\\.service");
+
+    /** The units that load their libraries again with another command, which interrupts nothing. */
+    private static final Map<String, String> RELOADS = Map.of(
+            "init.scope", "systemctl daemon-reexec",
+            "pve-firewall.service", "systemctl reload pve-firewall",
+            "pvescheduler.service", "systemctl reload pvescheduler");
 
     /** A restart changes none of the inputs, so only an empty list is cached. */
     static final Probe<List<Stale>> PROCESSES = Probe.recalling(
@@ -170,20 +177,21 @@ public final class Running implements Check.OfNode<Running.Facts> {
         if (!safe.isEmpty()) {
             steps.add("systemctl restart " + String.join(" ", safe));
         }
+        List<String> disruptive = new ArrayList<>();
+        for (String service : services) {
+            String reload = RELOADS.get(service);
+            if (reload != null) {
+                steps.add(reload);
+            } else if (!safe.contains(service)) {
+                disruptive.add(service);
+            }
+        }
         if (!vms.isEmpty()) {
             steps.add("a reboot inside a VM keeps its QEMU process, so migrate each VM or restart it: qm reboot VMID");
         }
-        if (safe.size() < services.size()) {
+        if (!disruptive.isEmpty()) {
             steps.add("restarting %s can interrupt guests or the cluster, so %s"
-                    .formatted(
-                            Plural.list(
-                                    services.stream()
-                                            .filter(RESTARTABLE
-                                                    .asMatchPredicate()
-                                                    .negate())
-                                            .toList(),
-                                    3),
-                            reboot));
+                    .formatted(Plural.list(disruptive, 3), reboot));
         }
         return steps;
     }

@@ -61,7 +61,9 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
         this.data = data;
         // A restart changes none of the inputs, so a list of replaced libraries is not cached.
         CacheMode cache = new CacheMode.Daily(
-                output -> packages(output).loaded().isEmpty(), /* isDated= */ true, this::withDatedSection);
+                output -> packages(output).loaded().isEmpty(),
+                CacheMode.Daily.Dating.FIRST_SCAN_WITH_IT,
+                this::withDatedSection);
         this.probe = data.isEmpty()
                 ? Probe.constant(Optional.empty())
                 : Probe.both(

@@ -5,21 +5,11 @@ import static holdfast.remote.cached.ConfigSnapshot.USERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.FaultId;
-import holdfast.audit.check.Member;
 import holdfast.audit.check.Verdict;
-import holdfast.base.problem.Problems;
-import holdfast.base.yaml.Yaml;
-import holdfast.model.policy.Policies;
-import holdfast.model.proxmox.ConfigFiles;
+import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
-import holdfast.remote.probe.Reading;
-import holdfast.testkit.FakeSource;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +22,7 @@ final class ComparisonTest {
     private static final String PROFILE = "pve1:/usr/share/pam-configs/unix";
     private static final String FIREWALL = "/etc/pve/firewall/100.fw";
 
-    private final Map<String, String> approved = new HashMap<>(Map.of(
+    private final DriftBench bench = new DriftBench(Map.of(
             "pve1:/",
             "",
             GUESTS,
@@ -51,21 +41,11 @@ final class ComparisonTest {
             "old\n",
             PACKAGES,
             "installed bash\noffered pam 2\nshipped pam /usr/share/pam-configs/unix\n"));
-    private final Map<String, String> now = new HashMap<>(approved);
-    private String mode = "accept";
+    private final Map<String, String> approved = bench.approved;
+    private final Map<String, String> now = bench.now;
 
     private Verdict verdict() {
-        Problems problems = new Problems();
-        String yaml = "config: {routine_changes: %s}\nguests: {unconfined: ['pool:lab']}".formatted(mode);
-        Policies policies = Policies.of(Yaml.read("policy.yml", yaml, problems).orElseThrow(), problems);
-        problems.throwIfAny();
-        Set<String> guests = now.getOrDefault(GUESTS, "").lines().collect(Collectors.toSet());
-        Drift.Facts facts = new Drift.Facts(
-                new ConfigFiles("pve1", true, Map.of(), now, guests, guests),
-                List.of(),
-                List.of(),
-                Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, approved)));
-        return new Drift().evaluate(List.of(new Member<>("pve1", Reading.known(facts))), policies.base());
+        return bench.verdict();
     }
 
     private String passes() {
@@ -96,7 +76,7 @@ final class ComparisonTest {
         createGuest();
         edit(USERS, "web::100", "web::100,102");
         assertThat(passes()).contains("guest 102 created", "guest 102 added to pool web");
-        mode = "report";
+        bench.mode = "report";
         assertThat(fails().because()).contains("config.routine_changes");
     }
 
@@ -186,7 +166,7 @@ final class ComparisonTest {
 
     @Test
     void upgradeExplainsOnlyWhatPamAuthUpdateGenerates() {
-        mode = "report";
+        bench.mode = "report";
         edit(PROFILE, "old", "new");
         edit(AUTH, "required", "requisite");
         edit(PACKAGES, "pam 2", "pam 1");
@@ -218,7 +198,7 @@ final class ComparisonTest {
 
     @Test
     void olderApprovalComparesOnlyItsOwnItems() {
-        approved.keySet().removeIf(ConfigSnapshot::isExtended);
+        approved.keySet().removeIf(key -> ConfigItem.of(key).group() != ConfigItem.Group.BASIC);
         assertThat(passes()).contains("after you approve");
         append("pve1:/etc/cron.d/new", "text");
         assertThat(fails().actual()).isEqualTo("1 difference");
@@ -242,7 +222,7 @@ final class ComparisonTest {
 
     @Test
     void ownScheduleIsNoDriftUntilItIsEditedOrDisabled() {
-        mode = "report";
+        bench.mode = "report";
         String service = "pve1:/etc/systemd/system/holdfast-scan.service";
         String link = "pve1:/etc/systemd/system/timers.target.wants/holdfast-scan.timer";
         Map<String, String> units = Map.of(

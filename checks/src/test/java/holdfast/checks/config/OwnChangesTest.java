@@ -3,7 +3,6 @@ package holdfast.checks.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.access.UserEntry;
-import holdfast.model.policy.Policies;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigChange.Kind;
 import holdfast.remote.cached.ConfigSnapshot;
@@ -33,12 +32,12 @@ final class OwnChangesTest {
 
     private Comparison compare(boolean accept) {
         var baseline = new ConfigSnapshot.Approved("first", Instant.EPOCH, approved, changes);
-        ExpectedConfig expected = new ExpectedConfig(baseline, accept);
-        Comparison comparison = new Comparison(baseline, expected, now, accept);
-        comparison.add(
-                Difference.changedKeys(expected.items(), now).toList(),
-                new OwnRuns(Map.of()),
-                new Routine(approved, now, Set.of(), Policies.builtIn().base()));
+        Comparison comparison = new Comparison(
+                baseline,
+                now,
+                new GuestChanges.Present(Set.of(), Set.of(), Set.of()),
+                DriftBench.policy(accept ? "accept" : "report"));
+        comparison.compare(item -> true, new OwnRuns(Map.of()));
         return comparison;
     }
 
@@ -75,10 +74,14 @@ final class OwnChangesTest {
                 ANN + "role:%1$s:VM.Audit:\nacl:1:/:ann@pve:%1$s:\n".formatted("holdfast-until-20270101T000000Z-x-a1");
         approved.putAll(Map.of(USERS, granted, timer, "x\n"));
         assertThat(compare(true).open()).isEmpty();
-        assertThat(compare(false).open()).map(Difference::item).containsOnly(USERS);
+        assertThat(compare(false).open())
+                .map(difference -> difference.item().key())
+                .containsOnly(USERS);
 
         now.put(USERS, granted);
-        assertThat(compare(true).open()).map(Difference::item).containsExactly(timer);
+        assertThat(compare(true).open())
+                .map(difference -> difference.item().key())
+                .containsExactly(timer);
     }
 
     @Test
@@ -114,6 +117,8 @@ final class OwnChangesTest {
         add(Kind.FOUND, file, null, foreign);
         add(Kind.FIX, file, foreign, fixed);
         now.put(file, fixed.replace("none", "some"));
-        assertThat(compare(true).open()).map(Difference::item).containsExactly(file);
+        assertThat(compare(true).open())
+                .map(difference -> difference.item().key())
+                .containsExactly(file);
     }
 }

@@ -354,7 +354,7 @@ final class FirewallEditTest {
                     });
                     assertThat(after.sets().keySet()).isEqualTo(before.sets().keySet());
                 }
-                case AddManagement(var entries) -> {
+                case AddManagement(var entries, var outdated) -> {
                     assertThat(after.options()).isEqualTo(before.options());
                     for (Entry entry : entries) {
                         assertThat(after.sets().get("management"))
@@ -365,6 +365,8 @@ final class FirewallEditTest {
                 }
                 case FirewallEdit.AddAlias(var name, var network) -> aliases.putIfAbsent(name, network);
                 case FirewallEdit.AddRules added -> throw new IllegalStateException("not generated: it adds rules");
+                case FirewallEdit.RemoveManagement removed ->
+                    throw new IllegalStateException("not generated: it removes entries");
                 case FirewallEdit.DisableRules off ->
                     throw new IllegalStateException("not generated: it removes rules");
             }

@@ -1,5 +1,7 @@
 package holdfast.cli.history;
 
+import holdfast.audit.check.ConfigNotes;
+import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
@@ -10,6 +12,7 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.RunOptions;
@@ -18,6 +21,8 @@ import holdfast.output.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +47,8 @@ import picocli.CommandLine.Parameters;
             "  holdfast scan --since approved --fail-on-drift"
         })
 public final class ApproveCommand implements Callable<Integer> {
+
+    private static final int SHOWN_ROUTINE = 5;
 
     @Parameters(paramLabel = "RUN", description = "Run ID, a unique prefix of one, or 'last'")
     private String wanted = "";
@@ -128,6 +135,7 @@ public final class ApproveCommand implements Callable<Integer> {
                                 counts.of(Finding.Status.FAIL),
                                 counts.of(Finding.Status.UNKNOWN),
                                 counts.of(Finding.Status.WAIVED)));
+        ConfigFindings.of(run).forEach(this::showAccepted);
         terminal.out()
                 .println(
                         partial
@@ -139,5 +147,24 @@ public final class ApproveCommand implements Callable<Integer> {
                                                         .strip(),
                                                 200))
                                 : "  use --since approved to compare later scans with this run");
+    }
+
+    private void showAccepted(ConfigFindings.Placed drift) {
+        Finding finding = drift.finding();
+        ConfigNotes notes = ConfigFindings.notes(finding);
+        List<String> changes = new ArrayList<>();
+        notes.open().forEach(change -> changes.add(change.withAuthor()));
+        if (changes.isEmpty() && finding.failing()) {
+            // An older version has stored only the message.
+            changes.add(finding.message());
+        }
+        if (!notes.accepted().isEmpty()) {
+            changes.add("routine: " + Plural.list(notes.accepted(), SHOWN_ROUTINE));
+        }
+        if (!changes.isEmpty()) {
+            terminal.out().println("  accepted on %s:".formatted(Clean.line(drift.place(), 80)));
+            changes.forEach(change -> Text.wrap("    - ", Clean.line(change, 1000), terminal.columns())
+                    .forEach(terminal.out()::println));
+        }
     }
 }

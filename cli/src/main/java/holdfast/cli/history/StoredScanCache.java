@@ -4,6 +4,7 @@ import holdfast.audit.scan.ScanCache;
 import holdfast.cli.console.Notices;
 import holdfast.model.proxmox.LinkStatistics;
 import holdfast.output.store.Approval;
+import holdfast.output.store.ApprovedConfigs;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
 import holdfast.remote.cached.ApiUsageHistory;
@@ -11,6 +12,7 @@ import holdfast.remote.cached.CachedProbeResult;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -28,7 +30,11 @@ public final class StoredScanCache implements ScanCache {
     private final boolean deep;
     private final Map<String, Map<String, CachedProbeResult>> pending = new HashMap<>();
     private final Map<String, ConfigSnapshot> configs = new HashMap<>();
+    private final Map<String, ConfigSnapshot.Accepted> accepted = new HashMap<>();
+    private final Map<String, String> keysOfHosts = new HashMap<>();
+    private String series = "";
     private Optional<Approval> approved = Optional.empty();
+    private Optional<ApprovedConfigs> approvedConfigs = Optional.empty();
     private long pendingBytes;
     private boolean hasWrites;
     private boolean unreadable;
@@ -87,8 +93,10 @@ public final class StoredScanCache implements ScanCache {
 
     /** Makes the approval of this series available to the checks. */
     public synchronized StoredScanCache approvedIn(String series) {
+        this.series = series;
         try {
             approved = store.isEmpty() ? Optional.empty() : RunLookup.approval(store.get(), series);
+            approvedConfigs = approved.map(approval -> new ApprovedConfigs(store.orElseThrow(), approval.run()));
         } catch (StoreException e) {
             notices.error("cannot read the approved run: " + e.why());
         }
@@ -101,11 +109,11 @@ public final class StoredScanCache implements ScanCache {
     }
 
     @Override
-    public synchronized Optional<ConfigSnapshot.Approved> approvedConfig(String cluster) {
+    public synchronized Optional<ConfigSnapshot.Approved> approvedConfig(Optional<String> cluster, List<String> hosts) {
         try {
-            return approved.isEmpty()
+            return approvedConfigs.isEmpty()
                     ? Optional.empty()
-                    : store.orElseThrow().configurations().at(approved.get().run(), cluster);
+                    : approvedConfigs.get().of(cluster.orElse(""), hosts);
         } catch (StoreException e) {
             notices.error("cannot read the configuration of the approved run: " + e.why());
             return Optional.empty();
@@ -113,20 +121,31 @@ public final class StoredScanCache implements ScanCache {
     }
 
     @Override
-    public synchronized void keepConfig(String cluster, ConfigSnapshot config) {
-        configs.put(cluster, config);
+    public synchronized void keepConfig(
+            Optional<String> cluster,
+            List<String> hosts,
+            ConfigSnapshot config,
+            Optional<ConfigSnapshot.Accepted> work) {
+        hosts.forEach(host -> keysOfHosts.put(host, cluster.orElse("")));
+        cluster.ifPresent(key -> {
+            configs.put(key, config);
+            work.ifPresent(some -> accepted.put(key, some));
+        });
     }
 
     /** Writes the pending results. */
     public synchronized void finish() {
         try {
-            if (store.isPresent() && !configs.isEmpty()) {
+            if (store.isPresent() && !keysOfHosts.isEmpty()) {
                 store.get().configurations().add(configs);
+                store.get().configurations().addResults(series, keysOfHosts, accepted);
             }
         } catch (StoreException e) {
             notices.error("cannot store the configuration, so do not approve this run for config.drift: " + e.why());
         }
         configs.clear();
+        keysOfHosts.clear();
+        accepted.clear();
         if (hasWrites) {
             write(/* isLast= */ true);
         }

@@ -44,25 +44,25 @@ public final class Notifier {
     private final List<Channel> channels;
     private final Set<Topic> topics;
     private final Notices notices;
-    private final String showOptions;
+    private final Notice.CommandOptions options;
 
     /** The events that this run could not deliver, by channel id. */
     private final Map<String, List<Notification.Event>> undelivered = new HashMap<>();
 
     public Notifier(List<Channel> channels, Set<Topic> topics, Notices notices) {
-        this(channels, topics, notices, "");
+        this(channels, topics, notices, Notice.CommandOptions.NONE);
     }
 
-    private Notifier(List<Channel> channels, Set<Topic> topics, Notices notices, String showOptions) {
-        this.showOptions = showOptions;
+    private Notifier(List<Channel> channels, Set<Topic> topics, Notices notices, Notice.CommandOptions options) {
+        this.options = options;
         this.channels = channels;
         this.topics = topics;
         this.notices = notices;
     }
 
-    /** Returns a notifier whose suggested {@code report show} has these options. */
-    public Notifier withShowOptions(String options) {
-        return new Notifier(channels, topics, notices, options);
+    /** Returns a notifier whose suggested commands have these options. */
+    public Notifier with(Notice.CommandOptions others) {
+        return new Notifier(channels, topics, notices, others);
     }
 
     /** Computes the notification for one channel from its delivered state. */
@@ -106,7 +106,7 @@ public final class Notifier {
                 if (last.isEmpty() || Duration.between(last.get(), now).abs().compareTo(SUMMARY_AFTER) >= 0) {
                     channel.send(Notice.summary(
                                     run, undelivered.getOrDefault(channel.id(), List.of()), Operator.machine(), now)
-                            .withShowOptions(showOptions));
+                            .with(options));
                     recordDelivery(archive.store(), channel, series);
                     notices.accept("sent a summary (%s)".formatted(channel.name()));
                 }
@@ -268,7 +268,7 @@ public final class Notifier {
                             run.map(Run::counts),
                             part,
                             notices.environment().now())
-                    .withShowOptions(showOptions);
+                    .with(options);
             channel.send(run.map(notice::explainedBy).orElse(notice));
         });
         dispatch.send(backlog)

@@ -31,7 +31,7 @@ public final class NotifyOptions {
             paramLabel = "TOPIC",
             split = ",",
             description =
-                    "Limit notifications to these topics: drift, critical (newly failing), waiver (expired), failure (failed run) (default: all)")
+                    "Limit notifications to these topics: drift, critical (newly failing), waiver (expiring or expired), failure (failed run) (default: all)")
     private List<String> topics = new ArrayList<>();
 
     @Option(

@@ -2,9 +2,11 @@ package holdfast.cli.scan;
 
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Assessment;
 import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
@@ -126,6 +128,9 @@ public final class ConsoleView {
         clusters(run);
         run.discovery().ifPresent(this::discovery);
         waivers(run);
+        if (isScan) {
+            unapproved(run);
+        }
         drift.ifPresent(found -> new DriftView(terminal, verbose).show(found, run));
         compliance.showScores();
         if (!all && isScan) {
@@ -133,6 +138,18 @@ public final class ConsoleView {
         }
         summary(run);
         worst.ifPresent(text -> Text.wrap("  worst: ", text, terminal.columns()).forEach(out::println));
+    }
+
+    /** A skipped check is otherwise silent, and this one would look like a configuration without changes. */
+    private void unapproved(Run run) {
+        List<String> places = ConfigFindings.of(run).stream()
+                .filter(drift -> drift.finding().has(SkipReason.NO_APPROVAL))
+                .map(ConfigFindings.Placed::place)
+                .toList();
+        if (!places.isEmpty() && !all) {
+            String text = "config.drift on %s, until you approve a scan".formatted(few(places));
+            Text.wrap("  skipped: ", Clean.line(text, 400), terminal.columns()).forEach(out::println);
+        }
     }
 
     // ------------------------------------------------------------------ waivers

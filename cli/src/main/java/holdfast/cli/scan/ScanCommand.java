@@ -13,6 +13,7 @@ import holdfast.audit.scan.Scan;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.template.Templates;
+import holdfast.base.text.Shell;
 import holdfast.checks.TemplatesIndex;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.LiveProgress;
@@ -44,6 +45,7 @@ import holdfast.inventory.Inventory;
 import holdfast.inventory.discovery.Comparison;
 import holdfast.model.access.ApiUse;
 import holdfast.output.notify.Channel;
+import holdfast.output.notify.Notice;
 import holdfast.output.report.ReportFormat;
 import holdfast.output.report.ReportModel;
 import holdfast.remote.session.Sessions;
@@ -163,7 +165,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         Terminal screen = options.screen.on(terminal);
         Notices notices = new Notices(environment, options.screen.quiet);
         List<Channel> channels = notify.channels();
-        Notifier notifier = new Notifier(channels, notify.topics(), notices).withShowOptions(sources.absolute());
+        Notifier notifier = new Notifier(channels, notify.topics(), notices);
         try {
             return scan(screen, notices, notifier);
         } catch (UsageError | ProblemsException e) {
@@ -279,8 +281,16 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             Run run,
             Optional<RunLookup.ReferenceRun> earlier)
             throws InterruptedException {
-        boolean isSent = notifier.send(archive, registry, run, earlier.map(RunLookup.ReferenceRun::run));
-        return (!summary.isWanted(run.context().series()) || notifier.summarize(archive, run)) && isSent;
+        if (!notify.isConfigured()) {
+            return true;
+        }
+        // The reader of a notice can be another user, in another directory.
+        String history =
+                store.none() ? "" : " --store " + Shell.word(store.address().text());
+        Notifier withOptions =
+                notifier.with(new Notice.CommandOptions(sources.absolute() + (store.named() ? history : ""), history));
+        boolean isSent = withOptions.send(archive, registry, run, earlier.map(RunLookup.ReferenceRun::run));
+        return (!summary.isWanted(run.context().series()) || withOptions.summarize(archive, run)) && isSent;
     }
 
     private ShardedRun.StoreResult store(

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Prints a status on one screen: long lists are cut, and clean clusters are only counted. */
@@ -112,22 +113,22 @@ record StatusView(Terminal terminal, Status status) {
     }
 
     private void config() {
-        List<String> partial = new ArrayList<>();
+        Map<ConfigNotes.Lacking, List<String>> partial = new TreeMap<>();
         List<String> routine = new ArrayList<>();
         status.configNotes().forEach((name, notes) -> {
             if (notes.isPartial()) {
-                partial.add(name);
+                partial.computeIfAbsent(notes.lacking(), first -> new ArrayList<>())
+                        .add(name);
             }
             if (!notes.accepted().isEmpty()) {
                 routine.add(name + ": " + Plural.list(notes.accepted(), NAMES));
             }
         });
-        rows(
-                "baseline",
-                partial.isEmpty()
-                        ? List.of()
-                        : List.of("%s: %s; review the last scan, then use 'approve last --why REASON'"
-                                .formatted(Plural.list(partial, NAMES), ConfigNotes.PARTIAL_TEXT)));
+        List<String> baseline = new ArrayList<>();
+        partial.forEach(
+                (lacking, names) -> baseline.add("%s: %s; review the last scan, then use 'approve last --why REASON'"
+                        .formatted(Plural.list(names, NAMES), lacking.text())));
+        rows("baseline", baseline);
         rows("routine", routine);
     }
 

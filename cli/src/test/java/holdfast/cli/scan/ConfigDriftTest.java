@@ -12,6 +12,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -25,7 +26,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 @Tag("integration")
 final class ConfigDriftTest {
@@ -290,6 +294,111 @@ final class ConfigDriftTest {
         try (FileSystem archive = FileSystems.newFileSystem(zip)) {
             assertThat(Files.readString(archive.getPath("routine-changes.csv"))).containsOnlyOnce(change);
         }
+    }
+
+    @Test
+    void acceptedGuestStaysWatchedAfterPruning() throws IOException {
+        String policy = Files.writeString(directory.resolve("policy.yml"), "config: {routine_changes: accept}\n")
+                .toString();
+        cluster.share("/etc/pve/user.cfg", "user:ann@pve:1:0::::::\n");
+        cluster.share("/etc/pve/jobs.cfg", "vzdump: nightly\n\tvmid 100\n");
+        scan("config.drift", "--policy", policy);
+        approve("last");
+        String guests = cluster.node(1).read("/etc/pve/.vmlist");
+        cluster.share(
+                "/etc/pve/.vmlist",
+                guests.replaceFirst(
+                        "\"ids\": \\{", "$0\n\"900\": { \"node\": \"pve1\", \"type\": \"qemu\", \"version\": 1 },"));
+        cluster.node(1).file("/etc/pve/local/qemu-server/900.conf", "cores: 1\n");
+        cluster.share("/etc/pve/jobs.cfg", "vzdump: nightly\n\tvmid 100,900\n");
+        for (int day = 0; day < 2; day++) {
+            Invocation accepted = scan("config.drift", "--policy", policy);
+            assertThat(accepted.with("pass")).as(accepted.out()).hasSize(1);
+            assertThat(accepted.out()).contains("guest 900 added to backup job nightly");
+        }
+        assertThat(run("history", "prune", "--keep-last", "1", "--yes").code()).isZero();
+        cluster.share("/etc/pve/jobs.cfg", "vzdump: nightly\n\tvmid 100\n");
+
+        assertThat(scan("config.drift", "--policy", policy)
+                        .json()
+                        .at("/clusters/0/findings/0/message")
+                        .asString())
+                .startsWith("guest 900 removed from backup job nightly");
+    }
+
+    @Test
+    void newCaIsDriftUntilItIsApproved() {
+        String other = cluster.certificate("pve1", Duration.ofDays(100));
+        scan("config.drift");
+        approve("last");
+        cluster.share("/etc/pve/pve-root-ca.pem", other);
+        cluster.share("/etc/pve/priv/pve-root-ca.key", "another key\n");
+        cluster.node(1).file("/etc/sudoers.d/eve", "eve ALL=(ALL) ALL\n");
+
+        assertThat(drift().get("message").asString())
+                .startsWith("the Proxmox VE CA changed")
+                .contains("sudoers.d/eve added");
+        assertThat(drift().get("actual").asString()).isEqualTo("2 differences");
+        approve("last");
+        assertThat(drift().get("status").asString()).isEqualTo("pass");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            '// other\nAPT::NeverAutoRemove\n{\n "^proxmox-kernel-6\\.17\\.4-2-pve-signed$";\n};\n/* debug\n# dpkg\n*/' | pass
+            'APT::NeverAutoRemove { "^pve-kernel-6$"; };\nDPkg::Pre-Invoke { "true"; };'                             | fail
+            'APT::NeverAutoRemove { "^fail2ban$"; };'                                                               | fail
+            '#include "/tmp/other";'                                                                                | fail
+            '/* // */\n// */ DPkg::Pre-Invoke { "true"; };'                                                          | fail
+            """)
+    void onlyTheKernelListOfTheHookIsNoDrift(String text, String status) {
+        String path = "/etc/apt/apt.conf.d/76pveconf";
+        cluster.node(1).file(path, "// generated\nAPT::NeverAutoRemove\n{\n \"^pve-kernel-6\\.17$\";\n};\n");
+        scan("config.drift");
+        approve("last");
+        cluster.node(1).file(path, text + "\n");
+
+        assertThat(drift().get("status").asString()).isEqualTo(status);
+    }
+
+    @Test
+    void sshdIsWatchedWithoutItsCommentsAndSecrets() {
+        SimulatedNode node = cluster.node(1).file("/etc/ssh/sshd_config.d/site.conf", "Include site/*\n");
+        node.record();
+        scan("config.drift");
+        approve("last");
+        node.file("/etc/ssh/sshd_config.d/site.conf", "# note\nInclude site/*\n");
+        assertThat(drift().get("status").asString()).isEqualTo("pass");
+        node.file("/etc/ssh/site/more", "PermitTunnel yes\nSetEnv TOKEN=%s\n".formatted(SECRET));
+
+        assertThat(drift().get("message").asString())
+                .contains("sshd setting 'PermitTunnel yes' added to pve1:/etc/ssh/site/more", "'SetEnv ...'");
+        assertThat(node.exchanges().stream().map(SimulatedNode.Exchange::printed))
+                .noneMatch(text -> text.contains(SECRET));
+    }
+
+    @Test
+    void secondNoticeLeadsWithTheNewChangeAndEndsWithItsApproval() throws IOException {
+        Path sent = directory.resolve("sent");
+        String[] notify = {"--notify", "command=cat >" + sent};
+        scan("config.drift", notify);
+        approve("last");
+        cluster.node(1).file("/etc/sudoers.d/eve", "eve ALL=(ALL) ALL\n");
+        scan("config.drift", notify);
+        cluster.node(1).file("/etc/cron.d/new", "@daily root true\n");
+        String id = scan("config.drift", notify).json().at("/run/id").asString();
+
+        JsonNode notice = JsonMapper.shared().readTree(Files.readString(sent));
+        assertThat(notice.get("headline").asString()).endsWith(": pve1:/etc/cron.d/new added");
+        List<String> lines = notice.get("text").asString().lines().toList();
+        assertThat(lines.get(2)).contains("cron.d/new added").doesNotContain("sudoers");
+        assertThat(lines.get(3)).startsWith("    reported earlier: pve1:/etc/sudoers.d/eve added");
+        assertThat(lines.getLast()).startsWith("holdfast approve " + id).endsWith("history.db");
+        cluster.node(1).file("/etc/sudoers.d/eve", "eve ALL=(ALL) NOPASSWD: ALL\n");
+        scan("config.drift", notify);
+        assertThat(sent).content().contains("config.drift on cluster practice: pve1:/etc/sudoers.d/eve added");
+        assertThat(run("approve", id, "--why", "test").out())
+                .contains("- pve1:/etc/cron.d/new added", "- pve1:/etc/sudoers.d/eve");
     }
 
     @Test

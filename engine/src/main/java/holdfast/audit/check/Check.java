@@ -1,6 +1,7 @@
 package holdfast.audit.check;
 
 import holdfast.model.policy.Policy;
+import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Remedy;
 import java.util.List;
@@ -96,6 +97,12 @@ public sealed interface Check<F> {
         default boolean appliesToStandalone() {
             return false;
         }
+    }
+
+    /** A check that compares the configuration with the approved one, and whose accepted work a scan stores. */
+    interface OfConfig<F> extends OfCluster<F> {
+        /** Returns the changes that later scans are to compare with; empty without any. */
+        Optional<ConfigSnapshot.Accepted> accepted(List<Member<F>> members, Policy policy);
     }
 
     /** A cluster check that needs the entire inventory, and is evaluated again once all nodes have responded. */

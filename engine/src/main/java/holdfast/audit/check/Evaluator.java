@@ -1,10 +1,12 @@
 package holdfast.audit.check;
 
 import holdfast.model.policy.Policy;
+import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -75,6 +77,16 @@ public final class Evaluator {
                                 .flatMap(source -> probes.apply(node.policy()).unrecognized(source).stream()
                                         .map(line -> node.name() + ": " + line)))
                         .toList()));
+    }
+
+    /** Returns the routine work that a check accepts; nothing if it fails to evaluate, which its result reports. */
+    public static <F> Optional<ConfigSnapshot.Accepted> accepted(
+            Check.OfConfig<F> check, List<Read> nodes, Policy policy) {
+        try {
+            return check.accepted(members(check::probe, nodes), policy);
+        } catch (RuntimeException | StackOverflowError e) {
+            return Optional.empty();
+        }
     }
 
     private static <F> List<Member<F>> members(Function<Policy, Probe<F>> probes, List<Read> nodes) {

@@ -1,32 +1,47 @@
 package holdfast.audit.result;
 
 import holdfast.audit.check.ConfigNotes;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Finds the notes of {@code config.drift} in results. */
 public final class ConfigFindings {
 
+    private static final String CHECK = "config.drift";
+
     private ConfigFindings() {}
 
     public static ConfigNotes notes(Finding finding) {
-        return ConfigNotes.of(
-                finding.check().equals("config.drift") ? finding.basis().details() : List.of());
+        return ConfigNotes.of(finding.check().equals(CHECK) ? finding.basis().details() : List.of());
     }
 
     /** Returns the notes of the clusters and standalone nodes that have any, by name. */
     public static Map<String, ConfigNotes> notes(Run run) {
         Map<String, ConfigNotes> all = new LinkedHashMap<>();
-        Stream.concat(
-                        run.clusters().stream()
-                                .map(cluster -> Map.entry("cluster " + cluster.name(), cluster.findings())),
-                        run.nodes().stream().map(node -> Map.entry(node.name(), node.findings())))
-                .forEach(place -> place.getValue().stream()
-                        .map(ConfigFindings::notes)
-                        .filter(notes -> notes.isPartial() || !notes.accepted().isEmpty())
-                        .forEach(notes -> all.merge(place.getKey(), notes, ConfigNotes::and)));
+        for (Placed placed : of(run)) {
+            ConfigNotes notes = notes(placed.finding());
+            if (notes.isPartial() || !notes.accepted().isEmpty()) {
+                all.merge(placed.place(), notes, ConfigNotes::and);
+            }
+        }
         return all;
+    }
+
+    /** A finding of the check, with the name of its cluster or standalone node. */
+    public record Placed(String place, Finding finding) {}
+
+    public static List<Placed> of(Run run) {
+        List<Placed> all = new ArrayList<>();
+        run.clusters().forEach(cluster -> add(all, "cluster " + cluster.name(), cluster.findings()));
+        run.nodes().forEach(node -> add(all, node.name(), node.findings()));
+        return all;
+    }
+
+    private static void add(List<Placed> all, String place, List<Finding> findings) {
+        findings.stream()
+                .filter(finding -> finding.check().equals(CHECK))
+                .forEach(finding -> all.add(new Placed(place, finding)));
     }
 }

@@ -75,12 +75,14 @@ final class Assessor {
      * @param count the vote count, if it is a cluster
      * @param use the API usage, if the logs were collected
      * @param config the configuration, if it was collected
+     * @param accepted its changes that are routine work
      */
     record DatacenterResult(
             List<Finding> findings,
             Optional<ClusterResult.Count> count,
             Optional<ApiUse> use,
-            Optional<ConfigSnapshot> config) {}
+            Optional<ConfigSnapshot> config,
+            Optional<ConfigSnapshot.Accepted> accepted) {}
 
     /** Evaluates the node checks, in order. */
     List<Finding> assessNode(ScannedNode node) {
@@ -139,7 +141,7 @@ final class Assessor {
                 .map(member -> new Evaluator.Read(
                         member.name(), member.source(memory, approved, review), member.assignment.policy()))
                 .toList();
-        List<String> names = datacenter.nodes().stream().map(ScannedNode::name).toList();
+        List<String> names = datacenter.hosts();
         List<Policy> policies = datacenter.policies();
         List<Finding> found = new ArrayList<>();
         for (Check<?> check : checks) {
@@ -161,7 +163,19 @@ final class Assessor {
                 List.copyOf(found),
                 datacenter.cluster().flatMap(cluster -> count(read)),
                 datacenter.key().flatMap(key -> apiUse(read)),
-                config(read));
+                config(read),
+                approved.flatMap(any -> accepted(read, policies)));
+    }
+
+    /** Work is accepted only if the policy of every member accepts the same. */
+    private Optional<ConfigSnapshot.Accepted> accepted(List<Evaluator.Read> read, List<Policy> policies) {
+        Set<Optional<ConfigSnapshot.Accepted>> results = new HashSet<>();
+        for (Check<?> check : checks) {
+            if (check instanceof Check.OfConfig<?> ofConfig) {
+                policies.forEach(policy -> results.add(Evaluator.accepted(ofConfig, read, policy)));
+            }
+        }
+        return results.size() == 1 ? results.iterator().next() : Optional.empty();
     }
 
     /** A cluster must meet the policy of every member. */

@@ -19,6 +19,10 @@ import java.util.Set;
  */
 record Datacenter(List<ScannedNode> nodes, Optional<Clusters.Group<ScannedNode>> cluster, Optional<String> key) {
 
+    List<String> hosts() {
+        return nodes.stream().map(ScannedNode::name).toList();
+    }
+
     /** Unpacks the data of the members; empty for a node that is not in a cluster. */
     List<Source> sources() {
         return cluster.isEmpty()

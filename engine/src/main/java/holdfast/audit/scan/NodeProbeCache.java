@@ -141,7 +141,7 @@ final class NodeProbeCache {
                     && output.ok()) {
                 others.put(command.name(), together(continued, last, output));
             } else if (command.recall() instanceof CacheMode.Daily daily
-                    && daily.isDated()
+                    && daily.dating() != CacheMode.Daily.Dating.NONE
                     && fresh.output(command) instanceof Reading.Known<Output>(var output)
                     && output.ok()
                     && !output.truncated()
@@ -165,7 +165,8 @@ final class NodeProbeCache {
             return Map.of();
         }
         String name = probe + "." + CacheMode.Daily.FIRST_SEEN;
-        FirstSeen seen = FirstSeen.of(text.lines().toList(), Optional.ofNullable(earlier.get(name)), now);
+        FirstSeen seen =
+                FirstSeen.of(text.lines().toList(), daily.dating(), Optional.ofNullable(earlier.get(name)), now);
         histories.put(name, seen.history());
         return Map.of(
                 probe,

@@ -15,6 +15,7 @@ import holdfast.model.access.ApiUse;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.node.LoginFailure;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
@@ -247,12 +248,15 @@ public final class Scan {
                 assessed.put(
                         datacenter,
                         evaluators.submit(() -> assessor.assessDatacenter(
-                                datacenter,
-                                memory(datacenter),
-                                // A fix must not fail for the differences that it makes itself.
-                                datacenter.key().filter(key -> !isForFix).flatMap(past::approvedConfig),
-                                past.review())));
+                                datacenter, memory(datacenter), approvedConfig(datacenter), past.review())));
             }
+        }
+
+        /** A fix must not fail for the differences that it makes itself. */
+        private Optional<ConfigSnapshot.Approved> approvedConfig(Datacenter datacenter) {
+            return isForFix || datacenter.nodes().stream().noneMatch(ScannedNode::wasRead)
+                    ? Optional.empty()
+                    : past.approvedConfig(datacenter.key(), datacenter.hosts());
         }
 
         private Assessor.DatacenterResult together(Datacenter datacenter) throws InterruptedException {
@@ -290,10 +294,10 @@ public final class Scan {
                 List<Finding> shared = withRefusals(datacenter, together, found);
                 datacenter.nodes().forEach(node -> homes.put(node, datacenter));
                 datacenter.key().ifPresent(key -> together.use().ifPresent(use -> uses.put(key, use)));
-                datacenter
-                        .key()
-                        .filter(key -> !isForFix)
-                        .ifPresent(key -> together.config().ifPresent(config -> past.keepConfig(key, config)));
+                together.config()
+                        .filter(config -> !isForFix)
+                        .ifPresent(config ->
+                                past.keepConfig(datacenter.key(), datacenter.hosts(), config, together.accepted()));
                 datacenter
                         .cluster()
                         .ifPresent(group -> clusters.add(new ClusterResult(

@@ -4,6 +4,7 @@ import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.CachedProbeResult;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -38,13 +39,21 @@ public interface ScanCache {
         return Optional.empty();
     }
 
-    /** Returns a cluster's configuration at the approved run, if there is one. */
-    default Optional<ConfigSnapshot.Approved> approvedConfig(String cluster) {
+    /**
+     * Returns the configuration of a cluster or standalone node at the approved run, if there is one.
+     *
+     * @param cluster its key; empty if it has none
+     */
+    default Optional<ConfigSnapshot.Approved> approvedConfig(Optional<String> cluster, List<String> hosts) {
         return Optional.empty();
     }
 
-    /** Stores a cluster's configuration. */
-    default void keepConfig(String cluster, ConfigSnapshot config) {}
+    /** Stores its configuration, and the routine work that this scan has accepted. */
+    default void keepConfig(
+            Optional<String> cluster,
+            List<String> hosts,
+            ConfigSnapshot config,
+            Optional<ConfigSnapshot.Accepted> accepted) {}
 
     /** Returns a machine's cached outputs. */
     Map<String, CachedProbeResult> ofMachine(String machine);

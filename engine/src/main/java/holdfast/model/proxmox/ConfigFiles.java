@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param shared the files of the cluster, by path
  * @param own the items of this member and of its guests, named as in {@link ConfigSnapshot}
  * @param ownGuests the VMIDs of its guests
+ * @param templates the VMIDs of those that are templates
  * @param all the names of all members, and the VMIDs of all guests
  */
 public record ConfigFiles(
@@ -35,11 +36,12 @@ public record ConfigFiles(
         Map<String, String> shared,
         Map<String, String> own,
         Set<String> ownGuests,
+        Set<String> templates,
         Set<String> all) {
 
     private static final String SCRIPT = ClusterFiles.COMMON
             + SourceReader.code(SourceReader.ACCOUNT_FILES, SourceReader.APT, SourceReader.DATACENTER)
-            + Stream.of("files", "cluster", "logins", "packages", "system")
+            + Stream.of("files", "cluster", "logins", "packages", "sshd", "system")
                     .map(part -> ScriptFile.beside(ConfigFiles.class, "config-" + part + ".pl"))
                     .collect(Collectors.joining());
 
@@ -88,6 +90,10 @@ public record ConfigFiles(
                 shared,
                 own,
                 settings.stream().map(GuestSettings::id).collect(Collectors.toSet()),
+                settings.stream()
+                        .filter(GuestSettings::template)
+                        .map(GuestSettings::id)
+                        .collect(Collectors.toSet()),
                 Stream.concat(
                                 membership.memberNames().stream(),
                                 guests.stream().map(guest -> Integer.toString(guest.id())))

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +18,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param versions of the installed packages; empty for one without a watched file
  * @param offered the packages with a watched file that a configured repository offers
+ * @param fromFile those whose version was installed from a package file, according to the logs of apt and dpkg
  * @param files by path
  */
-public record ConfigOrigins(Map<String, String> versions, Set<String> offered, Map<String, Origin> files) {
+public record ConfigOrigins(
+        Map<String, String> versions, Set<String> offered, Set<String> fromFile, Map<String, Origin> files) {
 
     /** Starts the last line of a file of pam-auth-update: a digest of how it differs from what the profiles generate. */
     public static final String LOCAL_CHANGES = "local changes: ";
@@ -40,11 +44,15 @@ public record ConfigOrigins(Map<String, String> versions, Set<String> offered, M
         public boolean isUnmodified() {
             return state == State.SHIPPED || state == State.ENABLED;
         }
+
+        private String line(String path) {
+            return "%s %s %s\n".formatted(state.name().toLowerCase(Locale.ROOT), owner, path);
+        }
     }
 
     /** Reads them from the items of a {@link ConfigSnapshot}. */
     public static ConfigOrigins of(Map<String, String> items, String node) {
-        ConfigOrigins all = new ConfigOrigins(new HashMap<>(), new HashSet<>(), new HashMap<>());
+        ConfigOrigins all = new ConfigOrigins(new HashMap<>(), new HashSet<>(), new HashSet<>(), new HashMap<>());
         items.getOrDefault(node + ":" + ConfigSnapshot.PACKAGES, "").lines().forEach(all::add);
         return all;
     }
@@ -63,6 +71,7 @@ public record ConfigOrigins(Map<String, String> versions, Set<String> offered, M
                     offered.add(words[1]);
                 }
             }
+            case "file" -> fromFile.add(words[1]);
             case "shipped", "enabled", "leftover", "modified", "missing" ->
                 files.put(words[2], new Origin(State.valueOf(words[0].toUpperCase(Locale.ROOT)), words[1]));
             default -> {}
@@ -79,13 +88,33 @@ public record ConfigOrigins(Map<String, String> versions, Set<String> offered, M
             Origin origin = files.get(path);
             if (origin != null) {
                 String owner = origin.owner();
-                lines.append("%s %s %s\n".formatted(origin.state().name().toLowerCase(Locale.ROOT), owner, path));
+                lines.append(origin.line(path));
                 if (versions.containsKey(owner) && !earlier.versions.containsKey(owner)) {
                     lines.append("%s %s %s\n"
                             .formatted(offered.contains(owner) ? "offered" : "local", owner, versions.get(owner)));
                 }
             }
         }
+        return lines.toString();
+    }
+
+    /** Returns the stored text of these origins, with the versions of some packages and the origins of some files from a later state. */
+    public String updated(ConfigOrigins later, Set<String> packages, Set<String> paths) {
+        StringBuilder lines = new StringBuilder();
+        Set<String> names = new TreeSet<>(versions.keySet());
+        names.addAll(packages);
+        for (String name : names) {
+            ConfigOrigins from = packages.contains(name) ? later : this;
+            String version = from.versions.get(name);
+            if (version != null) {
+                String source = from.offered.contains(name) ? "offered" : "local";
+                lines.append(version.isEmpty() ? "installed " + name : String.join(" ", source, name, version))
+                        .append('\n');
+            }
+        }
+        Map<String, Origin> origins = new TreeMap<>(files);
+        paths.forEach(path -> origins.compute(path, (same, old) -> later.files.get(path)));
+        origins.forEach((path, origin) -> lines.append(origin.line(path)));
         return lines.toString();
     }
 

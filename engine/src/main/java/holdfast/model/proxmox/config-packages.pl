@@ -1,4 +1,4 @@
-# Reads which package ships a file, and which packages a repository offers. Given: config-files.pl, apt-query.pl.
+# Reads which package ships a file, and where a package is from. Given: config-files.pl, apt-query.pl.
 require Digest::MD5;
 
 sub in_usr { my ($path) = @_; return $path =~ s{^/lib/}{/usr/lib/}r }
@@ -38,20 +38,61 @@ sub is_unmodified {
 }
 
 # Returns those of the packages that a repository offers in the installed version or, as Debian drops old ones, a later one.
-# The section is the next scan's "before": a digest of the question, and one bit for each package.
+# Returns nothing if apt fails.
 sub offered {
+    my @names = @_;
+    local $time_limit = 8;
+    local $ENV{HOLDFAST_EXPECTS_TIMEOUT} = 1;
+    my ($text, $failed) = apt_query("apt-cache", "policy", "--", @names);
+    return if $failed;
+    my %table = $text =~ /^([^\s:]+)\S*:\n((?: .*\n)*)/mg;
+    return { map { $_ => 1 } grep { ($table{$_} // "") =~ s/(\n \*{3} .*?\n) {5}\S.*/$1/sr =~ / Packages$/m } @names };
+}
+
+# The text of a log and of its rotated copies, the oldest first.
+sub package_log {
+    my ($log) = @_;
+    my @files = grep { -f } (map { ("$log.$_.gz", "$log.$_") } reverse 1 .. 12), $log;
+    return join "", map { slurp($_) // "" } @files if !grep { /\.gz\z/ } @files;
+    local $time_limit = 4;
+    return (output("gzip", "-dcf", "--", @files))[0];
+}
+
+# Returns as keys "PACKAGE VERSION" what was last installed with "dpkg -i", or by an apt command that names a package file.
+sub installed_from_files {
+    my (%by_apt, %from_file, $is_direct);
+    for my $entry (split /\n\n/, package_log("/var/log/apt/history.log")) {
+        my $names_file = $entry =~ /^Commandline: .*\.deb(?: |$)/m;
+        my $list = join " ", $entry =~ /^(?:Install|Upgrade|Reinstall|Downgrade): (.*)/mg;
+        while ($list =~ /([^\s:]+)\S* \(([^)]*)\)/g) {
+            my ($name, $last) = ($1, (split /, /, $2)[-1]);
+            $by_apt{"$name $last"} = $names_file;
+        }
+    }
+    my $actions = package_log("/var/log/dpkg.log");
+    while ($actions =~ /^\S+ \S+ (?:startup \S+ (\S+)|(?:install|upgrade) ([^\s:]+)\S* \S+ (\S+))$/mg) {
+        if (defined $1) { $is_direct = $1 eq "install" }
+        else { $from_file{"$2 $3"} = $is_direct || $by_apt{"$2 $3"} }
+    }
+    return { %by_apt, %from_file };
+}
+
+# Returns the sets of the packages that are offered, and of those that were installed from a file.
+# The section is the next scan's "before": a digest of the question, and one bit for each package and set.
+sub package_sources {
     my ($version, @names) = @_;
-    my $question = Digest::MD5::md5_hex(join " ", @names, @$version{@names}, inside("/var/lib/apt/lists"));
+    my $question = Digest::MD5::md5_hex(join " ", @names, @$version{@names}, inside("/var/lib/apt/lists"), (stat "/var/lib/dpkg/status")[9] // ());
     my ($bits) = ($ENV{before} // "") =~ /^$question ([0-9a-f]+)\z/;
     if (!defined $bits && @names) {
-        local $time_limit = 8;
-        local $ENV{HOLDFAST_EXPECTS_TIMEOUT} = 1;
-        my ($text, $failed) = apt_query("apt-cache", "policy", "--", @names);
-        return if $failed;
-        my %table = $text =~ /^([^\s:]+)\S*:\n((?: .*\n)*)/mg;
-        $bits = unpack "H*", pack "B*", join "", map { ($table{$_} // "") =~ s/(\n \*{3} .*?\n) {5}\S.*/$1/sr =~ / Packages$/m ? 1 : 0 } @names;
+        my $from_file = installed_from_files();
+        my @from_file = grep { $from_file->{"$_ $version->{$_}"} } @names;
+        my $offered = offered(@names) // return ({}, { map { $_ => 1 } @from_file });
+        $bits = unpack "H*", pack "B*", join "", map { $_ ? 1 : 0 } @$offered{@names}, map { $from_file->{"$_ $version->{$_}"} } @names;
     }
     section("offered", "$question " . ($bits //= ""));
     my @flags = split //, unpack "B*", pack "H*", $bits;
-    return @names[grep { $flags[$_] } 0 .. $#names];
+    my (%offered, %from_file);
+    @offered{@names} = splice @flags, 0, scalar @names;
+    @from_file{@names} = @flags;
+    return (\%offered, \%from_file);
 }

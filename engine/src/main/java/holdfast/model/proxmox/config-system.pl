@@ -1,5 +1,5 @@
-# Prints the configuration of PAM, systemd and apt, and the origin of each file as ConfigOrigins reads it.
-# Given: config-files.pl, config-logins.pl, config-packages.pl.
+# Prints the configuration of PAM, systemd, apt and sshd, and the origin of each file as ConfigOrigins reads it.
+# Given: config-files.pl, config-logins.pl, config-packages.pl, config-sshd.pl.
 my @systemd = qw(system user system.conf system.conf.d user.conf.d logind.conf.d journald.conf.d system.control system.attached
     system-preset system-generators system-environment-generators user-generators system-shutdown system-sleep);
 my @roots = (
@@ -13,7 +13,9 @@ my $in_roots = qr{^(?:$roots)(?:/|\z)};
 my $suffixes = join "|", qw(bak save orig pam-old md5sums dpkg-[a-z]+ ucf-[a-z]+);
 my $copy = qr/(?:~|\.(?:$suffixes))\z/;
 my $read_above = join "|", '/etc/cron[.\w]+', '/etc/sudoers(?:\.d)?', '/etc/network/interfaces\.d';
-my ($version, $shipped) = shipped_files(qr{(?:$roots|$read_above)(?=[/\n])});
+my @sshd = sshd_files();
+my $of_sshd = join "|", qw(/etc/ssh/sshd_config /etc/ssh/sshd_config\.d /etc/ssh/sshrc /etc/default/ssh), map { quotemeta } grep { !m{^(?:/usr)?/lib/} } @sshd;
+my ($version, $shipped) = shipped_files(qr{(?:$roots|$read_above|$of_sshd)(?![^/\s])});
 my (%text, %origin, %units, %referenced);
 
 sub link_target {
@@ -114,16 +116,44 @@ sub attribute_links {
 sub origin_lines {
     my %owns = map { $_->[1] => 1 } values %origin;
     my @owners = grep { $owns{$_} } sort keys %$version;
-    my %offered = map { $_ => 1 } offered($version, @owners);
+    my ($offered, $from_file) = package_sources($version, @owners);
     return join(" ", "installed", grep { !$owns{$_} && $version->{$_} ne "removed" } sort keys %$version),
-        (map { ($offered{$_} ? "offered" : "local") . " $_ $version->{$_}" } @owners),
+        (map { ($offered->{$_} ? "offered" : "local") . " $_ $version->{$_}" } @owners),
+        (map { "file $_ $version->{$_}" } grep { $from_file->{$_} } @owners),
         map { "@{ $origin{$_} } " . tr/ -~/?/cr } sort keys %origin;
+}
+
+# What the file of Proxmox's kernel hook has besides comments and the list of kernels to keep.
+sub beside_kernel_list {
+    my ($text) = @_;
+    # apt removes the comments of a line before it looks for a block comment.
+    my $to_end = qr{//|\#(?!include|clear|x-apt)};
+    $text =~ s{("[^"\n]*")|$to_end\N*|/\*(?!\N*$to_end).*?\*/}{$1 // " "}gse;
+    my $kernel = qr/"\^?(?:proxmox|pve|linux)-[\w.+~\\*-]+\$?"\s*;\s*/;
+    $text =~ s/(?:^|(?<=;))\s*APT::NeverAutoRemove\s*[{]\s*$kernel*[}]\s*;//g;
+    return $text =~ /\S/ ? hidden(join "\n", lines($text)) : ();
+}
+
+# The present VMIDs under which this node has destroyed a guest, each with the time of the last such task.
+sub reused_ids {
+    my %exists = map { $_ => 1 } needed("/etc/pve/.vmlist") =~ /"(\d+)"\s*:\s*[{]/g;
+    my %time;
+    for my $task (map { split /\n/, slurp("/var/log/pve/tasks/$_") // "" } qw(index.1 index)) {
+        my ($start, $id) = $task =~ /:([0-9A-F]{8}):(?:qm|vz)destroy:(\d+):\S* \w+ (?:OK|WARNINGS)/ or next;
+        $time{$id} = hex $start if $exists{$id};
+    }
+    return map { "$_ $time{$_}" } sort keys %time;
 }
 
 compare_with_packages();
 watch($_, 0) for grep { !$units{$_} } @roots;
 watch($_, 0) for grep { !$text{$_} && -f } sort keys %referenced;
+watch($_, 0) for "/etc/default/ssh", "/etc/ssh/sshrc";
 attribute_links();
+$text{ sshd_item($_) } = [sshd_lines(needed($_))] for @sshd;
+$text{"/etc/ssh/"} = [];
+$text{"/etc/apt/apt.conf.d/76pveconf/directives"} = [beside_kernel_list(needed("/etc/apt/apt.conf.d/76pveconf"))];
+$text{"/var/log/pve/tasks/index"} = [reused_ids()];
 $text{"/etc/pve/vzdump.cron"} = [hidden(join "\n", map { s/^(?:\S+ ){5}(?=root vzdump )//r } grep { !/^#/ } lines(needed("/etc/cron.d/vzdump")))];
 $text{"/var/lib/dpkg/status"} = [origin_lines()];
 # A name that cannot be printed gets a digest, so that two such files stay two items.

@@ -8,6 +8,7 @@ import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigChange.Kind;
+import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Probe;
@@ -34,7 +35,7 @@ public final class ConfigWatch {
     private static final Pattern HOST_FIREWALL = Pattern.compile("/etc/pve/nodes/([^/]+)/host\\.fw");
 
     /** A plan with nothing but these files is spared the queries. */
-    private static final Pattern UNWATCHED = Pattern.compile("/etc/(ssh|sysctl\\.d|modprobe\\.d)/.*");
+    private static final Pattern UNWATCHED = Pattern.compile("/etc/(sysctl\\.d|modprobe\\.d)/.*");
 
     /** The commands that list what changes together with some packages or units. */
     private static final Map<Effect.Kind, String> RELATED = Map.of(
@@ -163,16 +164,18 @@ public final class ConfigWatch {
         DeclaredItems declared = new DeclaredItems(withRelated(effects, session), node, before, now.items());
         List<ConfigChange> changes = new ArrayList<>();
         for (String item : now.changedSince(before)) {
-            if (ConfigSnapshot.isContext(item)
+            ConfigItem parsed = ConfigItem.of(item);
+            if (parsed instanceof ConfigItem.Context
                     || item.equals(ConfigSnapshot.USERS)
-                    || item.endsWith("/local/host.fw")) {
+                    || parsed.path().equals("/etc/pve/local/host.fw")) {
                 continue;
             }
-            boolean isDeclared = isAsWritten(item, now) || declared.explains(item) || hasPlannedText(item, session);
+            boolean isDeclared =
+                    isAsWritten(item, now) || declared.explains(item) || hasPlannedText(parsed.path(), session);
             if (isDeclared || kind == Kind.UNDO) {
                 changes.add(change(Kind.FOUND, item, null, before.get(item)));
                 changes.add(change(
-                        isDeclared ? kindOfDeclared(item) : kind,
+                        isDeclared ? kindOfDeclared(parsed) : kind,
                         item,
                         before.get(item),
                         now.items().get(item)));
@@ -180,7 +183,8 @@ public final class ConfigWatch {
         }
         // A later upgrade is recognized by the origins of these files.
         List<String> paths = changes.stream()
-                .map(change -> ConfigSnapshot.pathOf(change.item()))
+                .map(change -> ConfigItem.of(change.item()).path())
+                .filter(path -> !path.isEmpty())
                 .distinct()
                 .toList();
         if (!paths.isEmpty()) {
@@ -195,15 +199,14 @@ public final class ConfigWatch {
         return changes;
     }
 
-    /** The timer of a grant is never drift, nor is an undo in the extended items. */
-    private Kind kindOfDeclared(String item) {
-        return (kind == Kind.ACCESS ? item.contains(":/etc/systemd/") : ConfigSnapshot.isExtended(item))
-                ? Kind.FIX
-                : kind;
+    /** The timer of a grant is never drift, nor is an undo outside the basic items. */
+    private Kind kindOfDeclared(ConfigItem item) {
+        boolean isNeverDrift =
+                kind == Kind.ACCESS ? item.path().startsWith("/etc/systemd/") : item.group() != ConfigItem.Group.BASIC;
+        return isNeverDrift ? Kind.FIX : kind;
     }
 
-    private boolean hasPlannedText(String item, RootSession session) {
-        String path = ConfigSnapshot.pathOf(item);
+    private boolean hasPlannedText(String path, RootSession session) {
         return Stream.concat(
                         files.stream()
                                 .filter(file -> file.changes()

@@ -1,6 +1,7 @@
 package holdfast.operation.fix;
 
 import holdfast.model.proxmox.ConfigOrigins;
+import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.remedy.Effect;
 import java.util.List;
@@ -27,7 +28,7 @@ record DeclaredItems(List<Effect> effects, String node, Map<String, String> befo
             Pattern.compile("uid [1-9]\\d*\ngid [1-9]\\d*\nhome /home/\\S+\nshell /bin/bash\npassword locked\n");
 
     boolean explains(String item) {
-        String path = ConfigSnapshot.pathOf(item);
+        String path = ConfigItem.of(item).path();
         Optional<String> owner = installedOrRemovedOwner(item, path);
         return effects.stream().anyMatch(effect -> switch (effect.kind()) {
             case PACKAGE -> owner.equals(Optional.of(effect.name()));

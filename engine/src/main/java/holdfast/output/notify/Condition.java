@@ -45,6 +45,8 @@ public record Condition(
         PRESENT,
         /** A waiver has expired. */
         WAIVER_EXPIRED,
+        /** A waiver that is in use expires within a week. */
+        WAIVER_EXPIRING,
         /** The run itself failed. */
         RUN_FAILED,
         /** A maintenance run has completed, or has stopped on a node. */
@@ -158,6 +160,7 @@ public record Condition(
                         "granted by %s; %s".formatted(review.waiver().owner(), review.message())));
             }
         }
+        conditions.addAll(WaiverReminders.of(run));
         // Of two waivers for the same subject, keep the one that expired last.
         Map<String, Condition> single = new LinkedHashMap<>();
         conditions.forEach(condition -> single.merge(

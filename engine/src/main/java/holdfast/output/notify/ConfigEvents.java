@@ -3,9 +3,7 @@ package holdfast.output.notify;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
 import holdfast.output.notify.Notification.Event;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** What is special about the events of the check that compares the configuration with the approved one. */
@@ -15,15 +13,29 @@ public final class ConfigEvents {
 
     private ConfigEvents() {}
 
-    /** Returns the lines that say what has changed. A finding's message has room for only a few. */
-    static Map<Event, List<String>> evidence(List<Event> events, Run run) {
-        Map<Event, List<String>> lines = new HashMap<>();
-        events.stream()
-                .filter(event -> event.check().equals(CHECK) && event.isWorse())
-                .forEach(event -> finding(event, run)
-                        .filter(Finding::failing)
-                        .ifPresent(finding -> lines.put(event, finding.evidence())));
-        return lines;
+    /**
+     * Returns the event with the changes that the channel has not received first.
+     *
+     * @param notified the channel's state of the check; empty if it has received no failure
+     */
+    static Event withNews(Event event, Run run, String notified) {
+        boolean isFailure = event.kind() == Condition.Kind.FAILING || event.kind() == Condition.Kind.WAIVED;
+        if (!isFailure || !event.check().equals(CHECK)) {
+            return event;
+        }
+        DriftNews news = finding(event, run)
+                .map(finding -> DriftNews.of(finding, notified))
+                .orElse(DriftNews.NONE);
+        if (news.received().isEmpty()) {
+            return event.with(news, event.message(), event.detail());
+        }
+        if (!news.fresh().isEmpty()) {
+            return event.with(news, news.message(), Notification.Detail.NONE);
+        }
+        // Without a change that has ended, the event is about something else, such as the end of a waiver.
+        boolean hasFewer =
+                news.received().size() < FailureState.changes(notified).size();
+        return hasFewer ? event.with(news, news.message(), Notification.Detail.IMPROVED) : event;
     }
 
     /** Whether there are events, and all say that the configuration equals the approved one again. */

@@ -19,9 +19,8 @@ import java.util.stream.Collectors;
  * The events of a notice as lines of text, with one line for each cause.
  *
  * @param causes for each event that another one explains, that event
- * @param evidence the lines to show below an event
  */
-record EventLines(List<Event> events, Map<Event, Event> causes, Map<Event, List<String>> evidence) {
+record EventLines(List<Event> events, Map<Event, Event> causes, TextFormat format) {
 
     private static final int MAX_LINES = 40;
 
@@ -76,12 +75,12 @@ record EventLines(List<Event> events, Map<Event, Event> causes, Map<Event, List<
                         || finding.flatMap(one -> Causes.causeOf(one, findings)).isPresent());
     }
 
-    /** Returns the lines, worst first, in at most this many characters. Evidence gets the room that events leave. */
+    /** Returns the lines, worst first, in at most this many characters. The changes below an event get the room that events leave. */
     String text(int limit) {
         boolean isShort = events.stream().map(Event::check).distinct().count() > MANY_CHECKS;
         Map<List<?>, List<Event>> groups = events.stream()
                 .collect(Collectors.groupingBy(
-                        event -> List.of(key(root(event), isShort), evidence.getOrDefault(root(event), List.of())),
+                        event -> List.of(key(root(event), isShort), root(event).news()),
                         LinkedHashMap::new,
                         Collectors.toList()));
         List<List<Event>> shown = groups.values().stream()
@@ -90,14 +89,19 @@ record EventLines(List<Event> events, Map<Event, Event> causes, Map<Event, List<
         int room = limit - COUNT_LINE;
         List<String> all =
                 shown.stream().map(same -> "- " + line(same, isShort)).toList();
-        List<String> lines = length(all) <= room
-                ? all
-                : first(all.stream().map(line -> Clean.line(line, CUT_LINE)).toList(), room);
+        List<String> lines = all.stream().map(format::quote).toList();
+        if (length(lines) > room) {
+            lines = first(
+                    all.stream()
+                            .map(line -> format.quote(Clean.line(line, CUT_LINE)))
+                            .toList(),
+                    room);
+        }
         room -= length(lines);
         StringBuilder text = new StringBuilder();
         int left = events.size();
         for (int i = 0; i < lines.size(); i++) {
-            String below = evidenceOf(root(shown.get(i).getFirst()), room);
+            String below = changesOf(root(shown.get(i).getFirst()), room);
             text.append(lines.get(i)).append('\n').append(below);
             room -= below.length();
             left -= shown.get(i).size();
@@ -105,9 +109,9 @@ record EventLines(List<Event> events, Map<Event, Event> causes, Map<Event, List<
         return text + (left == 0 ? "" : "- and %d more\n".formatted(left));
     }
 
-    private String evidenceOf(Event event, int room) {
-        List<String> all = evidence.getOrDefault(event, List.of()).stream()
-                .map(line -> "    " + Clean.line(line, 400))
+    private String changesOf(Event event, int room) {
+        List<String> all = event.news().lines(format == TextFormat.PLAIN && event.isWorse()).stream()
+                .map(line -> "    " + format.quote(Clean.line(line, 400)))
                 .toList();
         List<String> lines = first(all, room - COUNT_LINE);
         if (!lines.isEmpty() && lines.size() < all.size()) {
@@ -153,19 +157,20 @@ record EventLines(List<Event> events, Map<Event, Event> causes, Map<Event, List<
                 .distinct()
                 .toList();
         boolean isExample = same.stream().anyMatch(one -> !key(root(one), false).equals(key(event, false)));
+        String message = event.news().isEmpty() ? event.message() : event.news().lead();
+        boolean isComplete = event.change() == Notification.Change.CHANGED
+                || event.kind() == Condition.Kind.WAIVER_EXPIRING
+                || !event.news().isEmpty();
         return "%s%s: %s%s%s%s"
                 .formatted(
                         severity(event),
                         Clean.line(Plural.list(names, isShort ? 3 : 12), 400),
                         event.description(),
                         event.check().isEmpty() ? "" : ": " + Clean.line(event.check(), 80),
-                        (isShort && event.change() != Notification.Change.CHANGED)
-                                        || event.message().isEmpty()
+                        (isShort && !isComplete) || message.isEmpty()
                                 ? ""
                                 : (isExample ? ": on %s: ".formatted(Clean.line(names.getFirst(), 80)) : ": ")
-                                        + Clean.line(
-                                                event.message(),
-                                                event.change() == Notification.Change.CHANGED ? 900 : 300),
+                                        + Clean.line(message, isComplete ? 900 : 300),
                         consequences.isEmpty() ? "" : "; also causes: " + Plural.list(consequences, 12));
     }
 

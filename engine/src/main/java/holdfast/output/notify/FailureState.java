@@ -2,13 +2,14 @@ package holdfast.output.notify;
 
 import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.result.Basis;
+import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Finding;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * A failure as a channel remembers it: the fingerprint, then a line for each subject, detail and waived subject. Older versions stored
+ * A failure as a channel remembers it: the fingerprint, then a line for each subject, detail, waived subject and change of the configuration. Older versions stored
  * only the fingerprint.
  */
 final class FailureState {
@@ -16,6 +17,7 @@ final class FailureState {
     private static final String SUBJECT = "s ";
     private static final String DETAIL = "d ";
     private static final String WAIVED = "w ";
+    private static final String CHANGE = "c ";
 
     private FailureState() {}
 
@@ -31,6 +33,9 @@ final class FailureState {
                 .filter(subject -> finding.status() == Finding.Status.FAIL
                         && finding.basis().waivers().stream().anyMatch(waiver -> waiver.covers(subject)))
                 .forEach(subject -> state.append('\n').append(WAIVED).append(subject));
+        ConfigFindings.notes(finding)
+                .open()
+                .forEach(change -> state.append('\n').append(CHANGE).append(change.id()));
         // Most nodes of a large fleet have the same failures.
         return state.toString().intern();
     }
@@ -42,6 +47,11 @@ final class FailureState {
 
     static Basis basis(String state) {
         return Basis.of(values(state, SUBJECT), values(state, DETAIL), List.of());
+    }
+
+    /** Returns the IDs of the changes of {@code config.drift}. */
+    static Set<String> changes(String state) {
+        return Set.copyOf(values(state, CHANGE));
     }
 
     /** Returns the subjects that are waived in one state and open in the other. */

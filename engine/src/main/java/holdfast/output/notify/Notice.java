@@ -29,9 +29,8 @@ import tools.jackson.databind.node.ObjectNode;
  * @param controller the machine that performed the run
  * @param counts the finding counts; empty if there was no run
  * @param events the events to report
- * @param showOptions the shell-quoted options that {@code report show} needs for this run
+ * @param options what the suggested commands need to find this run
  * @param causes for each event that another one explains, that event
- * @param evidence the lines to show below an event
  * @param undelivered for a summary, the events that the channel did not accept
  * @param routine for a summary, the changes that needed no approval
  */
@@ -43,11 +42,20 @@ public record Notice(
         String controller,
         Optional<Counts> counts,
         List<Notification.Event> events,
-        String showOptions,
+        CommandOptions options,
         Map<Notification.Event, Notification.Event> causes,
-        Map<Notification.Event, List<String>> evidence,
         List<Notification.Event> undelivered,
         List<String> routine) {
+
+    /**
+     * Shell-quoted options, each with a space before it.
+     *
+     * @param show for {@code report show}
+     * @param approve for {@code approve}
+     */
+    public record CommandOptions(String show, String approve) {
+        public static final CommandOptions NONE = new CommandOptions("", "");
+    }
 
     /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.notice/1";
@@ -83,17 +91,15 @@ public record Notice(
                 controller,
                 counts,
                 notification.events(),
-                "",
-                Map.of(),
+                CommandOptions.NONE,
                 Map.of(),
                 List.of(),
                 List.of());
     }
 
-    /** Returns a copy whose suggested command has these options. */
-    public Notice withShowOptions(String options) {
-        return new Notice(
-                id, at, series, run, controller, counts, events, options, causes, evidence, undelivered, routine);
+    /** Returns a copy whose suggested commands have these options. */
+    public Notice with(CommandOptions others) {
+        return new Notice(id, at, series, run, controller, counts, events, others, causes, undelivered, routine);
     }
 
     /** Returns a copy whose text lists each event that this run explains under its cause. */
@@ -106,9 +112,8 @@ public record Notice(
                 controller,
                 counts,
                 events,
-                showOptions,
+                options,
                 EventLines.causes(events, scanned),
-                ConfigEvents.evidence(events, scanned),
                 undelivered,
                 routine);
     }
@@ -123,8 +128,7 @@ public record Notice(
                 controller,
                 Optional.of(run.counts()),
                 List.of(),
-                "",
-                Map.of(),
+                CommandOptions.NONE,
                 Map.of(),
                 undelivered.stream().map(Notification.Event::withoutMessage).toList(),
                 ConfigFindings.notes(run).entrySet().stream()
@@ -143,8 +147,7 @@ public record Notice(
                 controller,
                 Optional.empty(),
                 List.of(),
-                "",
-                Map.of(),
+                CommandOptions.NONE,
                 Map.of(),
                 List.of(),
                 List.of());
@@ -162,7 +165,7 @@ public record Notice(
                             : line + ", " + Plural.count(undelivered.size(), "undelivered event"))
                     .orElse("holdfast: test notification");
         }
-        Notification.Event worst = new EventLines(events, causes, evidence).root(events.getFirst());
+        Notification.Event worst = new EventLines(events, causes, TextFormat.PLAIN).root(events.getFirst());
         Map<Boolean, List<Notification.Event>> same = events.stream()
                 .collect(Collectors.partitioningBy(event -> event.check().equals(worst.check())
                         && event.isLike(worst)
@@ -179,6 +182,7 @@ public record Notice(
                         ? ""
                         : ": " + (worst.check().isEmpty() ? "" : Clean.line(worst.check(), 80) + " on ")
                                 + Plural.list(names, 2))
+                + worst.news().headline()
                 + (others.isEmpty()
                         ? ""
                         : others.entrySet().stream()
@@ -188,34 +192,35 @@ public record Notice(
 
     /** Returns the human-readable text: the headline, a line for each of the first events, and the origin. */
     public String text() {
-        return text(Integer.MAX_VALUE);
+        return text(Integer.MAX_VALUE, TextFormat.PLAIN);
     }
 
-    private String text(int limit) {
+    private String text(int limit, TextFormat format) {
         if (events.isEmpty() && counts.isEmpty()) {
             return "%s\n\nNotifications about changes will be delivered here. Sent from %s.\n"
                     .formatted(headline(), Clean.line(controller, 80));
         }
-        String head = headline() + "\n\n";
+        String head = format.quote(headline()) + "\n\n";
         if (events.isEmpty()) {
             head += undelivered.isEmpty()
                     ? "This scan had no new events for this channel.\n"
                     : "These events could not be delivered to this channel. The next scan will retry.\n";
         }
         // A command that is cut could not be pasted.
-        String origin = origin(Clean.line(showOptions).length() > limit / 5 ? "" : showOptions);
+        String origin = format.escape(origin(Clean.line(options.show()).length() > limit / 5 ? "" : options.show())
+                + (Clean.line(options.approve()).length() > limit / 5 ? "" : approval()));
         String first = head
-                + new EventLines(events.isEmpty() ? undelivered : events, causes, evidence)
+                + new EventLines(events.isEmpty() ? undelivered : events, causes, format)
                         .text(limit - head.length() - origin.length());
-        return first + routineLines(limit - first.length() - origin.length()) + origin;
+        return first + routineLines(limit - first.length() - origin.length(), format) + origin;
     }
 
     /** Lists as many as fit into this number of characters. */
-    private String routineLines(int room) {
+    private String routineLines(int room, TextFormat format) {
         for (int shown = Math.min(routine.size(), MAX_ROUTINE_LINES); shown > 0; shown--) {
             String text = "\nRoutine changes since the approved run:\n- %s\n%s"
                     .formatted(
-                            String.join("\n- ", routine.subList(0, shown)),
+                            format.quote(String.join("\n- ", routine.subList(0, shown))),
                             shown < routine.size() ? "- and %d more\n".formatted(routine.size() - shown) : "");
             if (text.length() <= room) {
                 return text;
@@ -224,7 +229,16 @@ public record Notice(
         return "";
     }
 
-    private String origin(String options) {
+    /** The command names the run and its history, because "last" may be another run when the notice is read. */
+    private String approval() {
+        boolean hasDrift = events.stream().anyMatch(event -> !event.news().isEmpty());
+        return run.filter(id -> hasDrift)
+                .map(id -> "\nTo accept all changes of this run:\nholdfast approve %s --why 'changes reviewed'%s\n"
+                        .formatted(Clean.line(id, 64), Clean.line(options.approve())))
+                .orElse("");
+    }
+
+    private String origin(String showOptions) {
         StringBuilder text = new StringBuilder();
         counts.ifPresent(known -> text.append('\n')
                 .append("%s (%d unreachable): %d passed, %d failed, %d unknown, %d waived\n"
@@ -243,24 +257,24 @@ public record Notice(
                         run.map(id -> ", run " + Clean.line(id, 64)).orElse("")));
         run.ifPresent(id -> text.append("holdfast report show ")
                 .append(Clean.line(id, 64))
-                .append(Clean.line(options))
+                .append(Clean.line(showOptions))
                 .append('\n'));
         return text.toString();
     }
 
     /** Returns the JSON on one line, without a trailing newline. */
     public String json() {
-        return json(Integer.MAX_VALUE);
+        return json(Integer.MAX_VALUE, TextFormat.PLAIN);
     }
 
     /** Like {@link #json()}, with at most this many characters in the field {@code text}. */
-    String json(int textLimit) {
+    String json(int textLimit, TextFormat format) {
         ObjectNode root = JsonMapper.shared().createObjectNode();
         root.put("schema", SCHEMA);
         root.put("id", id);
         root.put("at", at.truncatedTo(ChronoUnit.MILLIS).toString());
         // Slack and compatible services display the field with this name.
-        root.put("text", text(textLimit));
+        root.put("text", text(textLimit, format));
         root.put("headline", headline());
         root.put("series", Clean.line(series, 1000));
         root.put("run", run.orElse(null));

@@ -93,6 +93,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
      * @param topics the topics that the event belongs to
      * @param check empty if the event is not about a check
      * @param message one sentence; may be empty
+     * @param news for {@code config.drift}, its changes
      */
     public record Event(
             Change change,
@@ -102,7 +103,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             Optional<Severity> severity,
             Set<Topic> topics,
             String message,
-            Detail detail) {
+            Detail detail,
+            DriftNews news) {
 
         public Event {
             topics = topics.isEmpty() ? EnumSet.noneOf(Topic.class) : EnumSet.copyOf(topics);
@@ -117,6 +119,22 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 Set<Topic> topics,
                 String message) {
             this(change, kind, subject, check, severity, topics, message, Detail.NONE);
+        }
+
+        public Event(
+                Change change,
+                Condition.Kind kind,
+                Condition.Scope subject,
+                String check,
+                Optional<Severity> severity,
+                Set<Topic> topics,
+                String message,
+                Detail detail) {
+            this(change, kind, subject, check, severity, topics, message, detail, DriftNews.NONE);
+        }
+
+        Event with(DriftNews changes, String otherMessage, Detail otherDetail) {
+            return new Event(change, kind, subject, check, severity, topics, otherMessage, otherDetail, changes);
         }
 
         /** This text is part of notice ids, also of those that an older version failed to deliver. */
@@ -151,7 +169,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 case LOST, RUN_FAILED, MAINTENANCE -> 15;
                 case UNTOLD -> 4 + level;
                 case WAIVER_EXPIRED -> 3;
-                case PRESENT -> 2;
+                case PRESENT, WAIVER_EXPIRING -> 2;
             };
         }
 
@@ -195,6 +213,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                         case ACCEPTED -> "waiver renewed";
                         case ENDED -> "expired waiver removed";
                     };
+                case WAIVER_EXPIRING -> "waiver expires soon";
                 case RUN_FAILED -> change == Change.ENDED ? "run succeeded again" : "run failed";
                 case MAINTENANCE -> change == Change.ENDED ? "maintenance completed" : "maintenance stopped";
             };
@@ -230,7 +249,11 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         Map<String, String> after = new LinkedHashMap<>();
         for (Condition condition : now) {
             after.put(condition.key(), condition.state());
-            event(condition, before, failures, hasBaseline).ifPresent(event -> add(events, event, wanted));
+            String unwaived = new Condition.Key(Condition.Kind.FAILING, condition.subject(), condition.check()).text();
+            String received = before.getOrDefault(condition.key(), before.getOrDefault(unwaived, ""));
+            event(condition, before, failures, hasBaseline)
+                    .map(event -> ConfigEvents.withNews(event, run, received))
+                    .ifPresent(event -> add(events, event, wanted));
             partlyWaived(condition, before.getOrDefault(condition.key(), ""), run)
                     .ifPresent(event -> add(events, event, wanted));
         }
@@ -343,7 +366,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 switch (condition.kind()) {
                     case PRESENT -> present.add(condition.subject());
                     case UNTOLD -> unknown.add(condition.subject() + "\n" + condition.check());
-                    case FAILING, WAIVED, LOST, WAIVER_EXPIRED, RUN_FAILED, MAINTENANCE -> {}
+                    case FAILING, WAIVED, LOST, WAIVER_EXPIRED, WAIVER_EXPIRING, RUN_FAILED, MAINTENANCE -> {}
                 }
             }
             return new RunCoverage(unreachable, present, unknown, run);
@@ -371,6 +394,9 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 case PRESENT -> isGone(key.subject()) ? ConditionStatus.ENDED : ConditionStatus.NOT_KNOWN;
                 case LOST -> isGone(key.subject()) ? ConditionStatus.GONE : ConditionStatus.ENDED;
                 case WAIVER_EXPIRED, RUN_FAILED, MAINTENANCE -> ConditionStatus.ENDED;
+                // The reminder is not repeated after a scan in which the waiver was not used.
+                case WAIVER_EXPIRING ->
+                    WaiverReminders.isPending(run, key.subject()) ? ConditionStatus.NOT_KNOWN : ConditionStatus.GONE;
             };
         }
 
@@ -411,7 +437,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                     topics.add(Topic.DRIFT);
                 }
             }
-            case WAIVER_EXPIRED -> topics.add(Topic.WAIVER);
+            case WAIVER_EXPIRED, WAIVER_EXPIRING -> topics.add(Topic.WAIVER);
             case RUN_FAILED, MAINTENANCE -> topics.add(Topic.FAILURE);
         }
         return new Event(
@@ -436,7 +462,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         Optional<String> unchecked = finding.filter(Finding::unchecked).map(Finding::explained);
         Topic topic = switch (key.kind()) {
             case FAILING, WAIVED, UNTOLD, LOST, PRESENT -> Topic.DRIFT;
-            case WAIVER_EXPIRED -> Topic.WAIVER;
+            case WAIVER_EXPIRED, WAIVER_EXPIRING -> Topic.WAIVER;
             case RUN_FAILED, MAINTENANCE -> Topic.FAILURE;
         };
         return new Event(
@@ -476,7 +502,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                         .map(review -> "by %s until %s"
                                 .formatted(
                                         review.waiver().owner(), review.waiver().expires()));
-            case WAIVED, LOST, PRESENT, RUN_FAILED, MAINTENANCE -> Optional.empty();
+            case WAIVED, LOST, PRESENT, WAIVER_EXPIRING, RUN_FAILED, MAINTENANCE -> Optional.empty();
         };
     }
 

@@ -11,7 +11,7 @@ public enum Topic {
     DRIFT,
     /** A newly failing critical check. */
     CRITICAL,
-    /** An expired waiver. */
+    /** A waiver that expires within a week, or has expired. */
     WAIVER,
     /** A run that failed or could not be stored. */
     FAILURE;

@@ -127,7 +127,7 @@ public final class WebhookChannel implements Channel {
     public void send(Notice notice) throws NotifyException, InterruptedException {
         long deadline = System.nanoTime() + retryPolicy.totalTimeout().toNanos();
         Duration pause = retryPolicy.pause();
-        String body = notice.json(MAX_TEXT);
+        String body = notice.json(MAX_TEXT, TextFormat.CHAT);
         for (int tries = 1; ; tries++) {
             Attempt result = attempt(notice.id(), body);
             if (result.delivered()) {

@@ -3,17 +3,19 @@ package holdfast.output.store;
 import holdfast.output.report.json.JsonParts;
 import holdfast.output.report.json.JsonReader;
 import holdfast.remote.cached.ConfigChange;
+import holdfast.remote.cached.ConfigIdentity;
+import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -23,8 +25,15 @@ public final class Configurations {
     /** Precedes the cluster's key in the rows of changes. A new table would lock older versions out of a shared history. */
     private static final String CHANGES = "changes ";
 
-    /** Precedes it in the rows of extended items, which older versions would report as removed. */
-    private static final String EXTENDED = "extended ";
+    /** Precedes an approved run and the cluster's key in the rows of accepted work. They are pruned like changes. */
+    private static final String ACCEPTED = CHANGES + "accepted ";
+
+    /** Precedes a series in the rows that have the cluster's key of each host. */
+    private static final String HOSTS = "hosts ";
+
+    private static final String UPSERT =
+            "INSERT INTO configuration VALUES (?, ?, ?, ?, ?) ON CONFLICT (cluster, item, since) "
+                    + "DO UPDATE SET present = excluded.present, content = excluded.content";
 
     private final Transactions transactions;
     private final Connection connection;
@@ -34,30 +43,103 @@ public final class Configurations {
         this.connection = transactions.connection;
     }
 
+    /** Precedes the cluster's key in the rows of a group, whose items older versions would report as removed. */
+    private static String prefix(ConfigItem.Group group) {
+        return switch (group) {
+            case BASIC -> "";
+            case SYSTEM -> "extended ";
+            case SSHD -> "sshd ";
+        };
+    }
+
+    private static List<String> keys(String before, String cluster) {
+        return Stream.of(ConfigItem.Group.values())
+                .map(group -> before + prefix(group) + cluster)
+                .toList();
+    }
+
     /**
      * Returns a cluster's configuration as it was last seen when a run was stored; empty if the run did not include it.
      *
      * @throws StoreException if the database cannot be read
      */
     public Optional<ConfigSnapshot.Approved> at(String run, String cluster) throws StoreException {
+        return at(run, new ConfigIdentity(cluster, cluster));
+    }
+
+    /**
+     * Like {@link #at(String, String)}, for hosts whose key may have changed since.
+     *
+     * @throws StoreException if the database cannot be read
+     */
+    public Optional<ConfigSnapshot.Approved> at(String run, ConfigIdentity identity) throws StoreException {
         return transactions.reading("read", () -> {
-            List<ChainEntry> found = new ArrayList<>();
-            ChainEntry.each(connection, "WHERE kind = 'run' AND run = ?", List.of(run), found::add);
-            if (found.isEmpty() || !transactions.has("configuration")) {
+            Optional<ChainEntry> entry = entry(run);
+            if (entry.isEmpty()) {
                 return Optional.empty();
             }
-            ChainEntry entry = found.getFirst();
-            try {
-                // A run that did not show the differences cannot approve them.
-                if (!JsonParts.run(entry.body()).checks().contains("config.drift")) {
-                    return Optional.empty();
-                }
-            } catch (JsonReader.InvalidReportException e) {
-                throw new StoreException("run %s is damaged: check the history with holdfast history verify", run);
+            long seq = entry.get().seq();
+            List<ConfigChange> changes = changes(run, identity.approved(), seq);
+            if (identity.hasChanged()) {
+                changes.addAll(changes(run, identity.present(), seq));
             }
             return Optional.of(new ConfigSnapshot.Approved(
-                    run, Instant.ofEpochMilli(entry.at()), items(cluster, entry.seq()), changes(cluster, entry.seq())));
+                    run,
+                    Instant.ofEpochMilli(entry.get().at()),
+                    items(keys("", identity.approved()), seq),
+                    changes,
+                    Optional.of(identity).filter(keys -> keys.hasChanged() || keys.isUnknown())));
         });
+    }
+
+    /**
+     * Returns the cluster's key of each host when a run was stored; an empty key if it had none. Older versions did not
+     * store them.
+     *
+     * @throws StoreException if the database cannot be read
+     */
+    public Map<String, String> keysOfHosts(String run) throws StoreException {
+        return transactions.reading("read", () -> {
+            Optional<ChainEntry> entry = entry(run);
+            return entry.isEmpty()
+                    ? Map.of()
+                    : items(List.of(HOSTS + entry.get().series()), entry.get().seq());
+        });
+    }
+
+    /**
+     * Returns the keys of the clusters that had a node of this name by the time of a run.
+     *
+     * @throws StoreException if the database cannot be read
+     */
+    public List<String> keysWithNode(String run, String node) throws StoreException {
+        return transactions.reading("read", () -> {
+            List<String> keys = new ArrayList<>();
+            Optional<ChainEntry> entry = entry(run);
+            if (entry.isPresent()) {
+                Sql.query(
+                        connection,
+                        "SELECT DISTINCT cluster FROM configuration WHERE item = ? AND since <= ?",
+                        List.of(node + ":/", entry.get().seq()),
+                        row -> keys.add(row.getString(1)));
+            }
+            return keys;
+        });
+    }
+
+    /** Returns empty for a run that did not show the differences, because it cannot approve them. */
+    private Optional<ChainEntry> entry(String run) throws SQLException, StoreException {
+        List<ChainEntry> found = ChainEntry.select(connection, "WHERE kind = 'run' AND run = ?", List.of(run));
+        if (found.isEmpty() || !transactions.has("configuration")) {
+            return Optional.empty();
+        }
+        try {
+            return JsonParts.run(found.getFirst().body()).checks().contains("config.drift")
+                    ? Optional.of(found.getFirst())
+                    : Optional.empty();
+        } catch (JsonReader.InvalidReportException e) {
+            throw new StoreException("run %s is damaged: check the history with holdfast history verify", run);
+        }
     }
 
     /**
@@ -67,28 +149,67 @@ public final class Configurations {
      */
     public void add(Map<String, ConfigSnapshot> byCluster) throws StoreException {
         transactions.writing("written", () -> {
-            long next = Sql.number(connection, "SELECT MAX(seq) FROM entry") + 1;
-            try (PreparedStatement insert = connection.prepareStatement(
-                    "INSERT INTO configuration VALUES (?, ?, ?, ?, ?) ON CONFLICT (cluster, item, since) "
-                            + "DO UPDATE SET present = excluded.present, content = excluded.content")) {
+            long next = nextSeq();
+            try (PreparedStatement insert = connection.prepareStatement(UPSERT)) {
                 for (Map.Entry<String, ConfigSnapshot> cluster : byCluster.entrySet()) {
-                    for (String item : cluster.getValue().changedSince(items(cluster.getKey(), next))) {
-                        String content = cluster.getValue().items().get(item);
-                        String key = (ConfigSnapshot.isExtended(item) ? EXTENDED : "") + cluster.getKey();
-                        Sql.bind(
+                    ConfigSnapshot snapshot = cluster.getValue();
+                    for (String item : snapshot.changedSince(items(keys("", cluster.getKey()), next))) {
+                        String key = prefix(ConfigItem.of(item).group()) + cluster.getKey();
+                        put(
                                 insert,
-                                List.of(
-                                        key,
-                                        item,
-                                        next,
-                                        content == null ? 0 : 1,
-                                        Objects.requireNonNullElse(content, "")));
-                        insert.executeUpdate();
+                                key,
+                                item,
+                                next,
+                                Optional.ofNullable(snapshot.items().get(item)));
                     }
                 }
             }
             return next;
         });
+    }
+
+    /**
+     * Stores the cluster's key of each host, and the work that was accepted in each cluster, for the run that is added next.
+     *
+     * @throws StoreException if the database cannot be written
+     */
+    public void addResults(
+            String series, Map<String, String> keysOfHosts, Map<String, ConfigSnapshot.Accepted> accepted)
+            throws StoreException {
+        transactions.writing("written", () -> {
+            long next = nextSeq();
+            Map<String, String> known = items(List.of(HOSTS + series), next);
+            try (PreparedStatement insert = connection.prepareStatement(UPSERT)) {
+                for (Map.Entry<String, String> host : keysOfHosts.entrySet()) {
+                    if (!host.getValue().equals(known.get(host.getKey()))) {
+                        put(insert, HOSTS + series, host.getKey(), next, Optional.of(host.getValue()));
+                    }
+                }
+                for (Map.Entry<String, ConfigSnapshot.Accepted> work : accepted.entrySet()) {
+                    String key = ACCEPTED + work.getValue().run() + " " + work.getKey();
+                    for (Map.Entry<String, Optional<String>> item :
+                            work.getValue().items().entrySet()) {
+                        Sql.update(
+                                connection,
+                                "DELETE FROM configuration WHERE cluster = ? AND item = ?",
+                                key,
+                                item.getKey());
+                        put(insert, key, item.getKey(), next, item.getValue());
+                    }
+                }
+            }
+            return next;
+        });
+    }
+
+    private long nextSeq() throws SQLException, StoreException {
+        return Sql.number(connection, "SELECT MAX(seq) FROM entry") + 1;
+    }
+
+    private static void put(PreparedStatement insert, String key, String item, long since, Optional<String> content)
+            throws SQLException {
+        Sql.bind(insert, List.of(key, item, since, content.isPresent() ? 1 : 0, content.orElse("")));
+        insert.executeUpdate();
     }
 
     /**
@@ -98,13 +219,13 @@ public final class Configurations {
      */
     public void addChanges(List<ConfigChange> changes) throws StoreException {
         transactions.writing("written", () -> {
-            long next = Sql.number(connection, "SELECT MAX(seq) FROM entry") + 1;
+            long next = nextSeq();
             for (int i = 0; i < changes.size(); i++) {
                 ConfigChange change = changes.get(i);
                 Sql.update(
                         connection,
                         "INSERT INTO configuration VALUES (?, ?, ?, ?, ?)",
-                        CHANGES + (isExtended(change) ? EXTENDED : "") + change.cluster(),
+                        CHANGES + prefix(group(change)) + change.cluster(),
                         "%s %09d %s %s %s"
                                 .formatted(
                                         change.run(),
@@ -120,41 +241,59 @@ public final class Configurations {
         });
     }
 
-    private static boolean isExtended(ConfigChange change) {
-        return ConfigSnapshot.isExtended(change.item()) || change.kind().compareTo(ConfigChange.Kind.UNDO) > 0;
+    /** The oldest versions know only fixes and undos. */
+    private static ConfigItem.Group group(ConfigChange change) {
+        ConfigItem.Group group = ConfigItem.of(change.item()).group();
+        boolean isNewerKind = change.kind().compareTo(ConfigChange.Kind.UNDO) > 0;
+        return group == ConfigItem.Group.BASIC && isNewerKind ? ConfigItem.Group.SYSTEM : group;
     }
 
-    private List<ConfigChange> changes(String cluster, long after) throws SQLException, StoreException {
+    private List<ConfigChange> changes(String run, String cluster, long after) throws SQLException, StoreException {
+        String accepted = ACCEPTED + run + " " + cluster;
+        List<Object> parameters = new ArrayList<>(keys(CHANGES, cluster));
+        parameters.addAll(List.of(accepted, after));
         List<ConfigChange> changes = new ArrayList<>();
         Sql.query(
                 connection,
-                "SELECT item, present, content FROM configuration WHERE cluster IN (?, ?) AND since > ? ORDER BY since, item",
-                List.of(CHANGES + cluster, CHANGES + EXTENDED + cluster, after),
+                "SELECT item, present, content, cluster FROM configuration WHERE cluster IN (%s) AND since > ? ORDER BY since, item"
+                        .formatted(placeholders(parameters.size() - 1)),
+                parameters,
                 row -> {
-                    String[] key = row.getString(1).split(" ", 5);
-                    changes.add(new ConfigChange(
-                            cluster,
-                            key[0],
-                            Stream.of(ConfigChange.Kind.values())
-                                    .filter(kind -> kind.name().equalsIgnoreCase(key[2]))
-                                    .findFirst()
-                                    .orElse(ConfigChange.Kind.FOUND),
-                            key[4],
-                            key[3],
-                            row.getInt(2) == 1 ? Optional.of(row.getString(3)) : Optional.empty()));
+                    Optional<String> text = row.getInt(2) == 1 ? Optional.of(row.getString(3)) : Optional.empty();
+                    changes.add(
+                            row.getString(4).equals(accepted)
+                                    ? new ConfigChange(
+                                            cluster, "", ConfigChange.Kind.ACCEPTED, row.getString(1), "", text)
+                                    : ofRun(cluster, row.getString(1), text));
                 });
         return changes;
     }
 
-    private Map<String, String> items(String cluster, long seq) throws SQLException, StoreException {
+    private static ConfigChange ofRun(String cluster, String stored, Optional<String> text) {
+        String[] key = stored.split(" ", 5);
+        ConfigChange.Kind kind = Stream.of(ConfigChange.Kind.values())
+                .filter(known -> known.name().equalsIgnoreCase(key[2]))
+                .findFirst()
+                .orElse(ConfigChange.Kind.FOUND);
+        return new ConfigChange(cluster, key[0], kind, key[4], key[3], text);
+    }
+
+    private Map<String, String> items(List<String> keys, long seq) throws SQLException, StoreException {
+        List<Object> parameters = new ArrayList<>(keys);
+        parameters.add(seq);
         Map<String, String> items = new HashMap<>();
         Sql.query(
                 connection,
-                "SELECT item, content FROM configuration c WHERE cluster IN (?, ?) AND present = 1 AND since = "
+                "SELECT item, content FROM configuration c WHERE cluster IN (%s) AND present = 1 AND since = "
+                                .formatted(placeholders(keys.size()))
                         + "(SELECT MAX(since) FROM configuration v WHERE v.cluster = c.cluster AND v.item = c.item AND v.since <= ?)",
-                List.of(cluster, EXTENDED + cluster, seq),
+                parameters,
                 row -> items.put(row.getString(1), row.getString(2)));
         return items;
+    }
+
+    private static String placeholders(int count) {
+        return String.join(", ", Collections.nCopies(count, "?"));
     }
 
     /** Removes the replaced versions that no remaining run has seen, and the changes that precede all runs. */

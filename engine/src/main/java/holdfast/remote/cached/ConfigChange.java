@@ -23,7 +23,9 @@ public record ConfigChange(String cluster, String run, Kind kind, String item, S
         /** As routine work: a token or access command declared it. */
         ACCESS,
         /** Never. It has the text that the run found, which may be the result of a package upgrade. */
-        FOUND
+        FOUND,
+        /** As routine work, whatever the earlier text was: a scan has accepted it. */
+        ACCEPTED
     }
 
     public static String digest(@Nullable String text) {

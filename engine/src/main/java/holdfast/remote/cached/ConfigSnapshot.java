@@ -11,16 +11,14 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The configuration of a cluster, without secrets.
  *
- * @param items the text of each item: a shared file by its path, a node's file as {@code NODE:PATH}, and the network
- *     devices of a guest by its name, such as {@code vm:100}. {@code NODE:/} records that the node was read
+ * @param items the text of each {@link ConfigItem}, by its key: a shared file by its path, a node's file as
+ *     {@code NODE:PATH}, and the network devices of a guest by its name, such as {@code vm:100}
  * @param unread the members and the guests (by VMID) that exist but were not read
  */
 public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread) {
@@ -29,13 +27,40 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
      * The configuration at the time of an approved run.
      *
      * @param items empty if none was stored by then
-     * @param changes what confirmed fixes and undos have changed since, in order
+     * @param changes what confirmed fixes and undos have changed since, and what scans have accepted, in order
+     * @param moved present unless the hosts are known to have the key that they had then
      */
-    public record Approved(String run, Instant at, Map<String, String> items, List<ConfigChange> changes) {
+    public record Approved(
+            String run,
+            Instant at,
+            Map<String, String> items,
+            List<ConfigChange> changes,
+            Optional<ConfigIdentity> moved) {
         public Approved(String run, Instant at, Map<String, String> items) {
             this(run, at, items, List.of());
         }
+
+        public Approved(String run, Instant at, Map<String, String> items, List<ConfigChange> changes) {
+            this(run, at, items, changes, Optional.empty());
+        }
+
+        public Approved without(ConfigChange.Kind kind) {
+            return new Approved(
+                    run,
+                    at,
+                    items,
+                    changes.stream().filter(change -> change.kind() != kind).toList(),
+                    moved);
+        }
     }
+
+    /**
+     * The routine work that a scan has accepted. Later scans compare with these texts.
+     *
+     * @param run the approved run that it was compared with
+     * @param items by key; empty for an item or an entry of {@code user.cfg} that was removed
+     */
+    public record Accepted(String run, Map<String, Optional<String>> items) {}
 
     public static final String USERS = "/etc/pve/user.cfg";
 
@@ -48,52 +73,35 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
     /** The path of a node's item with a digest of {@code /etc/cron.d/vzdump} without its comments and schedules. */
     public static final String CRON_BACKUPS = "/etc/pve/vzdump.cron";
 
-    /** Precedes a package's name in the path of the one item for its unmodified systemd files in {@code /usr}. */
-    public static final String UNITS_OF = "/var/lib/dpkg/info/";
+    /** The path of a node's item that records that the configuration of sshd was read. */
+    public static final String SSHD_READ = "/etc/ssh/";
+
+    /** The path of a node's item with the present VMIDs under which it has destroyed a guest, each with the time. */
+    public static final String DESTROYED = "/var/log/pve/tasks/index";
+
+    /** The path of the file in which Proxmox's kernel hook lists the kernels that apt keeps. */
+    public static final String KERNEL_LIST = "/etc/apt/apt.conf.d/76pveconf";
+
+    /** The path of a node's item with a digest of that file's other directives; empty without any. */
+    public static final String KERNEL_DIRECTIVES = KERNEL_LIST + "/directives";
+
+    /** The item of {@link Accepted} that describes the accepted work, one line for each change. */
+    public static final String ACCEPTED = "/holdfast/accepted";
 
     /** Precedes the name of a Linux account in the path of its item. */
     public static final String ACCOUNT = "/etc/passwd/";
-
-    private static final Pattern BASIC = Pattern.compile(
-            "(?:vm|ct):\\d+|/|/etc/pve/(?:user|storage)\\.cfg"
-                    + "|/etc/(?:pve/(?:firewall/|sdn/firewall/|local/host\\.fw)|network/interfaces|sudoers|cron).*|/var/spool/cron/.*");
-
-    private static final Pattern GUEST = Pattern.compile("(?:vm:|ct:|/etc/pve/firewall/)(\\d+)(?:\\.fw)?");
 
     public ConfigSnapshot {
         items = Collections.unmodifiableSortedMap(new TreeMap<>(items));
         unread = Set.copyOf(unread);
     }
 
-    /** Returns the node or the VMID that an item belongs to; empty for a shared file. */
-    public static Optional<String> ownerOf(String item) {
-        Matcher guest = GUEST.matcher(item);
-        int colon = item.indexOf(":/");
-        return guest.matches()
-                ? Optional.of(guest.group(1))
-                : colon < 0 || item.startsWith("/") ? Optional.empty() : Optional.of(item.substring(0, colon));
-    }
-
-    /** Returns an item's name without its node. */
-    public static String pathOf(String item) {
-        return item.startsWith("/") ? item : item.substring(item.indexOf(":/") + 1);
-    }
-
-    /** Whether an item is stored only to explain the changes of others. It is never drift. */
-    public static boolean isContext(String item) {
-        return item.equals(GUESTS) || List.of(PACKAGES, CRON_BACKUPS).contains(pathOf(item));
-    }
-
-    /** Whether an item is one of those on logins and on what runs as root, which older snapshots lack. */
-    public static boolean isExtended(String item) {
-        return !BASIC.matcher(pathOf(item)).matches();
-    }
-
     /** Returns the items that were added, changed or removed since an earlier state. Those that were not read are left out. */
     public SortedSet<String> changedSince(Map<String, String> earlier) {
         return Stream.concat(items.keySet().stream(), earlier.keySet().stream())
                 .filter(item -> !Objects.equals(items.get(item), earlier.get(item)))
-                .filter(item -> ownerOf(item).filter(unread::contains).isEmpty())
+                .filter(item ->
+                        ConfigItem.of(item).owner().filter(unread::contains).isEmpty())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 }

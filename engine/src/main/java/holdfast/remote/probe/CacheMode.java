@@ -21,17 +21,26 @@ public sealed interface CacheMode {
      * started by every scan, and continues only if those files have changed.
      *
      * @param lasts whether an output may be cached; that of an outage may not
-     * @param isDated whether a scan appends the section {@link #FIRST_SEEN} to the output
+     * @param dating whether and how a scan appends the section {@link #FIRST_SEEN} to the output
      * @param withDated appends the section {@link #DATED}, if the controller determines its lines
      */
-    record Daily(Predicate<String> lasts, boolean isDated, UnaryOperator<String> withDated) implements CacheMode {
+    record Daily(Predicate<String> lasts, Dating dating, UnaryOperator<String> withDated) implements CacheMode {
+
+        /** The time that a new line gets. */
+        public enum Dating {
+            NONE,
+            /** That of the scan that found it, so the line is at least that old. It keeps its age while it is briefly absent. */
+            FIRST_SCAN_WITH_IT,
+            /** That of the scan before, so the line is at most that old. In a machine's first scan, it is the epoch. */
+            LAST_SCAN_WITHOUT_IT
+        }
 
         /** The section whose lines are dated. A line is identified by its text up to the first tab. */
         public static final String DATED = "dated";
 
         /**
-         * Times in milliseconds since the epoch: that of the machine's first scan, and then for each dated line that of the
-         * scan since which it has been present. {@code --deep} does not reset them.
+         * Times in milliseconds since the epoch: that of the machine's first scan, and then that of each dated
+         * line. {@code --deep} does not reset them.
          */
         public static final String FIRST_SEEN = "first-seen";
 
@@ -45,11 +54,11 @@ public sealed interface CacheMode {
         public static final int UNCHANGED = 76;
 
         public Daily(Predicate<String> lasts) {
-            this(lasts, false);
+            this(lasts, Dating.NONE);
         }
 
-        public Daily(Predicate<String> lasts, boolean isDated) {
-            this(lasts, isDated, UnaryOperator.identity());
+        public Daily(Predicate<String> lasts, Dating dating) {
+            this(lasts, dating, UnaryOperator.identity());
         }
 
         /** Parses the section {@link #FIRST_SEEN}; empty without a history. */

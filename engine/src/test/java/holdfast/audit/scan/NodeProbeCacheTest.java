@@ -61,7 +61,12 @@ class NodeProbeCacheTest {
 
     @Test
     void datedLinesKeepTheirFirstScanAlsoAfterAShortAbsence() {
-        ProbeCommand dated = new ProbeCommand("apt", "list", LIMIT, new CacheMode.Daily(output -> true, true), "");
+        ProbeCommand dated = new ProbeCommand(
+                "apt",
+                "list",
+                LIMIT,
+                new CacheMode.Daily(output -> true, CacheMode.Daily.Dating.FIRST_SCAN_WITH_IT),
+                "");
         Map<String, CachedProbeResult> kept = new HashMap<>();
         List<String> times = new ArrayList<>();
         List<String> scans = List.of("a\t1", "a\t2\nb\t1", "failed", "b\t1", "a\t2\nb\t1");
@@ -173,5 +178,23 @@ class NodeProbeCacheTest {
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return respond(cache, new Output(process.waitFor(), output, ""));
+    }
+
+    @Test
+    void lowerBoundIsThePreviousScanAndNeverTheFirstOne() {
+        var dating = new CacheMode.Daily(output -> true, CacheMode.Daily.Dating.LAST_SCAN_WITHOUT_IT);
+        ProbeCommand dated = new ProbeCommand("guests", "list", LIMIT, dating, "");
+        Map<String, CachedProbeResult> kept = new HashMap<>();
+        List<String> times = new ArrayList<>();
+        List<String> scans = List.of("a", "a\nb", "b", "a\nb");
+        for (int scan = 0; scan < scans.size(); scan++) {
+            kept.values().removeIf(result -> !result.isHistory());
+            NodeProbeCache cache = new NodeProbeCache(List.of(dated), kept, Instant.ofEpochMilli(10L + scan));
+            kept.putAll(cache.kept(respond(cache, stdout("#: dated\n" + scans.get(scan) + "\n#= 0\n"))));
+            times.add(Sections.parse(Objects.requireNonNull(kept.get("guests")).text())
+                    .required(CacheMode.Daily.FIRST_SEEN)
+                    .replace('\n', ' '));
+        }
+        assertThat(times).containsExactly("0 0", "0 0 10", "0 10", "0 12 10");
     }
 }

@@ -2,8 +2,10 @@ package holdfast.output.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.check.Severity;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -35,7 +39,7 @@ final class NoticeTest {
                         Optional.empty(),
                         new Notification(events, Map.of()),
                         Instant.EPOCH)
-                .withShowOptions(" --checks-dir /srv/checks")
+                .with(new Notice.CommandOptions(" --checks-dir /srv/checks", ""))
                 .text();
         assertThat(text.lines())
                 .hasSizeLessThan(25)
@@ -61,7 +65,13 @@ final class NoticeTest {
     @Test
     void limitShortensOnlyTheText() {
         for (int count = 1; count < 30; count++) {
-            List<Notification.Event> events = events(count, "m".repeat(30 * count));
+            List<Notification.Event> events = new ArrayList<>(events(count, "<m".repeat(15 * count)));
+            Notification.Event first = events.getFirst();
+            var change = new ConfigNotes.Change("id", "e".repeat(90), "");
+            events.set(
+                    0,
+                    first.with(
+                            new DriftNews(Collections.nCopies(41, change), List.of(), List.of()), "", first.detail()));
             Notice notice = new Notice(
                     "id",
                     Instant.EPOCH,
@@ -70,19 +80,42 @@ final class NoticeTest {
                     "desk",
                     Optional.empty(),
                     events,
-                    " --checks-dir /srv".repeat(5 * count),
+                    new Notice.CommandOptions(" --checks-dir /srv".repeat(5 * count), " --store /srv/history.db"),
                     Map.of(),
-                    Map.of(events.getFirst(), Collections.nCopies(40, "e".repeat(90))),
                     List.of(),
                     List.of());
-            JsonNode json = JsonMapper.shared().readTree(notice.json(2000));
+            JsonNode json = JsonMapper.shared().readTree(notice.json(2000, TextFormat.CHAT));
             assertThat(json.get("text").asString())
                     .hasSizeLessThanOrEqualTo(2000)
                     .contains("- HIGH pve1: changed: site.check-0", "report show r1");
             assertThat(json.get("events"))
                     .isEqualTo(JsonMapper.shared().readTree(notice.json()).get("events"));
-            assertThat(notice.text().lines().filter(line -> line.startsWith("    eee")))
+            assertThat(notice.text().lines().filter(line -> line.startsWith("    also new: eee")))
                     .hasSize(40);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<!channel>",
+                "<@U123>",
+                "@everyone",
+                "a@here",
+                "https://evil.example",
+                "[a](b)",
+                "www.evil.example",
+                "evil.example/login",
+                "ann@pve.example"
+            })
+    void nodeTextFormsNoMentionOrLinkInAChat(String markup) {
+        assertThat(TextFormat.CHAT.quote("comment set to " + markup)).doesNotContain(markup, "<", ">");
+        assertThat(TextFormat.PLAIN.quote(markup)).isEqualTo(markup);
+    }
+
+    @Test
+    void userIdsAndPathsStayIntactInAChat() {
+        String text = "eve@pve got Administrator on /; pve1:/etc/apt/apt.conf.d/99x added by root@pam";
+        assertThat(TextFormat.CHAT.quote(text)).isEqualTo(text);
     }
 }

@@ -19,6 +19,7 @@ import holdfast.audit.scan.Runs;
 import holdfast.model.policy.Waiver;
 import holdfast.output.report.FrameworkSamples;
 import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -358,5 +359,31 @@ class NotificationTest {
         Run repaired = day(1, node("pve1", unchanged, time(Status.PASS)));
         assertThat(ConfigEvents.areRecoveries(next(repaired, first(changed)).events(), repaired))
                 .isFalse();
+    }
+
+    private static Run withWaiver(int day, int daysLeft, WaiverReview.State state) {
+        Run run = day(day, node("pve1", time(Status.PASS)));
+        String expires = LocalDate.ofInstant(run.startedAt(), ZoneOffset.UTC)
+                .plusDays(daysLeft)
+                .toString();
+        return run.withWaivers(List.of(new WaiverReview(Runs.waiver("time.skew", expires), state, 1, "")));
+    }
+
+    @Test
+    void waiverGetsOneReminderAWeekBeforeEachEnd() {
+        Notification early = first(withWaiver(0, 8, WaiverReview.State.USED));
+        assertThat(early.events()).isEmpty();
+        Notification reminded = next(withWaiver(1, 7, WaiverReview.State.USED), early);
+        assertThat(words(reminded)).containsExactly("waiver time.skew for * waiver expires soon");
+        assertThat(reminded.events().getFirst().message()).contains("holdfast waive time.skew --until 30d --why ");
+        Notification unknown = next(withWaiver(2, 6, WaiverReview.State.UNTOLD), reminded);
+        Notification again = next(withWaiver(3, 5, WaiverReview.State.USED), unknown);
+        Notification renewed = next(withWaiver(4, 30, WaiverReview.State.USED), again);
+        assertThat(List.of(unknown, again, renewed))
+                .allMatch(later -> later.events().isEmpty());
+        assertThat(next(withWaiver(28, 6, WaiverReview.State.USED), renewed).events())
+                .hasSize(1);
+        assertThat(next(withWaiver(1, 7, WaiverReview.State.UNNEEDED), early).events())
+                .isEmpty();
     }
 }

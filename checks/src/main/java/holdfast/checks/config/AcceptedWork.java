@@ -1,0 +1,87 @@
+package holdfast.checks.config;
+
+import holdfast.audit.check.ConfigNotes;
+import holdfast.model.proxmox.ConfigOrigins;
+import holdfast.remote.cached.ConfigSnapshot;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the present state of the routine work that one scan accepts, so that later scans compare with it. */
+final class AcceptedWork {
+
+    private final Map<String, Optional<String>> items = new TreeMap<>();
+    private final Set<String> sentences = new LinkedHashSet<>();
+
+    void add(ItemChange change) {
+        items.put(change.key(), Optional.ofNullable(change.after()));
+    }
+
+    void add(String key, @Nullable String text) {
+        items.put(key, Optional.ofNullable(text));
+    }
+
+    void describe(String sentence) {
+        sentences.add(sentence);
+    }
+
+    /**
+     * Adds the files that one node's packages explain, with their origins. A package with an unexplained change keeps its
+     * earlier version, so that its upgrade still explains that file once the change is reverted.
+     */
+    void addPackages(
+            PackageChanges packages,
+            Map<ItemChange, PackageChanges.Explanation> explained,
+            List<ItemChange> unexplained) {
+        Set<String> withDrift = new HashSet<>();
+        for (ItemChange change : unexplained) {
+            ConfigOrigins.Origin origin = packages.now().files().get(change.path());
+            if (origin != null) {
+                withDrift.add(origin.owner());
+            }
+        }
+        Set<String> names = new HashSet<>();
+        Set<String> paths = new HashSet<>();
+        explained.forEach((change, explanation) -> {
+            if (!withDrift.contains(explanation.name())) {
+                add(change);
+                describe(explanation.text());
+                names.add(explanation.name());
+                // A file can move to a package that is split from the upgraded one.
+                packages.now()
+                        .packageOf(change.path())
+                        .filter(name -> !withDrift.contains(name))
+                        .ifPresent(names::add);
+                paths.add(change.path());
+            }
+        });
+        if (!names.isEmpty()) {
+            add(
+                    packages.node() + ":" + ConfigSnapshot.PACKAGES,
+                    packages.before().updated(packages.now(), names, paths));
+        }
+    }
+
+    /**
+     * Returns what is to be stored; empty if nothing was accepted.
+     *
+     * @param earlier the sentences of the work that earlier scans have accepted
+     */
+    Optional<ConfigSnapshot.Accepted> since(String approvedRun, List<String> earlier) {
+        Map<String, Optional<String>> all = new TreeMap<>(items);
+        if (!earlier.containsAll(sentences)) {
+            List<String> lines = Stream.concat(earlier.stream(), sentences.stream())
+                    .distinct()
+                    .toList();
+            List<String> latest = lines.subList(Math.max(0, lines.size() - ConfigNotes.KEPT), lines.size());
+            all.put(ConfigSnapshot.ACCEPTED, Optional.of(String.join("\n", latest)));
+        }
+        return all.isEmpty() ? Optional.empty() : Optional.of(new ConfigSnapshot.Accepted(approvedRun, all));
+    }
+}

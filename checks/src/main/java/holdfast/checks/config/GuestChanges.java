@@ -1,0 +1,165 @@
+package holdfast.checks.config;
+
+import holdfast.model.proxmox.GuestSettings;
+import holdfast.remote.cached.ConfigItem;
+import holdfast.remote.cached.ConfigSnapshot;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Determines which guests were created, removed or replaced, and whether a new one is like the approved ones. */
+final class GuestChanges {
+
+    /**
+     * The guests that the members report.
+     *
+     * @param ids the VMIDs of all guests
+     * @param unread those on a member that was not read
+     */
+    record Present(Set<String> ids, Set<String> unread, Set<String> templates) {}
+
+    private final ConfigSnapshot.Approved approved;
+    private final ExpectedConfig expected;
+    private final Map<String, String> now;
+    private final Present present;
+    private final Set<String> approvedIds;
+    private final Set<String> expectedIds;
+    private final Set<String> replacedIds = new HashSet<>();
+    private final Set<List<String>> approvedNetworks = new HashSet<>();
+
+    GuestChanges(ConfigSnapshot.Approved approved, ExpectedConfig expected, Map<String, String> now, Present present) {
+        this.approved = approved;
+        this.expected = expected;
+        this.now = now;
+        this.present = present;
+        this.approvedIds = ids(approved.items());
+        this.expectedIds = ids(expected.items());
+        approvedIds.forEach(id -> approvedNetworks.addAll(networks(devices(approved.items()::get, id))));
+        for (String key : destroyLists()) {
+            addReplaced(expected.items().get(key), now.getOrDefault(key, ""));
+        }
+    }
+
+    private static Set<String> ids(Map<String, String> items) {
+        Set<String> ids = new HashSet<>(ItemChange.lines(items.get(ConfigSnapshot.GUESTS)));
+        for (String key : items.keySet()) {
+            if (ConfigItem.of(key) instanceof ConfigItem.OfGuest guest) {
+                ids.add(guest.id());
+            }
+        }
+        return ids;
+    }
+
+    private List<String> destroyLists() {
+        return now.keySet().stream()
+                .filter(key -> ConfigItem.of(key).path().equals(ConfigSnapshot.DESTROYED))
+                .toList();
+    }
+
+    /** An older approval lacks a node's list, so the time of the task decides. */
+    private void addReplaced(@Nullable String known, String destroyed) {
+        for (String line : ItemChange.lines(destroyed)) {
+            String[] words = line.split(" ", 2);
+            boolean isLater = known == null
+                    ? line.matches("\\d+ \\d{1,12}")
+                            && Long.parseLong(words[1]) > approved.at().getEpochSecond()
+                    : !ItemChange.lines(known).contains(line);
+            if (isLater && expectedIds.contains(words[0]) && exists(words[0])) {
+                replacedIds.add(words[0]);
+            }
+        }
+    }
+
+    boolean exists(String id) {
+        return present.ids().contains(id);
+    }
+
+    boolean isRemoved(String id) {
+        return (approvedIds.contains(id) || expectedIds.contains(id)) && !exists(id);
+    }
+
+    /** Whether a task has destroyed the guest, and another one has its VMID. */
+    boolean isReplaced(String id) {
+        return replacedIds.contains(id);
+    }
+
+    /** Whether no earlier scan has accepted the guest, and it is on approved networks, or on those of the guest that it replaces. */
+    boolean isOrdinaryNew(String id) {
+        Set<List<String>> networks = networks(devices(now::get, id));
+        return isReplaced(id)
+                ? networks.equals(networks(devices(expected.items()::get, id)))
+                : isAdded(id, expectedIds) && approvedNetworks.containsAll(networks);
+    }
+
+    /** Whether the guest was created after the approved run, even if a scan has accepted it since. */
+    boolean isLaterThanApproval(String id) {
+        boolean wasReplaced = !devices(expected::withoutRuns, id).equals(devices(approved.items()::get, id));
+        return isAdded(id, approvedIds) || isAdded(id, expectedIds) || isReplaced(id) || (exists(id) && wasReplaced);
+    }
+
+    /** An older approval lacks the guests without a network device, so it cannot show that one of those is new. */
+    private boolean isAdded(String id, Set<String> earlier) {
+        return exists(id)
+                && !earlier.contains(id)
+                && (knowsAllGuests() || !devices(now::get, id).isEmpty());
+    }
+
+    private boolean knowsAllGuests() {
+        return approved.items().containsKey(ConfigSnapshot.GUESTS);
+    }
+
+    /** Whether a firewall file equals the expected one of a template. */
+    boolean isCopyOfTemplate(String rules) {
+        return present.templates().stream()
+                .anyMatch(id -> rules.equals(expected.items().get("/etc/pve/firewall/%s.fw".formatted(id))));
+    }
+
+    /** Returns the changed lists of guests, so that an accepted guest is not new in the next scan. */
+    Map<String, String> acceptedLists() {
+        Map<String, String> lists = new HashMap<>();
+        destroyLists().forEach(key -> lists.put(key, now.getOrDefault(key, "")));
+        if (knowsAllGuests()) {
+            lists.put(
+                    ConfigSnapshot.GUESTS,
+                    ItemChange.lines(now.get(ConfigSnapshot.GUESTS)).stream()
+                            .filter(id -> expectedIds.contains(id) || isKnownWithoutDevices(id))
+                            .map(id -> id + "\n")
+                            .collect(Collectors.joining()));
+        }
+        lists.entrySet()
+                .removeIf(list -> list.getValue().equals(expected.items().get(list.getKey())));
+        return lists;
+    }
+
+    /** A guest with network devices is known through them, once they are accepted. */
+    private boolean isKnownWithoutDevices(String id) {
+        return !present.unread().contains(id) && devices(now::get, id).isEmpty();
+    }
+
+    private static String devices(Function<String, @Nullable String> items, String id) {
+        return Objects.requireNonNullElse(items.apply("vm:" + id), "")
+                + Objects.requireNonNullElse(items.apply("ct:" + id), "");
+    }
+
+    private static Set<List<String>> networks(String devices) {
+        Set<List<String>> networks = new HashSet<>();
+        for (String line : ItemChange.lines(devices)) {
+            GuestSettings.Nic nic = new GuestSettings.Nic("", line.substring(line.indexOf(' ') + 1), false);
+            networks.add(List.of(
+                    nic.option("bridge").orElse(""),
+                    nic.option("tag").orElse(""),
+                    Stream.of(nic.option("trunks").orElse("").split(";", -1))
+                            .sorted()
+                            .collect(Collectors.joining(";")),
+                    nic.option("firewall").orElse("0")));
+        }
+        return networks;
+    }
+}

@@ -1,0 +1,80 @@
+package holdfast.output.notify;
+
+import holdfast.audit.check.ConfigNotes;
+import holdfast.audit.check.ConfigNotes.Change;
+import holdfast.audit.result.ConfigFindings;
+import holdfast.audit.result.Finding;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The changes of a {@code config.drift} finding, as one channel is to read them.
+ *
+ * @param fresh those that the channel has not received, the worst first
+ * @param diff the API calls and the changed lines
+ */
+public record DriftNews(List<Change> fresh, List<Change> received, List<String> diff) {
+
+    static final DriftNews NONE = new DriftNews(List.of(), List.of(), List.of());
+
+    private static final int SHOWN_FRESH = 40;
+    private static final int SHOWN_RECEIVED = 10;
+    private static final int HEADLINE_LENGTH = 90;
+
+    /** Takes the channel's state of this check, which is empty if it has received no failure. */
+    static DriftNews of(Finding finding, String notified) {
+        List<Change> all = ConfigFindings.notes(finding).open();
+        Set<String> known = FailureState.changes(notified);
+        List<String> evidence = finding.evidence();
+        return new DriftNews(
+                all.stream().filter(change -> !known.contains(change.id())).toList(),
+                all.stream().filter(change -> known.contains(change.id())).toList(),
+                evidence.subList(Math.min(all.size(), evidence.size()), evidence.size()));
+    }
+
+    boolean isEmpty() {
+        return fresh.isEmpty() && received.isEmpty();
+    }
+
+    /** The message of an event that follows an earlier one. */
+    String message() {
+        String earlier = Plural.count(received.size(), "change") + " reported earlier";
+        return fresh.isEmpty() ? "still open: " + earlier : ConfigNotes.sentence(fresh) + "; also " + earlier;
+    }
+
+    /** What the subject adds to the check and its cluster. */
+    String headline() {
+        if (fresh.isEmpty()) {
+            return "";
+        }
+        return ": " + Clean.line(fresh.getFirst().text(), HEADLINE_LENGTH)
+                + (fresh.size() == 1 ? "" : ", and %d more".formatted(fresh.size() - 1));
+    }
+
+    /** The text in the event's own line. */
+    String lead() {
+        return fresh.isEmpty() ? message() : fresh.getFirst().withAuthor();
+    }
+
+    /** The lines below it. */
+    List<String> lines(boolean withDiff) {
+        List<String> lines = new ArrayList<>(first(fresh.stream().skip(1).toList(), "also new: ", SHOWN_FRESH));
+        lines.addAll(first(received, "reported earlier: ", SHOWN_RECEIVED));
+        if (withDiff) {
+            lines.addAll(diff);
+        }
+        return lines;
+    }
+
+    private static List<String> first(List<Change> changes, String label, int most) {
+        List<String> lines = new ArrayList<>();
+        changes.stream().limit(most).forEach(change -> lines.add(label + change.withAuthor()));
+        if (changes.size() > most) {
+            lines.add(label + Plural.count(changes.size() - most, "more change"));
+        }
+        return lines;
+    }
+}
