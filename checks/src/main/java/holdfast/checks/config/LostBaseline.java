@@ -87,7 +87,7 @@ final class LostBaseline {
         if (approved.items().isEmpty()) {
             rest = ", so nothing can be compared";
         } else if (hasOtherKey) {
-            rest = ", so edits that show only in a digest cannot be compared (cron jobs, units, apt, keys, passwords)";
+            rest = ", so edits of cron jobs, units, apt files, keys and passwords cannot be compared";
         }
         String state = moved.map(ConfigIdentity::present).orElse("") + (hasOtherKey ? " other key" : "");
         return Optional.of(

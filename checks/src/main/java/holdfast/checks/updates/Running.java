@@ -54,11 +54,13 @@ public final class Running implements Check.OfNode<Running.Facts> {
             "(?:ssh|cron|chrony|rsyslog|postfix(?:@-)?|fail2ban|smartmontools|rpcbind|rrdcached|zfs-zed|getty@tty\\d"
                     + "|systemd-(?:journald|udevd|timesyncd|logind)|pve(?:proxy|daemon|statd|fw-logger)|spiceproxy)\\.service");
 
-    /** The units that load their libraries again with another command, which interrupts nothing. */
-    private static final Map<String, String> RELOADS = Map.of(
-            "init.scope", "systemctl daemon-reexec",
-            "pve-firewall.service", "systemctl reload pve-firewall",
-            "pvescheduler.service", "systemctl reload pvescheduler");
+    /** The units that need a command of their own, in order. The package pve-ha-manager restarts its services in the same way. */
+    private static final List<Map.Entry<String, String>> OWN_STEPS = List.of(
+            Map.entry("init.scope", "systemctl daemon-reexec"),
+            Map.entry("pve-firewall.service", "systemctl reload pve-firewall"),
+            Map.entry("pvescheduler.service", "systemctl reload pvescheduler"),
+            Map.entry("pve-ha-lrm.service", "on one node at a time, and only with quorum: systemctl restart pve-ha-lrm"),
+            Map.entry("pve-ha-crm.service", "on one node at a time, and only with quorum: systemctl restart pve-ha-crm"));
 
     /** A restart changes none of the inputs, so only an empty list is cached. */
     static final Probe<List<Stale>> PROCESSES = Probe.recalling(
@@ -177,13 +179,11 @@ public final class Running implements Check.OfNode<Running.Facts> {
         if (!safe.isEmpty()) {
             steps.add("systemctl restart " + String.join(" ", safe));
         }
-        List<String> disruptive = new ArrayList<>();
-        for (String service : services) {
-            String reload = RELOADS.get(service);
-            if (reload != null) {
-                steps.add(reload);
-            } else if (!safe.contains(service)) {
-                disruptive.add(service);
+        List<String> disruptive = new ArrayList<>(services);
+        disruptive.removeAll(safe);
+        for (Map.Entry<String, String> own : OWN_STEPS) {
+            if (disruptive.remove(own.getKey())) {
+                steps.add(own.getValue());
             }
         }
         if (!vms.isEmpty()) {

@@ -44,7 +44,7 @@ final class BaselineTest {
     void newCaIsNamedOnceAndTheOtherItemsAreStillCompared() {
         changeKey();
         node.moved = Optional.of(new ConfigIdentity("old pve1", "new pve1"));
-        assertThat(node.fails()).matches("the Proxmox VE CA changed, so edits that show only in a digest [^;]*");
+        assertThat(node.fails()).matches("the Proxmox VE CA changed, so edits of [^;]*");
         node.edit(AUTH, "auth required", "auth sufficient pam_permit.so\nauth required");
         node.append("pve1:/etc/cron.d/new", "(hidden, b000000000000005)");
         assertThat(node.fails()).contains("'auth sufficient pam_permit.so' added", "cron.d/new added");

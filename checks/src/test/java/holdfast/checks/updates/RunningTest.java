@@ -1,5 +1,6 @@
 package holdfast.checks.updates;
 
+import java.util.stream.Collectors;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.audit.check.Severity;
@@ -82,6 +83,18 @@ final class RunningTest {
                 .advising("systemctl restart ssh.service")
                 .notAdvising("restart ssh.service watchdog")
                 .notAdvising("qm reboot");
+    }
+
+    @Test
+    void updatedOpensslNeedsNoReboot(@TempDir Path root) {
+        String rows = Stream.of("init.scope", "pve-firewall.service", "pve-ha-crm.service", "pve-ha-lrm.service", "systemd-logind.service")
+                .map(unit -> "service " + unit + " libssl.so.3")
+                .collect(Collectors.joining("\n"));
+        bench(new Running(), read(node(root)).outputs("updates.processes", "#: stale\n" + rows + "\n#= 0\n#: finished\n\n#= 0\n"))
+                .fails("5 services use deleted")
+                .advising("systemctl daemon-reexec")
+                .advising("systemctl reload pve-firewall")
+                .notAdvising("reboot");
     }
 
     @Test

@@ -22,7 +22,7 @@ public record DriftNews(List<Change> fresh, List<Change> received, List<String> 
 
     private static final int SHOWN_FRESH = 40;
     private static final int SHOWN_RECEIVED = 10;
-    private static final int HEADLINE_LENGTH = 90;
+    private static final int HEADLINE_LENGTH = 120;
 
     /** Takes the channel's state of this check, which is empty if it has received no failure. */
     static DriftNews of(Finding finding, String notified) {
