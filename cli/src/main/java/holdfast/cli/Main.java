@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.cli.policy.PolicyCommand;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Clean;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Spec;
             FixCommand.class,
             UndoCommand.class,
             WaiveCommand.class,
+            PolicyCommand.class,
             ScheduleCommand.class,
             QuorumCommand.class,
             MaintainCommand.class,

@@ -1,5 +1,6 @@
 package holdfast.inventory;
 
+import holdfast.base.yaml.YamlEditor;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
 import holdfast.base.yaml.Value;
@@ -107,5 +108,16 @@ final class EffectivePolicy {
             found = found.flatMap(value -> value instanceof Value.Mapping map ? map.get(name) : Optional.empty());
         }
         return found.map(Value::where);
+    }
+
+    /** Returns where the inventory replaces the value that the policy files give a host. */
+    Optional<SourceLocation> replacedAt(Host host, String key) {
+        return Optional.ofNullable(host.vars().get(Variables.HOLDFAST))
+                .flatMap(map -> YamlEditor.find(map, List.of(key.split("\\.", 2))))
+                .map(Value::where);
+    }
+
+    Policies policiesOf(Host host) {
+        return policies.forHost(host.name(), host.groups());
     }
 }

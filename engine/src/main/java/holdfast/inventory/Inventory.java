@@ -252,6 +252,26 @@ public final class Inventory {
         return effective.overrides();
     }
 
+    /** Returns where a {@code holdfast:} map replaces a host's value of a policy key. */
+    public Optional<SourceLocation> replacesPolicyAt(Host host, String key) {
+        return effective.replacedAt(host, key);
+    }
+
+    /** Adds the errors that the hosts would have with other policy files. */
+    public void validateWith(Policies other, Problems problems) {
+        for (Host host : hosts.values()) {
+            Policies own = other.forHost(host.name(), host.groups());
+            Value holdfast = host.vars().getOrDefault(Variables.HOLDFAST, new Scalar(host.where(), "", Kind.NULL));
+            // The inventory's own errors, such as a template that is not rendered here, are not those of the files.
+            Problems earlier = new Problems();
+            effective.policiesOf(host).merge(holdfast, earlier);
+            Problems now = new Problems();
+            own.merge(holdfast, now);
+            List<String> known = earlier.list().stream().map(Problem::message).toList();
+            now.list().stream().filter(problem -> !known.contains(problem.message())).forEach(problems::add);
+        }
+    }
+
     /** Warnings for the user; safe to print. */
     public List<String> notices() {
         return notices(hosts());

@@ -349,7 +349,11 @@ public final class CheckBench {
     }
 
     private Verdict evaluated() {
-        return verdict(members);
+        Verdict verdict = verdict(members);
+        if (verdict instanceof Verdict.Fail fail) {
+            fail.advice().forEach(AdvisedCommands::verify);
+        }
+        return verdict;
     }
 
     private void unreadIsNeverAPass(int positions) {

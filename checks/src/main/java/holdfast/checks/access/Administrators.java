@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.failFor;
@@ -140,8 +141,7 @@ public final class Administrators implements AccessCheck {
                     .ifPresent(why -> blockers.addUndefined(
                             subject,
                             why,
-                            "add %1$s to access.administrators, or define its permissions in the access list: acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
-                                    .formatted(Clean.line(subject.toString()))));
+                            PolicyEntry.add("access.administrators", subject).step("define its permissions in the access list, as in acl: [{ path: PATH, subject: '%s', role: ROLE }], or approve it in the policy".formatted(Clean.line(subject.toString())))));
         }
         if (!blockers.isEmpty()) {
             return blockers.refused();
@@ -158,7 +158,7 @@ public final class Administrators implements AccessCheck {
                                             .collect(Collectors.joining("; "))),
                     left.kind() == Principal.Kind.USER
                             ? leaveAdministratorGroups(after, left)
-                            : "add the account to access.administrators, or remove the entry that makes it an administrator");
+                            : PolicyEntry.add("access.administrators", left).step("remove the entry that makes the account an administrator, or approve it in the policy"));
         }
         subjects(access)
                 .filter(subject -> access.isListed(subject, policy)
@@ -357,8 +357,7 @@ public final class Administrators implements AccessCheck {
             }
         }
         advice.add(
-                "or, if this is intended, approve the account with 'holdfast init' or in the policy: access: { administrators: [%s] }"
-                        .formatted(PveumAdvice.quote(subject.toString())));
+                PolicyEntry.add("access.administrators", subject).step("or, if this is intended, approve the account with 'holdfast init' or in the policy"));
         return new Violation(
                 fault(access, subject, administratorRoles),
                 subject + members + remark + decisivePrivileges(access, administratorRoles),

@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -103,7 +104,7 @@ public final class ApprovedList implements AccessCheck {
             }
         } else if (accounts.areMissing()) {
             blockers.advise(
-                    "to let the fix create the missing groups and pve users, add to the policy: access: { create_listed: true }");
+                    PolicyEntry.set("access.create_listed", true).step("to let the fix create the missing groups and pve users, add to the policy"));
         }
         accounts.manualMemberships().forEach(blockers::advise);
         AccessDiff.of(list, simulation.after()).stream()

@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -482,12 +483,11 @@ public final class DestructiveReach implements AccessCheck {
     private static String approvalAdvice(Excess excess) {
         List<String> users = excess.subjects().stream()
                 .filter(subject -> subject.kind() == Principal.Kind.USER)
-                .map(subject -> PveumAdvice.quote(subject.toString()))
+                .map(Principal::toString)
                 .toList();
         return users.isEmpty()
                 ? "or, if this is intended, set the token's scope in the access list: tokens: [{ id: %s, scope: [PATH] }]"
                         .formatted(PveumAdvice.quote(excess.subjects().get(0).toString()))
-                : "or, if this is intended, approve the account in the policy: access: { administrators: [%s] }"
-                        .formatted(String.join(", ", users));
+                : PolicyEntry.addAll("access.administrators", users).step("or, if this is intended, approve the account in the policy");
     }
 }

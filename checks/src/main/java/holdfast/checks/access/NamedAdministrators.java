@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.model.policy.PolicyEntry;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
@@ -49,7 +50,7 @@ public final class NamedAdministrators implements AccessCheck {
                                     ADD_GROUP,
                                     ADD_USER,
                                     APPROVE,
-                                    "or, if one person runs the cluster, record that in the policy: access: { single_administrator: true }")
+                                    PolicyEntry.set("access.single_administrator", true).step("or, if one person runs the cluster, record that in the policy"))
                     : Verdict.pass("named administrators: %s", Access.names(named));
         });
     }

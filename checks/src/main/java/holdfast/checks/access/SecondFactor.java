@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -176,12 +177,11 @@ public final class SecondFactor implements AccessCheck {
         if (user.id().equals(UserConfig.ROOT)) {
             return List.of(
                     setUp,
-                    "if root@pam is reserved for emergencies, exempt it in the policy: access: { without_second_factor: [root@pam] }");
+                    PolicyEntry.add("access.without_second_factor", UserConfig.ROOT).step("if root@pam is reserved for emergencies, exempt it in the policy"));
         }
         return List.of(
                 setUp,
-                "if a tool uses %s, give the tool an API token first ('holdfast token create'), or add this exemption to the policy: access: { without_second_factor: %s }"
-                        .formatted(user.id(), Policy.yaml(List.of(Clean.line(user.id())))),
+                PolicyEntry.add("access.without_second_factor", user.id()).step("if a tool uses %s, give the tool an API token first ('holdfast token create'), or add this exemption to the policy".formatted(user.id())),
                 "if the account is not used for logins%s, disable it: %s"
                         .formatted(access.tokenCondition(user), PveumAdvice.modifyUser(user.id(), "--enable 0")));
     }

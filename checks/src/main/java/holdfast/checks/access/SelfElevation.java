@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
 
@@ -91,8 +92,7 @@ public final class SelfElevation implements AccessCheck {
             advice.add(
                     "delegate user management only for a group whose members have no more permissions than the users who manage it: pveum acl modify /access/groups/GROUP --groups HELPDESK --roles PVEUserAdmin");
         }
-        advice.add("or, if this is intended, approve the account in the policy: access: { administrators: [%s] }"
-                .formatted(PveumAdvice.quote(subject.toString())));
+        advice.add(PolicyEntry.add("access.administrators", subject).step("or, if this is intended, approve the account in the policy"));
         List<String> methods = escalations.stream()
                 .map(method -> method.target().key() + ":"
                         + method.target()

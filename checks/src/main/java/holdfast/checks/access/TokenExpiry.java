@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.day;
@@ -96,7 +97,7 @@ public final class TokenExpiry implements AccessCheck {
         if (limit < 1) {
             return Remedy.refused(
                     "access.token_max_days is 0, so every token would expire immediately",
-                    "set access.token_max_days in the policy to the allowed token lifetime",
+                    PolicyEntry.set("access.token_max_days", PolicyEntry.Placeholder.DAYS).step("set the allowed token lifetime in the policy"),
                     "or remove the tokens manually");
         }
         TokenPolicy tokenPolicy = access.files().knownTokenPolicy();

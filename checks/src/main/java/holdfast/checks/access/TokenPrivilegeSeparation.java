@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.failFor;
@@ -210,10 +211,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         FixBlockers blockers = new FixBlockers();
         undecided.forEach(token -> blockers.add(whyUndecided(token), PveumAdvice.separate(token)));
         blockers.advise(
-                "or, if the token must be an administrator, approve it in the policy: access: { administrators: %s }"
-                        .formatted(Policy.yaml(undecided.stream()
-                                .map(token -> Clean.line(token.id()))
-                                .toList())));
+                PolicyEntry.addAll("access.administrators", undecided.stream().map(Token::id).toList()).step("or, if the token must be an administrator, approve it in the policy"));
         return blockers.refused();
     }
 

@@ -1,5 +1,6 @@
 package holdfast.checks.backup;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
@@ -198,8 +199,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                                             .formatted(name))
                             : List.of(
                                     printKeyAdvice(name),
-                                    "then record the copy in the policy: backup: { kept_keys: ['%s'] }"
-                                            .formatted(storage.key()))));
+                                    PolicyEntry.add("backup.kept_keys", storage.key()).step("then record the copy in the policy"))));
         }
         return hasUnencrypted
                 ? Optional.of(

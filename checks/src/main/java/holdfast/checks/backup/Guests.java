@@ -1,5 +1,6 @@
 package holdfast.checks.backup;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
@@ -246,11 +247,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                     "set backup=1 on these disks, or backup=0 on a mount point that needs no backup, and back up the guests again");
         }
         advice.add("then refresh the list of backups: holdfast scan --deep");
-        advice.add("or exempt guests that need no backup in the policy: backup: { guests_without: [%d] }"
-                .formatted((without.isEmpty() ? partial : without)
-                        .getFirst()
-                        .guest()
-                        .id()));
+        advice.add(PolicyEntry.add("backup.guests_without", (without.isEmpty() ? partial : without).getFirst().guest().id()).step("or exempt guests that need no backup in the policy"));
         return FaultId.addTo(
                         fail("%s", String.join("; ", messages)),
                         Stream.concat(

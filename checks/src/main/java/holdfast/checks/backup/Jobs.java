@@ -1,5 +1,6 @@
 package holdfast.checks.backup;
 
+import holdfast.model.policy.PolicyEntry;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
@@ -100,7 +101,7 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                 faults.add(
                         FaultId.of("no-job", guest.serviceId()),
                         guest.serviceId() + " is in no backup job",
-                        "add the guest to a job under Datacenter > Backup, or list its ID under backup.guests_without in the policy");
+                        PolicyEntry.add("backup.guests_without", guest.id()).step("add %s to a job under Datacenter > Backup, or exempt it in the policy".formatted(guest.serviceId())));
             }
         }
         boolean onServer = jobs.stream().anyMatch(job -> !first.prunes(job));

@@ -1,5 +1,6 @@
 package holdfast.checks.certificate;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -130,7 +131,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
                         .evidence(evidence(facts))
                         .remedy(Remedy.refused(
                                 "holdfast cannot determine which host names clients use for this node",
-                                "list the host names that clients use under certificates.names in the policy",
+                                PolicyEntry.add("certificates.names", PolicyEntry.Placeholder.HOST).step("list the host names that clients use in the policy"),
                                 UPLOAD));
             case Reading.Known<NodeNames>(var names) ->
                 pass("port %d serves a certificate for %s", port, list(served.names()))
@@ -218,7 +219,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
             return Remedy.refused(
                     "only the issuing CA can provide the missing intermediate certificate",
                     UPLOAD,
-                    "if your clients trust its root CA, add that CA to the policy: certificates: { ca_file: roots.pem }");
+                    PolicyEntry.set("certificates.ca_file", PolicyEntry.Placeholder.FILE).step("if your clients trust its root CA, add that CA to the policy"));
         }
         if (facts.isIssuedByClusterCa() && facts.files().servedFile().equals("pve-ssl.pem")) {
             if (facts.files()

@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.remote.remedy.Remedy.refused;
 
 import holdfast.audit.check.Verdict;
@@ -81,7 +82,7 @@ final class DisableOpenRules {
                         || lines.mayAdmitAdministrators())) {
             return refused(
                     "the policy sets no firewall.admin_networks, so other administrators would be locked out",
-                    "list the administrators' networks in firewall.admin_networks, then scan again");
+                    PolicyEntry.add("firewall.admin_networks", PolicyEntry.Placeholder.NETWORK).step("before you scan again, list the administrators' networks in the policy"));
         }
         Obstacles obstacles = new Obstacles(present);
         try {

@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Shell;
@@ -119,7 +120,7 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
         clients().forEach(client -> clients.put(client, String.join(",", ports)));
         if (access.administrators().isEmpty()) {
             reason.advising(
-                    "list the administrators' networks in firewall.admin_networks, and scan again for the steps that keep their access");
+                    PolicyEntry.add("firewall.admin_networks", PolicyEntry.Placeholder.NETWORK).step("to get the steps that keep the administrators' access from the next scan, list their networks in the policy"));
         } else if (rules.stream().allMatch(rule -> rule.matches("-A ufw6?-user-.*"))) {
             reason.removing(ufw(clients, rules), "delete a rule that remains by its number: ufw status numbered");
         } else {

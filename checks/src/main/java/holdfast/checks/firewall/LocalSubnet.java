@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Cidr;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.policy.Policy;
@@ -109,8 +110,7 @@ public final class LocalSubnet {
         }
         boolean exists = access.cluster().aliases().containsKey(ALIAS);
         List<String> advice = new ArrayList<>();
-        advice.add("if you trust every host in %s, add it to firewall.admin_networks and skip the steps below"
-                .formatted(subnet.shortest()));
+        advice.add(PolicyEntry.add("firewall.admin_networks", subnet.shortest()).step("if you trust every host in %s, add it to the policy, and skip the other steps".formatted(subnet.shortest())));
         Set<Cidr> required = new LinkedHashSet<>(
                 access.membership().clustered() ? access.memberAddresses().keySet() : Set.of());
         // All members give the same advice.

@@ -5,7 +5,7 @@ import holdfast.base.text.Clean;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.accounts.Origins;
-import holdfast.model.accounts.PolicyEntry;
+import holdfast.model.accounts.KeptAccess;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Connection;
 import holdfast.model.netfilter.IncomingPaths;
@@ -145,7 +145,7 @@ record NodeTraffic(
                                 !lost.and(Origins.of(List.of(network))).isEmpty())
                         .toList();
         return Optional.of(
-                PolicyEntry.service(service.protocol(), service.port(), from.size() > 20 ? List.of() : from));
+                KeptAccess.service(service.protocol(), service.port(), from.size() > 20 ? List.of() : from).command());
     }
 
     private void otherFirewall(Sections sections) {

@@ -3,7 +3,7 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import holdfast.model.accounts.PolicyEntry;
+import holdfast.model.accounts.KeptAccess;
 import holdfast.model.netfilter.Observation;
 import holdfast.model.netfilter.Observation.Flow;
 import holdfast.remote.probe.Reading;
@@ -145,10 +145,10 @@ final class ObservedTraffic {
                 .filter(host -> host.isPrivate() && !(isPing && host.isIpv6()))
                 .distinct()
                 .toList();
-        return List.of(PolicyEntry.service(
+        return List.of(KeptAccess.service(
                 isPing ? "icmp" : first.protocol(),
                 first.connection().port(),
-                hosts.size() > SHOWN ? List.of() : hosts));
+                hosts.size() > SHOWN ? List.of() : hosts).command());
     }
 
     private Optional<String> service(Flow flow, Predicate<Flow> inFamily) {

@@ -1,5 +1,7 @@
 package holdfast.checks.firewall;
 
+import holdfast.model.policy.PolicyEntry;
+import holdfast.model.accounts.KeptAccess;
 import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
@@ -69,9 +71,7 @@ final class Obstacles {
             return !sources.isEmpty()
                     ? this
                     : advising(
-                            "add this to the policy, with the clients' network:\nfirewall:\n  private_services:\n    - { protocol: %s,%s from: [NETWORK] }"
-                                    .formatted(
-                                            PrivateService.name(protocol), port == 0 ? "" : " ports: [" + port + "],"));
+                            KeptAccess.service(protocol, port, List.of()).step("add this to the policy, with the clients' network"));
         }
 
         /** Proposes an ACCEPT rule that no policy entry can express, or that must take effect before the steps. */
@@ -161,17 +161,11 @@ final class Obstacles {
         List<Opening> approvals = all(reason -> reason.approvals);
         if (!approvals.isEmpty()) {
 
-            advice.add(Advice.block(
-                    "review these sources, and add them to the policy",
-                    Stream.concat(Stream.of("firewall:", "  private_services:"), entries(approvals))
-                            .toList()));
+            advice.add(PolicyEntry.step("review these sources, and add them to the policy", entries(approvals)));
         }
-        List<Integer> ports = Stream.concat(policy.publicPorts().stream(), all(reason -> reason.publicPorts).stream())
-                .distinct()
-                .toList();
-        if (!ports.equals(policy.publicPorts())) {
-            advice.add(Advice.block(
-                    "set this in the policy", List.of("firewall:", "  public_ports: " + Policy.yaml(ports))));
+        List<Integer> ports = all(reason -> reason.publicPorts).stream().filter(port -> !policy.publicPorts().contains(port)).toList();
+        if (!ports.isEmpty()) {
+            advice.add(PolicyEntry.addAll("firewall.public_ports", ports).step("list the public ports in the policy"));
         }
         Map<String, List<String>> commands = Stream.concat(
                         all(reason -> reason.sharedRules).stream()
@@ -208,23 +202,20 @@ final class Obstacles {
     }
 
     /** Ports with the same sources share an entry. */
-    private static Stream<String> entries(List<Opening> openings) {
-        Map<List<String>, Set<Integer>> ports = new LinkedHashMap<>();
+    private static List<PolicyEntry> entries(List<Opening> openings) {
+        Map<Map.Entry<String, List<Cidr>>, Set<Integer>> ports = new LinkedHashMap<>();
         for (Opening one : openings) {
             List<Cidr> sources = Cidr.widest(openings.stream()
                     .filter(other -> other.isFor(one.protocol(), one.first()))
                     .map(Opening::source)
                     .toList());
-            String from = Policy.yaml(sources.stream().map(Cidr::text).sorted().toList());
-            ports.computeIfAbsent(List.of(one.protocol(), from), key -> new TreeSet<>())
+            List<Cidr> from = sources.stream().sorted(Comparator.comparing(Cidr::text)).toList();
+            ports.computeIfAbsent(Map.entry(one.protocol(), from), key -> new TreeSet<>())
                     .add(one.first());
         }
         return ports.entrySet().stream()
-                .map(entry -> "    - { protocol: %s,%s from: %s }"
-                        .formatted(
-                                PrivateService.name(entry.getKey().getFirst()),
-                                entry.getValue().contains(0) ? "" : " ports: " + entry.getValue() + ",",
-                                entry.getKey().getLast()));
+                .map(entry -> KeptAccess.service(entry.getKey().getKey(), entry.getValue().contains(0) ? List.of() : entry.getValue(), entry.getKey().getValue()))
+                .toList();
     }
 
     /** Returns the command that inserts a rule at the top of host.fw, where it precedes all others. It creates the file. */

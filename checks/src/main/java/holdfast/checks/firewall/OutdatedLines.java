@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -151,8 +152,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
                     source,
                     "this machine connects from %s, which is not in firewall.admin_networks, so %s keeps its access"
                             .formatted(client.shortest(), source.shortest()),
-                    "add %s to firewall.admin_networks, or run holdfast from an admin network"
-                            .formatted(client.shortest())));
+                    PolicyEntry.add("firewall.admin_networks", client.shortest()).step("run holdfast from an admin network, or add this address to the policy")));
         }
         List<String> unseen = unseenNames(access.membership(), access.environment());
         return unseen.isEmpty() || isAddress(source)

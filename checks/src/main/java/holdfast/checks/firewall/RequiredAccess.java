@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.checks.firewall.FirewallEdit.Entry;
@@ -395,7 +396,7 @@ record RequiredAccess(
                         Harm.LOCKOUT,
                         "this machine connects from %s, which is not in firewall.admin_networks".formatted(address))
                 .advising(
-                        "add %s to firewall.admin_networks, or run holdfast from an admin network".formatted(address));
+                        PolicyEntry.add("firewall.admin_networks", address).step("run holdfast from an admin network, or add this address to the policy"));
     }
 
     static String rule(Cidr source, int port) {

@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -92,7 +93,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
                                 "the firewall would close %s on %s, which firewall.public_ports lists"
                                         .formatted(service(protocol, port), callers.node()))
                         .publishing(protocol, port)
-                        .advising("or remove %d from firewall.public_ports".formatted(port));
+                        .advising(PolicyEntry.remove("firewall.public_ports", port).step("or remove the port from the policy"));
             }
         }
         return closed;

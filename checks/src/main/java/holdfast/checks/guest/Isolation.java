@@ -1,5 +1,6 @@
 package holdfast.checks.guest;
 
+import holdfast.model.policy.PolicyEntry;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
@@ -59,11 +60,10 @@ public final class Isolation implements Check.OfNode<Isolation.Facts> {
                         FaultId.of("host-access", guest.name(), access.option())
                                 .qualified(access.checksum().isEmpty() ? "" : "#" + access.checksum()),
                         guest.name() + " " + describe(access),
-                        access.kind() == GuestSettings.HostAccess.Kind.PRIVILEGED
-                                ? "back up %s and restore it with pct restore --unprivileged 1, or list its ID under guests.unconfined in the policy"
-                                        .formatted(guest.name())
-                                : "remove %s from %s and restart the guest, or list its ID under guests.unconfined in the policy"
-                                        .formatted(option(access), guest.name()));
+PolicyEntry.add("guests.unconfined", guest.id()).step(
+ access.kind() == GuestSettings.HostAccess.Kind.PRIVILEGED
+ ? "back up %s and restore it with pct restore --unprivileged 1, or exempt it in the policy".formatted(guest.name())
+ : "remove %s from %s and restart the guest, or exempt it in the policy".formatted(option(access), guest.name())));
             }
         }
         return faults.failure("unprivileged, confined guests without host directories, devices or raw arguments")

@@ -1,5 +1,6 @@
 package holdfast.checks.logging;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.pass;
@@ -157,8 +158,8 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
                         ? removal
                         : Remedy.refused(
                                         "the policy requires log forwarding, but names no collector",
-                                        "set logging.collector",
-                                        "or set logging.require_forwarding to false, and remove logging.verify_command")
+                                        PolicyEntry.set("logging.collector", "HOST:PORT").step("name a syslog server in the policy"),
+                                        PolicyEntry.step("or do not require forwarding", List.of(PolicyEntry.set("logging.require_forwarding", false), PolicyEntry.set("logging.verify_command", ""))))
                                 .then(removal));
     }
 

@@ -1,5 +1,6 @@
 package holdfast.checks.logging;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.pass;
 
 import holdfast.audit.check.Check;
@@ -234,7 +235,7 @@ public final class Retention implements Check.WithFiles<Retention.Facts> {
                         : Remedy.refused(
                                         "a shorter retention deletes logs, and its %s come only from the profile"
                                                 .formatted(Plural.count(days, "day")),
-                                        "set logging.days in the policy to the number of days that you want to keep")
+                                        PolicyEntry.set("logging.days", PolicyEntry.Placeholder.DAYS).step("set the number of days that you want to keep in the policy"))
                                 .then(steps));
     }
 }

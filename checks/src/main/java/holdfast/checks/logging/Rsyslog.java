@@ -1,5 +1,6 @@
 package holdfast.checks.logging;
 
+import holdfast.model.policy.PolicyEntry;
 import holdfast.audit.check.PresentFiles;
 import holdfast.base.text.HostName;
 import holdfast.base.text.Names;
@@ -111,7 +112,7 @@ public final class Rsyslog {
         if (collector.isEmpty()) {
             return Remedy.refused(
                     "the policy names no valid log collector",
-                    "set logging.collector to the host and port of a syslog server");
+                    PolicyEntry.set("logging.collector", "HOST:PORT").step("name a syslog server in the policy"));
         }
         if (rows.values("module").contains("imjournal")) {
             return Remedy.refused(

@@ -1,5 +1,6 @@
 package holdfast.checks.pveproxy;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -234,7 +235,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     private static Remedy listenAddressRefused(Facts facts) {
         return Remedy.refused(
                 "an administrator must choose the API's listen address: changing it requires a restart, and clients and members may depend on it",
-                "if the address is intended, as behind a reverse proxy, list it in the policy: pveproxy: { addresses: [ADDRESS] }",
+                PolicyEntry.add("pveproxy.addresses", PolicyEntry.Placeholder.ADDRESS).step("if the address is intended, as behind a reverse proxy, list it in the policy"),
                 "otherwise, set or remove LISTEN_IP in /etc/default/pveproxy, over SSH; the administrators and all members must be able to reach that address",
                 "make sure that the user www-data can read that file",
                 facts.certificateFault().isPresent()

@@ -1,5 +1,6 @@
 package holdfast.checks.sshd;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.remote.remedy.Remedy.refused;
@@ -548,10 +549,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         "remove the weak key once a login with the new one works")
                 : refused(
                         "holdfast cannot determine which of these keys are legitimate",
-                        "list the legitimate keys in the policy: sshd: { authorized_keys: [%s] }"
-                                .formatted(Stream.concat(listed.stream(), needDecision.stream())
-                                        .map("'%s'"::formatted)
-                                        .collect(Collectors.joining(", "))),
+                        PolicyEntry.addAll("sshd.authorized_keys", Stream.concat(listed.stream(), needDecision.stream()).toList()).step("list the legitimate keys in the policy"),
                         "then remove the other keys from "
                                 + Clean.line(
                                         String.join(

@@ -1,5 +1,6 @@
 package holdfast.checks.sshd;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.pass;
@@ -188,7 +189,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                     .actual("keys under /etc/pve only")
                     .advice(
                             "add a key to a local file listed in AuthorizedKeysFile, by default /root/.ssh/authorized_keys2",
-                            "or add another user to sshd.break_glass");
+                            PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER).step("or add another break-glass user to the policy"));
         }
         String unverified = names(all.stream().filter(one -> !one.isVerified()));
         return pass(

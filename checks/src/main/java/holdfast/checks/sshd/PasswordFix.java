@@ -1,5 +1,6 @@
 package holdfast.checks.sshd;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.checks.sshd.PasswordAuthentication.DROP_IN;
 
 import holdfast.base.text.MatchCriteria;
@@ -100,9 +101,9 @@ record PasswordFix(PasswordSources sources, Policy policy) {
                 .anyMatch(line -> line.file().equals(DROP_IN));
         return Optional.of(Remedy.refused(
                 "the fix admits only the listed logins, but the policy also allows all others",
-                hasDropIn
-                        ? "set sshd.password_authentication to false, or allow all password logins again: holdfast fix --reconcile"
-                        : "set sshd.password_authentication to false, or remove sshd.password_logins"));
+                PolicyEntry.set("sshd.password_authentication", false).step(hasDropIn
+ ? "allow all password logins again with 'holdfast fix --reconcile', or end the others in the policy"
+ : "remove the entries of sshd.password_logins, or end the other password logins in the policy")));
     }
 
     private Optional<ConfigLines.Line> overridden(String keyword) {

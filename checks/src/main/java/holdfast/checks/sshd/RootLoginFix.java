@@ -1,5 +1,6 @@
 package holdfast.checks.sshd;
 
+import holdfast.model.policy.PolicyEntry;
 import static holdfast.checks.sshd.RootLogin.DROP_IN;
 import static holdfast.model.policy.RootLogin.NO;
 import static holdfast.model.policy.RootLogin.PROHIBIT_PASSWORD;
@@ -22,6 +23,8 @@ import java.util.stream.Stream;
 
 /** The fix of {@link RootLogin}: one drop-in for all of its faults. */
 final class RootLoginFix {
+
+    private static final String KEYS_BETWEEN_MEMBERS = PolicyEntry.set("sshd.root_login_from_peers", "prohibit-password").step("allow root's key login between the members in the policy");
 
     static final String TUNNEL_ADVICE =
             "run the tunnel on each node with the destination 127.0.0.1, or on a machine that is not a member";
@@ -144,7 +147,7 @@ final class RootLoginFix {
                         && sources.blockedMembers().stream().anyMatch(caller -> !caller.allowsPassword())
                 ? Optional.of(Remedy.refused(
                         "the policy requires root's password between members, but sshd accepts no password from them",
-                        "set sshd.root_login_from_peers to prohibit-password"))
+                        KEYS_BETWEEN_MEMBERS))
                 : Optional.empty();
     }
 
@@ -228,7 +231,7 @@ final class RootLoginFix {
         return facts.hasPeers() && policy.sshd().rootLoginFromPeers() == NO
                 ? Optional.of(Remedy.refused(
                         "the policy disables root login between cluster members, which Proxmox VE needs for migration, replication and shells",
-                        "set sshd.root_login_from_peers to prohibit-password"))
+                        KEYS_BETWEEN_MEMBERS))
                 : Optional.empty();
     }
 
@@ -246,13 +249,9 @@ final class RootLoginFix {
                                     .orElse("")),
                     Lockout.ADD_ACCOUNT,
                     "or run the fix as an existing user who can become root: -e ansible_user=USER -b",
-                    "or keep root's key login for this machine in the policy, and add a break-glass user: sshd: { root_login_from: %s, break_glass: [USER] }"
-                            .formatted(Policy.yaml(Stream.concat(
-                                            exceptions.rootFrom().stream().map(Cidr::text),
-                                            Stream.of(facts.client()
-                                                    .map(Sshd.Caller::address)
-                                                    .orElse("ADDRESS")))
-                                    .toList()))));
+                    PolicyEntry.step("or keep root's key login for this machine in the policy, and add a break-glass user", List.of(
+ PolicyEntry.add(LoginExceptions.ROOT_KEY, facts.client().map(Sshd.Caller::address).orElse(PolicyEntry.Placeholder.ADDRESS.name())),
+ PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER)))));
         }
         return left == PROHIBIT_PASSWORD && !facts.login().byKey()
                 ? Optional.of(Remedy.refused(

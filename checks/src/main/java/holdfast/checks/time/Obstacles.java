@@ -1,5 +1,6 @@
 package holdfast.checks.time;
 
+import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -22,8 +23,11 @@ import java.util.function.Function;
 record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, List<String> slewManually)
         implements Function<List<String>, Remedy> {
 
+    private static final PolicyEntry SERVER = PolicyEntry.add("time.servers", PolicyEntry.Placeholder.SERVER);
+    private static final PolicyEntry ADDRESS = PolicyEntry.add("time.servers", PolicyEntry.Placeholder.ADDRESS);
+
     static final String LIST_SERVERS =
-            "list NTP servers in the policy, for example: time: { servers: [ntp.example.com] }";
+            SERVER.step("list NTP servers in the policy");
 
     static final String WITHOUT_STEP = " && chronyc makestep 1 0";
 
@@ -61,9 +65,9 @@ record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, Li
         return switch (obstacle) {
             case "unconfigured" -> List.of(LIST_SERVERS);
             case "no-response" ->
-                List.of("list a working server in time.servers, and allow UDP port 123 from the node to it");
+                List.of(SERVER.step("allow UDP port 123 from the node to a working server, and list that in the policy"));
             case "unresolved" ->
-                List.of("correct the names or the node's DNS servers, or list IP addresses in time.servers");
+                List.of(ADDRESS.step("correct the names or the node's DNS servers, or list IP addresses in the policy"));
             case "authenticated" -> afterEdit("repair that source, or remove it from its file in /etc/chrony");
             case "condition" ->
                 afterEdit("provide the sources that this setting needs, or remove it from its file in /etc/chrony");
@@ -101,7 +105,7 @@ record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, Li
                     "correct the names or the node's DNS servers, until this prints an address: getent hosts "
                             + Shell.quote(Clean.line(names.getFirst(), 253)),
                     RESTART,
-                    "or list IP addresses in time.servers");
+                    ADDRESS.step("or list IP addresses in the policy"));
         }
         if (!nts.isEmpty()) {
             return Remedy.refused(

@@ -15,13 +15,13 @@ import java.util.stream.Stream;
  * @param line the complete command line, shell-quoted; empty to suppress suggestions
  * @param targetOptions its inventory and connection options, shell-quoted
  * @param lacksProject whether the command ran without a project and without any policy
- * @param policy where an entry for these nodes belongs in the policy
+ * @param policy renders the policy entries for these nodes
  */
 public record TypedCommand(
-        String program, String line, String targetOptions, boolean lacksProject, PolicyBlocks policy) {
+        String program, String line, String targetOptions, boolean lacksProject, PolicyAdvice policy) {
 
     public TypedCommand(String program, String line, String targetOptions) {
-        this(program, line, targetOptions, false, PolicyBlocks.NONE);
+        this(program, line, targetOptions, false, PolicyAdvice.NONE);
     }
 
     /** Suppresses follow-up suggestions. */
@@ -47,7 +47,7 @@ public record TypedCommand(
         return new TypedCommand(program, line, targetOptions, !line.isEmpty(), policy);
     }
 
-    public TypedCommand with(PolicyBlocks blocks) {
+    public TypedCommand with(PolicyAdvice blocks) {
         return new TypedCommand(program, line, targetOptions, lacksProject, blocks);
     }
 
@@ -98,7 +98,7 @@ public record TypedCommand(
                 ? command
                 : program
                         + command.substring("holdfast".length())
-                        + (command.matches("holdfast (approve|checks|history)\\b.*") ? "" : targetOptions)
+                        + (command.matches("holdfast (approve|checks|history|policy)\\b(?s:.*)") ? "" : targetOptions)
                         + (command.matches("holdfast (scan|fix)\\b.*") ? checkOptions() : "")
                         // A fix must not change more than was scanned.
                         + (command.matches("holdfast fix( --reconcile)?") ? matches(SELECTION) : "")

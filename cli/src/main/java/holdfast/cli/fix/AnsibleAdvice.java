@@ -10,7 +10,7 @@ import holdfast.model.accounts.AccessComparison;
 import holdfast.model.accounts.AccessEffect;
 import holdfast.model.accounts.AccessPath;
 import holdfast.model.accounts.AccessRule;
-import holdfast.model.accounts.PolicyEntry;
+import holdfast.model.accounts.KeptAccess;
 import holdfast.model.accounts.RecentClient;
 import holdfast.operation.fix.InventoryLogins.Variables;
 import holdfast.operation.fix.LoginSwitch;
@@ -140,7 +140,7 @@ final class AnsibleAdvice {
         steps.forEach(step -> add(problems, step, login));
         List<String> lines = new ArrayList<>();
         ended.ifPresent(found -> lines.add("the fix ends Ansible's " + login.describe(found)
-                + PolicyEntry.advice(List.of(PolicyEntry.login(
+                + KeptAccess.advice(List.of(KeptAccess.login(
                         found.as(login.shown(found), found.path().method()))))));
         edit.filter(variables -> !variables.written().isEmpty())
                 .ifPresent(variables -> lines.add(

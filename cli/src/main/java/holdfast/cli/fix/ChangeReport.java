@@ -3,7 +3,7 @@ package holdfast.cli.fix;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
-import holdfast.cli.console.PolicyBlocks;
+import holdfast.cli.console.PolicyAdvice;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.history.Archive;
@@ -65,7 +65,7 @@ final class ChangeReport {
     }
 
     /** Lets advice name the overrides of this fleet. */
-    void place(PolicyBlocks blocks) {
+    void place(PolicyAdvice blocks) {
         typed = typed.with(blocks);
     }
 
@@ -81,7 +81,7 @@ final class ChangeReport {
 
     /** Adds a plan that was not applied to the reports. */
     void include(PlanDocument plan) {
-        document = Optional.of(plan);
+        document = Optional.of(plan.withTexts(typed.policy()::placed));
     }
 
     /**
@@ -92,11 +92,12 @@ final class ChangeReport {
      */
     int finish(
             ChangeOperation.Result done,
-            Run run,
+            Run found,
             int code,
             Archive archive,
             List<RunOptions.ReportFile> files,
             Runnable console) {
+        Run run = typed.policy().placed(found);
         journaled.end(code).ifPresent(journaled.fleet().notices());
         archive.save(run, journaled.fleet().hosts(), Optional.of(run.id()));
         Function<ReportFormat, ReportModel> report =

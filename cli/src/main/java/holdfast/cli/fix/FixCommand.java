@@ -17,7 +17,7 @@ import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
-import holdfast.cli.console.PolicyBlocks;
+import holdfast.cli.console.PolicyAdvice;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
@@ -277,7 +277,8 @@ public final class FixCommand implements Callable<Integer> {
         DifferenceView unchanged =
                 new DifferenceView(reconcile.isEnabled() ? List.of() : differences.all(), differences.unknown());
         ChangeReport report = new ChangeReport(run, options, fixing, in.registry());
-        report.place(PolicyBlocks.of(in.inventory(), before));
+        PolicyAdvice entries = PolicyAdvice.of(in.inventory(), before, Shell.word(RunOptions.program()), inventory.policyCommandOptions());
+        report.place(entries);
         report.name(unchanged);
         Inventory shared = inventory.withoutExtraVars(in.inventory());
         AnsibleConfig ansible = inventory.ansible.ofAnsible();
@@ -294,7 +295,7 @@ public final class FixCommand implements Callable<Integer> {
         boolean differs = review.differs(document, before, in.registry(), report.planView());
         // Recorded as a dry run, so that --resume cannot apply what was not reviewed.
         Confirmation confirmation = differs ? new Confirmation(true, false) : fixing.confirmation();
-        Optional<String> saved = review.save(document);
+        Optional<String> saved = review.save(document.withTexts(entries::placed));
         if (confirmation.isDryRun()) {
             List<PlanLine> remarks =
                     Stream.concat(advice.stream(), unchanged.lines().stream()).toList();

@@ -11,7 +11,7 @@ import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
 import holdfast.model.accounts.AccessComparison;
 import holdfast.model.accounts.PlannedLoss;
-import holdfast.model.accounts.PolicyEntry;
+import holdfast.model.accounts.KeptAccess;
 import holdfast.operation.fix.AccessSummary;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Refusal;
@@ -507,9 +507,7 @@ public final class PlanView {
         boolean canHaveEntry = label.matches("ends|ansible");
         displayable(
                         canHaveEntry
-                                ? PolicyEntry.withBlock(
-                                        text,
-                                        step -> typed.policy().placed(step, places.isEmpty() ? placesOf(text) : places))
+                                ? typed.policy().placed(text, places.isEmpty() ? placesOf(text) : places, "  ")
                                 : text)
                 .lines()
                 .forEach(one ->

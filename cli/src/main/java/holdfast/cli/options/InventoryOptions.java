@@ -1,5 +1,6 @@
 package holdfast.cli.options;
 
+import holdfast.base.text.Shell;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
@@ -95,6 +96,9 @@ public final class InventoryOptions {
     /** Notes on the settings that were used in place of omitted options. */
     private List<String> chosen = List.of();
 
+    /** Whether neither the inventory nor the policy is from the command line. */
+    private boolean isProject;
+
     private final Environment environment;
 
     public InventoryOptions(Environment environment) {
@@ -165,6 +169,12 @@ public final class InventoryOptions {
         return List.copyOf(policies);
     }
 
+    /** Returns the quoted options that {@code holdfast policy} needs in this project, after {@link #load}; empty outside one. */
+    public Optional<String> policyCommandOptions() {
+        return Optional.of(ansible.given().stream().map(word -> " " + Shell.word(word)).collect(Collectors.joining()))
+                .filter(options -> isProject);
+    }
+
     /** Returns notes on the inventory and policy that came from settings, with their sources. */
     public List<String> chosen() {
         return chosen;
@@ -196,6 +206,7 @@ public final class InventoryOptions {
         Settings settings = recorded ? Settings.NONE : Settings.ofProcess();
         Optional<Setting> named = inventory(settings);
         Optional<Setting> policy = policies.isEmpty() ? settings.get(SettingKey.POLICY) : Optional.empty();
+        isProject = isProject || (sources.isEmpty() && policy.isPresent());
         named.ifPresent(setting -> sources = setting.sources());
         policy.ifPresent(setting -> policies = setting.files());
         InventoryContext context = ansible.inventoryContext(sources.isEmpty());

@@ -19,7 +19,7 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OnInterrupt;
-import holdfast.cli.console.PolicyBlocks;
+import holdfast.cli.console.PolicyAdvice;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
@@ -232,7 +232,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                         "no earlier run of the same hosts and checks to compare with; later scans can compare with this one");
             }
             ScanResult scanned = collect(notices, archive, registry, checks, loaded, hosts, context);
-            Run run = scanned.run();
+            Run run = scanned.advice().placed(scanned.run());
             Optional<Drift> drift = reference.map(found -> Drift.between(found.run(), run, found.what()));
             // Look up the last run before this one is stored.
             Optional<Drift> compared = drift.or(() -> sinceLastRun(archive, run, files, shard.map(part -> hosts)));
@@ -245,7 +245,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                 ReportFormat format = options.printed().get();
                 RunOptions.print(screen, format, reported.apply(format));
             } else {
-                TypedCommand typed = named.asOption(typed(), spec).with(scanned.blocks());
+                TypedCommand typed = named.asOption(typed(), spec).with(scanned.advice());
                 boolean hasPolicy = !inventory.policyFiles().isEmpty()
                         || hosts.stream().anyMatch(host -> host.vars().containsKey("holdfast"));
                 new ConsoleView(
@@ -254,7 +254,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                                 options.verbose(),
                                 options.all,
                                 hasPolicy ? typed : typed.withoutProject())
-                        .show(run, drift, scanned.omitted());
+                        // One line of the console can be for several clusters, so it renders the entries itself.
+.show(scanned.run(), drift, scanned.omitted());
             }
             // The shard that finishes last sends the notifications for the entire run.
             boolean notified = stored.merged().isEmpty()
@@ -325,7 +326,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     }
 
     /** The run, the API usage of its clusters, and the members that it left out. */
-    private record ScanResult(Run run, Map<String, ApiUse> uses, List<String> omitted, PolicyBlocks blocks) {}
+    private record ScanResult(Run run, Map<String, ApiUse> uses, List<String> omitted, PolicyAdvice advice) {}
 
     @SuppressWarnings("try") // the interrupt hook is only opened and closed
     private ScanResult collect(
@@ -376,7 +377,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                     run,
                     result.uses(),
                     OmittedMembers.of(result),
-                    options.printed().isEmpty() ? PolicyBlocks.of(loaded, result) : PolicyBlocks.NONE);
+                    PolicyAdvice.of(loaded, result, Shell.word(RunOptions.program()), inventory.policyCommandOptions()));
         }
     }
 }

@@ -162,6 +162,10 @@ public record Finding(
                 recorded);
     }
 
+    public Finding withAdvice(List<String> steps) {
+        return new Finding(check, title, severity, status, message, expected, actual, evidence, steps, snippet, remedy, waiver, fixable, fingerprint, triage, recorded);
+    }
+
     /** Why {@code fix} refuses this failure. */
     public Optional<String> refusal() {
         return triage.map(Triage::refusal).filter(why -> !why.isEmpty());

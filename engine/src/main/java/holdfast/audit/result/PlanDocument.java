@@ -1,5 +1,7 @@
 package holdfast.audit.result;
 
+import java.util.ArrayList;
+import java.util.function.BiFunction;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +35,25 @@ public record PlanDocument(
 
     public PlanDocument with(List<Remark> shown) {
         return new PlanDocument(run, version, hosts, unread, targets, refusals, shown);
+    }
+
+    /** Returns a copy in which a function has rewritten each loss and remark, given the hosts or targets that it is for. */
+    public PlanDocument withTexts(BiFunction<String, List<String>, String> rewrite) {
+        List<Target> rewritten = new ArrayList<>();
+        for (Target target : targets) {
+            List<Line> lines = new ArrayList<>();
+            for (Line line : target.lines()) {
+                String text = line.kind() == Kind.ENDS ? rewrite.apply(line.text(), target.hosts()) : line.text();
+                lines.add(text.equals(line.text()) ? line : new Line(line.kind(), text, line.keys(), line.isOwn(), line.detail()));
+            }
+            rewritten.add(new Target(target.name(), target.stage(), target.hosts(), target.policy(), target.risk(), target.checks(), lines));
+        }
+        List<Remark> shown = new ArrayList<>();
+        for (Remark remark : remarks) {
+            String text = rewrite.apply(remark.text(), remark.target().isEmpty() ? hosts : List.of(remark.target()));
+            shown.add(new Remark(remark.label(), text, remark.target(), remark.isBlock()));
+        }
+        return new PlanDocument(run, version, hosts, unread, rewritten, refusals, shown);
     }
 
     /** Returns this plan without the targets that have none of these hosts. */

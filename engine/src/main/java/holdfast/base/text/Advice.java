@@ -85,8 +85,8 @@ public record Advice(String instruction, String command) {
         return of(step).command().equals(SYNC);
     }
 
-    /** Turns a policy snippet into a YAML block with its section. */
-    public static String withPolicyBlock(String step) {
+    /** Turns the policy snippet at the end of a step that an older version has stored into a YAML block. */
+    public static String ofOlderRun(String step) {
         Advice advice = of(step);
         if (advice.instruction.isEmpty() || !POLICY.matcher(advice.command).matches()) {
             return step;

@@ -1,5 +1,6 @@
 package holdfast.base.text;
 
+import java.util.List;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,6 +15,9 @@ public final class Shell {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:@,+=-]+");
     private static final Pattern NON_PRINTING = Pattern.compile("[\\x80-\\xa0\\xad]+");
     private static final Pattern BEYOND_ASCII = Pattern.compile("[^\\x00-\\x7f]+");
+
+    private static final Pattern QUOTED_PART = Pattern.compile("'([^']*+)'|\\\\'");
+    private static final Pattern WORD = Pattern.compile("(?:" + QUOTED_PART + "|[^ '])++");
 
     private Shell() {}
 
@@ -65,5 +69,15 @@ public final class Shell {
                                         .chars()
                                         .mapToObj("\\%03o"::formatted)
                                         .collect(Collectors.joining()))));
+    }
+
+    /** Splits a line of words that {@link #word} has quoted. It knows no other syntax of the shell. */
+    public static List<String> words(String line) {
+        return WORD.matcher(line)
+                .results()
+                .map(word -> QUOTED_PART
+                        .matcher(word.group())
+                        .replaceAll(part -> Matcher.quoteReplacement(part.group(1) == null ? "'" : part.group(1))))
+                .toList();
     }
 }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Adds entries and list items to the text of a YAML document. Comments and layout are preserved. */
+/** Edits the entries and list items in the text of a YAML document. Comments and layout are preserved. */
 public final class YamlEditor {
 
     private YamlEditor() {}
@@ -56,6 +56,81 @@ public final class YamlEditor {
         return add(text, path, addition, /* isFirst= */ true);
     }
 
+    /**
+     * Replaces the value below these keys, or adds it.
+     *
+     * @param value a scalar or a list in YAML
+     * @return empty if the edit would have any other effect
+     */
+    public static Optional<String> set(String text, List<String> path, String value) {
+        Value old = find(text, path).orElse(null);
+        if (old instanceof Value.Sequence list && !list.items().isEmpty()) {
+            return removeItem(text, path, 0).flatMap(shorter -> set(shorter, path, value));
+        }
+        if (!(old instanceof Value.Scalar scalar) || scalar.isNull()) {
+            return add(text, path, value);
+        }
+        List<Leaf> expected = new ArrayList<>(leaves(nested(path, value)));
+        leaves(text).stream().filter(leaf -> !leaf.path().equals(path)).forEach(expected::add);
+        return Optional.of(replace(text, scalar, value)).filter(edited -> hasExactly(edited, expected));
+    }
+
+    /** Replaces a scalar of the parsed text with another one in YAML. The caller must verify the result. */
+    public static String replace(String text, Value.Scalar old, String value) {
+        int start = YamlSpans.start(text, old.where());
+        // Keeping the quotes keeps a JSON file valid.
+        boolean lacksQuotes = text.stripLeading().startsWith("{") && text.startsWith("\"", start) && !value.startsWith("\"");
+        return text.substring(0, start)
+                + (lacksQuotes ? '"' + value + '"' : value)
+                + text.substring(YamlSpans.end(text, old));
+    }
+
+    /** Removes an item of the list below these keys; empty if the edit would have any other effect. */
+    public static Optional<String> removeItem(String text, List<String> path, int index) {
+        if (!(find(text, path).orElse(null) instanceof Value.Sequence list)) {
+            return Optional.empty();
+        }
+        Value item = list.items().get(index);
+        String edited = cut(text, list, item.where(), item);
+        if (find(edited, path).orElse(null) instanceof Value.Scalar nothing && nothing.isNull()) {
+            int at = YamlSpans.start(edited, nothing.where());
+            edited = edited.substring(0, at) + " []" + edited.substring(at);
+        }
+        List<Leaf> expected = new ArrayList<>(leaves(text));
+        expected.remove(new Leaf(path, flow(item), /* isItem= */ true));
+        return Optional.of(edited).filter(result -> hasExactly(result, expected));
+    }
+
+    /** Removes the entry below these keys if it has no value, and then each map above it that this leaves empty. */
+    public static String removeIfEmpty(String text, List<String> path) {
+        List<String> above = path.subList(0, Math.max(0, path.size() - 1));
+        if (path.isEmpty() || !(find(text, above).orElse(null) instanceof Value.Mapping map)) {
+            return text;
+        }
+        Value.Entry entry = map.entries().get(path.getLast());
+        if (entry == null || !(entry.value().isNull() || flow(entry.value()).matches("[\\[{] *[\\]}]"))) {
+            return text;
+        }
+        String edited = cut(text, map, entry.where(), entry.value());
+        return hasExactly(edited, leaves(text)) ? removeIfEmpty(edited, above) : text;
+    }
+
+    private static String cut(String text, Value parent, SourceLocation from, Value last) {
+        int start = YamlSpans.start(text, from);
+        int end = Math.max(start, YamlSpans.end(text, last));
+        return YamlSpans.isFlow(text, parent) ? YamlSpans.cutInFlow(text, start, end) : YamlSpans.cutInBlock(text, start, end);
+    }
+
+    private static boolean hasExactly(String text, List<Leaf> expected) {
+        return parse(text).isPresent()
+                && allLeaves(text).equals(expected.stream().collect(Collectors.groupingBy(leaf -> leaf, Collectors.counting())));
+    }
+
+    /** Returns a document in flow style; empty if it is invalid. */
+    public static Optional<String> oneLine(String yaml) {
+        return parse(yaml).map(YamlEditor::flow);
+    }
+
     /** A scalar or a list item in flow style, and the keys above it. */
     public record Leaf(List<String> path, String value, boolean isItem) {}
 
@@ -80,16 +155,9 @@ public final class YamlEditor {
         }
         Value.Entry entry = Objects.requireNonNull(map.entries().get(path.getLast()));
         List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
-        String line = lines.get(map.where().line() - 1);
         String moved = path.getLast() + ": " + flow(entry.value());
-        if (line.startsWith("{", map.where().column() - 1)) {
-            Map<String, Value.Entry> rest = new LinkedHashMap<>(map.entries());
-            rest.remove(path.getLast());
-            lines.set(
-                    map.where().line() - 1,
-                    line.substring(0, map.where().column() - 1)
-                            + flow(new Value.Mapping(map.where(), rest))
-                            + line.substring(line.lastIndexOf('}') + 1));
+        if (YamlSpans.isFlow(text, map)) {
+            lines = List.of(cut(text, map, entry.where(), entry.value()));
         } else {
             int start = entry.where().line() - 1;
             while (lines.get(start - 1).strip().startsWith("#")) {
@@ -230,7 +298,8 @@ public final class YamlEditor {
         };
     }
 
-    private static String flow(Value value) {
+    /** Returns a value on one line. */
+    public static String flow(Value value) {
         return value instanceof Value.Scalar scalar
                 ? scalar.kind() == Value.Kind.STRING ? YamlWriter.line(scalar.text()) : scalar.text()
                 : (value instanceof Value.Sequence ? "[%s]" : "{ %s }").formatted(String.join(", ", items(value)));

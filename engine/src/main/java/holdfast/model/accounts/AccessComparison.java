@@ -1,5 +1,6 @@
 package holdfast.model.accounts;
 
+import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -43,7 +44,7 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                 .forEach(client -> losses.add(inUse(
                         describe(client)
                                 + (followsPolicy && !client.mayBeScanner()
-                                        ? PolicyEntry.advice(PolicyEntry.of(client, run.ending(client)))
+                                        ? KeptAccess.advice(KeptAccess.of(client, run.ending(client)))
                                         : ""),
                         List.of(client))));
         if (others.size() > SHOWN) {
@@ -239,11 +240,11 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                     : "; this affects " + Plural.list(affected.values(), SHOWN)
                             + (affected.size() < count ? ", and the kept keys elsewhere" : "");
         }
-        List<String> entries = paths.stream()
+        List<PolicyEntry> entries = paths.stream()
                 .filter(path -> withEntries && path.isOfOwner())
-                .map(path -> PolicyEntry.service(path, origins.isWide() ? List.of() : origins.networks()))
+                .map(path -> KeptAccess.service(path, origins.isWide() ? List.of() : origins.networks()))
                 .toList();
-        return new PlannedLoss(text + PolicyEntry.advice(entries), keys, /* isOwn= */ false, !entries.isEmpty());
+        return new PlannedLoss(text + KeptAccess.advice(entries), keys, /* isOwn= */ false, !entries.isEmpty());
     }
 
     private static String logins(List<AccessPath> paths) {

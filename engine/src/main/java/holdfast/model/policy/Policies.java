@@ -219,6 +219,16 @@ public final class Policies {
                 .distinct();
     }
 
+    /** Returns the setting of the files that takes effect without the inventory's maps. */
+    Optional<Setting> setting(String key) {
+        return Optional.ofNullable(file.get(key));
+    }
+
+    /** Returns its place. */
+    public Optional<SourceLocation> placeOf(String key) {
+        return setting(key).map(Setting::where);
+    }
+
     /** Reports the errors in one {@code holdfast:} map, even if another map overrides it. */
     public void check(Value holdfast, Problems problems) {
         PolicyReader.read(holdfast, "holdfast.", problems);

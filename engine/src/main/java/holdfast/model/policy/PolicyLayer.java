@@ -49,7 +49,7 @@ record PolicyLayer(String key, List<String> names, SourceLocation where, Map<Str
                     entry.where(),
                     "overrides cannot have waivers, which name their own nodes: move them to the top level");
         }
-        return new PolicyLayer(key, List.of(key.strip().split("\\s*,\\s*", -1)), entry.where(), settings);
+        return new PolicyLayer(key, PolicyTarget.ofKey(key).names(), entry.where(), settings);
     }
 
     /** An override extends a list, so that an entry that advice adds to the common list always takes effect. */

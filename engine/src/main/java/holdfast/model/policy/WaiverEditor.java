@@ -90,31 +90,13 @@ public final class WaiverEditor {
             if (value != null
                     && field.getValue().value() instanceof Value.Scalar scalar
                     && !scalar.text().equals(value)) {
-                edited = replace(edited, scalar, YamlWriter.line(value));
+                edited = YamlEditor.replace(edited, scalar, YamlWriter.line(value));
             }
         }
         return Optional.of(edited)
                 .filter(result -> parse(result)
                         .filter(after -> differsOnlyBy(all -> all.set(index, renewed), before.orElseThrow(), after))
                         .isPresent());
-    }
-
-    private static String replace(String text, Value.Scalar old, String value) {
-        int line = text.lines()
-                .limit(old.where().line() - 1L)
-                .mapToInt(one -> one.length() + 1)
-                .sum();
-        String words = Pattern.quote(old.text()).replaceAll(" +", Matcher.quoteReplacement("\\E\\s+\\Q"));
-        Matcher scalar = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^']++|'')*+'|(?:[>|]-\\s+)?" + words)
-                .matcher(text);
-        if (!scalar.find(Math.min(text.length(), line + old.where().column() - 1))) {
-            return text;
-        }
-        // Keeping the quotes keeps a JSON file valid.
-        boolean lacksQuotes = scalar.group().startsWith("\"") && !value.startsWith("\"");
-        return text.substring(0, scalar.start())
-                + (lacksQuotes ? '"' + value + '"' : value)
-                + text.substring(scalar.end());
     }
 
     private static boolean differsOnlyBy(Consumer<List<Waiver>> edit, Value before, Value after) {

@@ -98,7 +98,7 @@ public record PlannedFile(
         return keptOnNode ? List.of() : diff(named, before, after);
     }
 
-    static List<String> diff(String name, Optional<String> before, Optional<String> after) {
+    public static List<String> diff(String name, Optional<String> before, Optional<String> after) {
         if (before.equals(after)) {
             return List.of();
         }

@@ -40,7 +40,7 @@ final class YamlEditorTest {
         assertThat(YamlEditor.move("a:\n  # why\n  b:\n  - x # who\n  c: 1\n", PATH, List.of("z")))
                 .contains("a:\n  c: 1\n\nz:\n  a:\n    # why\n    b:\n    - x # who\n");
         assertThat(YamlEditor.move("a: {b: [x], c: 1} # why\n", PATH, List.of("z")))
-                .contains("a: { c: 1 } # why\n\nz:\n  a:\n    b: [x]\n");
+                .contains("a: {c: 1} # why\n\nz:\n  a:\n    b: [x]\n");
         assertThat(YamlEditor.move("a:\n  b: &list [x]\n  c: *list\n", PATH, List.of("z")))
                 .isEmpty();
     }

@@ -1,5 +1,7 @@
 package holdfast.cli.console;
 
+import holdfast.model.policy.PolicyEntry;
+import holdfast.model.accounts.KeptAccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.inventory.ClusterHosts;
@@ -17,12 +19,16 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class PolicyBlocksTest {
+final class PolicyAdviceTest {
 
-    private static final String STEP = "add: access: { administrators: [ci@pve] }";
+    private static final String STEP = PolicyEntry.add("access.administrators", "ci@pve").step("add");
 
     /** Only pve1.ams was read. Its cluster also has the member pve2. */
-    private static PolicyBlocks blocks(String source) {
+    private static PolicyAdvice blocks(String source) {
+        return blocks(source, Optional.empty());
+    }
+
+    private static PolicyAdvice blocks(String source, Optional<String> commandOptions) {
         Inventory inventory = Inventory.load(List.of(source));
         Membership.Members members = new Membership.Members(
                 "pve1",
@@ -34,11 +40,11 @@ final class PolicyBlocksTest {
                         "pve2",
                         new Membership.MemberNode(2, true, Optional.of("192.0.2.2")))));
         Membership view = new Membership("pve1", Optional.empty(), Optional.empty(), Reading.known(members));
-        return PolicyBlocks.of(
+        return PolicyAdvice.of(
                 inventory,
                 List.of("ams"),
                 List.of(ClusterHosts.of(Map.of("pve1.ams", view), Set.of("pve1.ams"), inventory)),
-                List.of("pve1.ams"));
+                List.of("pve1.ams"), commandOptions);
     }
 
     @Test
@@ -49,12 +55,12 @@ final class PolicyBlocksTest {
 
     @Test
     void everyNameOfATargetLeadsToItsGroup(@TempDir Path directory) throws IOException {
-        PolicyBlocks blocks = blocks(Files.writeString(directory.resolve("hosts"), "other\n[ams]\npve1.ams\npve2.ams\n")
+        PolicyAdvice blocks = blocks(Files.writeString(directory.resolve("hosts"), "other\n[ams]\npve1.ams\npve2.ams\n")
                 .toString());
         assertThat(List.of("pve1.ams", "cluster ams", "cluster ams of pve1.ams", "cluster ams on pve2.ams"))
                 .map(place -> blocks.placed(STEP, List.of(place)))
                 .containsOnly(
-                        "add (merge with the keys that exist):\noverrides:\n  ams:\n    access:\n      administrators: [ci@pve]");
+                        "add:\noverrides:\n  ams:\n    access:\n      administrators: [ci@pve]");
     }
 
     @Test
@@ -66,7 +72,35 @@ final class PolicyBlocksTest {
 
     @Test
     void keyOfTheFleetNeedsNoOverride() {
-        assertThat(blocks("pve1.ams,other").placed("add: access: { create_listed: true }", List.of("cluster ams")))
+        assertThat(blocks("pve1.ams,other").placed(PolicyEntry.set("access.create_listed", true).step("add"), List.of("cluster ams")))
                 .isEqualTo("add:\naccess:\n  create_listed: true");
+    }
+
+    @Test
+    void projectGetsACommandWithItsTarget() {
+        String step = PolicyEntry.add("access.administrators", "ci@pve!it's").step("add");
+        assertThat(blocks("pve1.ams,pve2.ams,other", Optional.of("")).placed(step, List.of("cluster ams")))
+                .isEqualTo("add:\nholdfast policy add access.administrators 'ci@pve!it'\\''s' --host=pve1.ams,pve2.ams");
+    }
+
+    @Test
+    void itemsOfOneListShareABlock() {
+        String step = PolicyEntry.step("add", List.of(KeptAccess.service("tcp", 9100, List.of()), KeptAccess.service("47", 0, List.of())));
+        assertThat(blocks("pve1.ams,pve2.ams").placed("a loss\n" + step + "\nmore", List.of("pve1.ams")))
+                .isEqualTo("""
+                        a loss
+                        add:
+                        firewall:
+                          private_services:
+                            - { protocol: tcp, ports: [9100], from: [NETWORK] }
+                            - { protocol: gre, from: [NETWORK] }
+                        more""");
+    }
+
+    @Test
+    void onlyAnOlderRunIsReadFromItsSentence() {
+        String stored = "add: access: { administrators: [ci@pve] }";
+        assertThat(PolicyAdvice.NONE.placed(stored, List.of())).isEqualTo("add:\naccess:\n  administrators: [ci@pve]");
+        assertThat(blocks("pve1.ams,pve2.ams").placed(stored, List.of())).isEqualTo(stored);
     }
 }

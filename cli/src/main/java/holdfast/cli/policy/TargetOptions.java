@@ -1,0 +1,90 @@
+package holdfast.cli.policy;
+
+import holdfast.cli.console.UsageError;
+import java.util.stream.Stream;
+import java.util.Set;
+import holdfast.base.problem.Problems;
+import holdfast.inventory.PolicyTargets;
+import holdfast.model.policy.PolicyTarget;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import holdfast.audit.result.NodeResult;
+import java.util.Map;
+import java.util.List;
+import holdfast.inventory.Inventory;
+import holdfast.inventory.Host;
+import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Collection;
+import holdfast.audit.result.ClusterResult;
+import holdfast.base.text.Clean;
+import java.util.ArrayList;
+import holdfast.audit.result.Run;
+import java.util.function.IntFunction;
+import picocli.CommandLine.Option;
+
+/** The options that limit a policy entry to a cluster, a group or hosts. */
+final class TargetOptions {
+
+    /** How many of the latest scans can show the members of a cluster. */
+    private static final int SCANS = 20;
+
+    @Option(names = "--cluster", paramLabel = "NAME", description = "Change it only for the members of this cluster, as the latest scans found them")
+    @Nullable
+    private String cluster;
+
+    @Option(names = "--group", paramLabel = "NAME", description = "Change it only for this inventory group")
+    @Nullable
+    private String group;
+
+    @Option(names = "--host", split = ",", paramLabel = "NAME", description = "Change it only for these inventory hosts")
+    private List<String> hosts = new ArrayList<>();
+
+    /** Takes a function that returns the project's latest scans, the newest first. */
+    PolicyTarget resolve(Inventory inventory, IntFunction<Stream<Run>> scans) {
+        if (Stream.of(cluster != null, group != null, !hosts.isEmpty()).filter(given -> given).count() > 1) {
+            throw new UsageError("--cluster, --group and --host cannot be combined");
+        }
+        if (cluster != null) {
+            return PolicyTargets.ofCluster(inventory, cluster, members(inventory, cluster, scans.apply(SCANS)));
+        }
+        if (group != null) {
+            require("group", group, inventory.groups().keySet());
+            return PolicyTarget.group(group);
+        }
+        List<String> known = inventory.hosts().stream().map(Host::name).toList();
+        hosts.forEach(host -> require("host", host, known));
+        return PolicyTarget.hosts(hosts.stream().distinct().toList());
+    }
+
+    private static void require(String kind, String name, Collection<String> known) {
+        if (!known.contains(name)) {
+            throw new UsageError("the inventory has no %s named '%s'%s; see holdfast inventory graph"
+                    .formatted(kind, Clean.line(name, 80), Problems.hint(name, known)));
+        }
+    }
+
+    /** The latest scan that shows a host decides. One that was unreachable, or not selected, is still a member. */
+    private static List<String> members(Inventory inventory, String name, Stream<Run> scans) {
+        Map<String, Optional<ClusterResult>> homes = new HashMap<>();
+        scans.forEach(run -> {
+            run.clusters().forEach(found -> found.members().forEach(host -> homes.putIfAbsent(host, Optional.of(found))));
+            run.nodes().stream()
+                    .filter(node -> node.state() == NodeResult.State.OK)
+                    .forEach(node -> homes.putIfAbsent(node.name(), Optional.empty()));
+        });
+        List<String> members = new ArrayList<>();
+        Set<String> authorities = new HashSet<>();
+        for (Host host : inventory.hosts()) {
+            homes.getOrDefault(host.name(), Optional.empty()).filter(home -> home.name().equals(name)).ifPresent(home -> {
+                members.add(host.name());
+                home.id().ifPresent(authorities::add);
+            });
+        }
+        if (members.isEmpty() || authorities.size() > 1) {
+            throw new UsageError("%s cluster named '%s'; run holdfast scan, or name the hosts with --group or --host"
+                    .formatted(members.isEmpty() ? "no recent scan has found a" : "recent scans have found more than one", Clean.line(name, 80)));
+        }
+        return members;
+    }
+}

@@ -1,0 +1,5 @@
+/** The {@code policy} command, which edits the project's policy files. */
+@NullMarked
+package holdfast.cli.policy;
+
+import org.jspecify.annotations.NullMarked;

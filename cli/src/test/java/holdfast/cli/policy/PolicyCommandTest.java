@@ -1,0 +1,186 @@
+package holdfast.cli.policy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import holdfast.cli.Program;
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.List;
+import holdfast.cli.Invocation;
+import holdfast.inventory.Inventory;
+import java.io.IOException;
+import java.nio.file.Files;
+import org.junit.jupiter.params.provider.CsvSource;
+import holdfast.base.text.Cidr;
+import java.util.ArrayList;
+
+final class PolicyCommandTest {
+
+    private static final String NETWORKS = "firewall.admin_networks";
+
+    @TempDir
+    private Path directory;
+
+    private final List<Path> files = new ArrayList<>();
+    private String hostVariables = "";
+
+    private void policy(String... texts) throws IOException {
+        for (String text : texts) {
+            files.add(Files.writeString(directory.resolve("policy" + files.size() + ".yml"), text));
+        }
+    }
+
+    private String inventory() throws IOException {
+        String text = "a: {hosts: {a1: {}, a2: {%s}}}\nb: {hosts: {b1: {}}}\n".formatted(hostVariables);
+        return Files.writeString(directory.resolve("fleet.yml"), text).toString();
+    }
+
+    private Invocation run(String... words) throws IOException {
+        List<String> all = new ArrayList<>(List.of("policy"));
+        all.addAll(List.of(words));
+        all.addAll(List.of("-i", inventory()));
+        files.forEach(file -> all.addAll(List.of("--policy", file.toString())));
+        return Program.in(directory).run(all);
+    }
+
+    /** Runs the command twice, and returns the result of the first run. */
+    private Invocation edit(String... words) throws IOException {
+        Invocation first = run(words);
+        assertThat(first.code()).as(first.err()).isZero();
+        assertThat(run(words).out()).isEqualTo("nothing to change\n");
+        return first;
+    }
+
+    private List<String> networks(String host) throws IOException {
+        return Inventory.load(List.of(inventory()), List.of(), files).host(host).orElseThrow().policy().firewall().adminNetworks().stream()
+                .map(Cidr::shortest)
+                .sorted()
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "# top\nfirewall:\n  admin_networks: [10.0.0.1, 10.0.0.2] # note\n",
+                "# top\nfirewall: { admin_networks: ['10.0.0.2', 10.0.0.1/32], public_ports: [443] } # note\n",
+                "# top\nfirewall:\n  admin_networks:\n    - 10.0.0.1 # note\n    - \"10.0.0.2\"\n",
+                "# top\nfirewall:\n  admin_networks:\n  - 10.0.0.1\n  # note\n  - 10.0.0.2\nsshd: {}",
+                "# top\nfirewall:\n  admin_networks: [\n    10.0.0.1, # note\n    10.0.0.2\n  ]\n",
+                "\uFEFF# top\r\nfirewall:\r\n  admin_networks: # note\r\n    - 10.0.0.1\r\n    - 10.0.0.2\r\n"
+            })
+    void everyLayoutKeepsItsCommentsAndItsOtherItems(String text) throws IOException {
+        policy(text);
+        assertThat(edit("add", NETWORKS, "10.0.0.3").out()).containsPattern("(?m)^\\+.*10\\.0\\.0\\.3");
+        edit("remove", NETWORKS, "10.0.0.1");
+        assertThat(networks("a1")).containsExactly("10.0.0.2", "10.0.0.3");
+        edit("remove", NETWORKS, "10.0.0.2/32", "10.0.0.3");
+        assertThat(networks("a1")).isEmpty();
+        edit("set", NETWORKS, "10.0.0.4", "10.0.0.5");
+        edit("set", NETWORKS, "10.0.0.6");
+        assertThat(networks("a1")).containsExactly("10.0.0.6");
+        edit("set", NETWORKS, "[]");
+        assertThat(networks("a1")).isEmpty();
+        assertThat(Files.readString(files.getFirst())).contains("# top", "# note").startsWith(text.substring(0, 7));
+    }
+
+    @Test
+    void setReplacesOnlyTheValue() throws IOException {
+        policy("sshd:\n  max_auth_tries: 5 # audit\n");
+        edit("set", "sshd.max_auth_tries", "3");
+        edit("set", "sshd.root_login", "no");
+        edit("set", "vars.site_names", "[a, b]", "--group", "b");
+        assertThat(files.getFirst()).hasContent("""
+                sshd:
+                  max_auth_tries: 3 # audit
+                  root_login: "no"
+
+                overrides:
+                  b:
+                    vars:
+                      site_names: [a, b]
+                """);
+    }
+
+    @Test
+    void itemOfAGroupReachesNoOtherHost() throws IOException {
+        String text = "firewall: {admin_networks: [10.0.0.1]}\n";
+        policy(text);
+        edit("add", NETWORKS, "10.0.0.2", "--group", "a");
+        assertThat(networks("a2")).containsExactly("10.0.0.1", "10.0.0.2");
+        assertThat(networks("b1")).containsExactly("10.0.0.1");
+        edit("remove", NETWORKS, "10.0.0.2", "--group", "a");
+        assertThat(Files.readString(files.getFirst()).strip()).isEqualTo(text.strip());
+    }
+
+    @Test
+    void inheritedItemIsRemovedForOneHostOnly() throws IOException {
+        policy("firewall: {admin_networks: [10.0.0.1, 10.0.0.2]}\n");
+        assertThat(edit("remove", NETWORKS, "10.0.0.1", "--host", "a1").err()).contains("a new host will not have it");
+        assertThat(networks("a1")).containsExactly("10.0.0.2");
+        assertThat(networks("a2")).isEqualTo(networks("b1")).containsExactly("10.0.0.1", "10.0.0.2");
+        edit("remove", NETWORKS, "10.0.0.1");
+        assertThat(networks("b1")).containsExactly("10.0.0.2");
+    }
+
+    @Test
+    void laterFileDoesNotReplaceTheListOfAnEarlierOne() throws IOException {
+        policy("overrides:\n  b: {firewall: {admin_networks: [10.0.0.9]}}\n", "profile: baseline\n");
+        edit("add", NETWORKS, "10.0.0.1");
+        edit("add", NETWORKS, "10.0.0.2", "--host", "b1");
+        assertThat(networks("b1")).containsExactly("10.0.0.1", "10.0.0.2", "10.0.0.9");
+        assertThat(networks("a1")).containsExactly("10.0.0.1");
+    }
+
+    @Test
+    void mapsAreItemsToo() throws IOException {
+        policy("firewall:\n  private_services:\n    - protocol: tcp\n      # exporter\n      ports: [9100]\n      from: [10.0.0.1]\n");
+        edit("add", "firewall.private_services", "{protocol: udp, ports: [161], from: [10.0.0.1]}");
+        edit("remove", "firewall.private_services", "{from: [10.0.0.1], protocol: tcp, ports: [9100]}");
+        assertThat(Files.readString(files.getFirst())).contains("# exporter", "161").doesNotContain("9100");
+    }
+
+    @Test
+    void hidingLayersAreNamed() throws IOException {
+        policy("overrides:\n  b: {logging: {days: 7}}\n");
+        hostVariables = "holdfast: {logging: {days: 9}}";
+        assertThat(edit("set", "logging.days", "30").err())
+                .containsPattern("for a2, this has no effect, because the inventory\\s+replaces")
+                .containsPattern("for b1, this has no effect, because\\s+\\S*policy0.yml:2")
+                .doesNotContain("a1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock = """
+            add time.servers SERVER                    | is a placeholder
+            set backup.to USER@HOST:/DIRECTORY         | is a placeholder
+            add firewall.admin_network 10.0.0.1        | did you mean
+            add firewall.admin_networks office         | is not a network
+            add logging.days 7                         | takes one value
+            set certificates.fail_days 300             | must not exceed
+            set host.admin_user ops --host a1          | needs at least one key
+            add time.servers ntp1 --group c            | no group named
+            add time.servers ntp1 --cluster a          | no recent scan
+            add waivers x                              | holdfast waive
+            """)
+    void invalidEntryChangesNothing(String words, String error) throws IOException {
+        policy("profile: baseline\n");
+        Invocation refused = run(words.split(" "));
+        assertThat(refused.code()).isEqualTo(2);
+        assertThat(refused.err().replaceAll("\\s+", " ")).contains(error);
+        assertThat(files.getFirst()).hasContent("profile: baseline\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"time\": {\"servers\": [\"ntp1\"]}}", "time: {servers: &both [ntp1]}\ncertificates: {names: *both}\n"})
+    void unsafeFileIsLeftAloneAndTheYamlIsPrinted(String text) throws IOException {
+        policy(text);
+        Invocation refused = run("add", "time.servers", "ntp2");
+        assertThat(refused.code()).isEqualTo(2);
+        assertThat(refused.out()).isEqualTo("time:\n  servers: [ntp2]\n");
+        assertThat(files.getFirst()).hasContent(text);
+    }
+}

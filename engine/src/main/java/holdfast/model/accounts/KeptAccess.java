@@ -1,0 +1,87 @@
+package holdfast.model.accounts;
+
+import holdfast.model.policy.PolicyEntry;
+import java.util.Map;
+import java.util.LinkedHashMap;
+import holdfast.base.text.Advice;
+import holdfast.base.text.Cidr;
+import holdfast.model.policy.LoginExceptions;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PrivateService;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The policy entries that keep an access. Each is one item of a list. */
+public final class KeptAccess {
+    private static final String INSTRUCTION = "to keep it, add to the policy";
+
+    private KeptAccess() {}
+
+    /** For a port, or with port 0 for a protocol. Without sources, the reader fills them in. */
+    public static PolicyEntry service(String protocol, int port, List<Cidr> from) {
+        return service(protocol, port == 0 ? List.of() : List.of(port), from);
+    }
+
+    static PolicyEntry service(AccessPath port, List<Cidr> from) {
+        String[] words = (port.method().replace(AccessPath.PROTOCOL, "") + " ").split(" ", -1);
+        Object number = words[1].matches("\\d+") ? Integer.valueOf(words[1]) : words[1];
+        return service(words[0], words[1].isEmpty() ? List.of() : List.of(number), from);
+    }
+
+    /** Takes port numbers, and ranges as text. */
+    public static PolicyEntry service(String protocol, Collection<?> ports, List<Cidr> from) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("protocol", PrivateService.name(protocol));
+        if (!ports.isEmpty()) {
+            fields.put("ports", List.copyOf(ports));
+        }
+        fields.put("from", from.isEmpty() ? List.of(PolicyEntry.Placeholder.NETWORK.name()) : from.stream().map(Cidr::shortest).toList());
+        return PolicyEntry.add(PrivateService.KEY, fields);
+    }
+
+    /** For a login as root or with a password. It also opens the firewall. */
+    public static PolicyEntry login(RecentClient client) {
+        if (!client.byPassword()) {
+            return PolicyEntry.add(LoginExceptions.ROOT_KEY, client.from().shortest());
+        }
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("user", client.path().user());
+        fields.put("from", List.of(client.from().shortest()));
+        return PolicyEntry.add(LoginExceptions.PASSWORD_KEY, fields);
+    }
+
+    /** Returns the lines that follow a loss. */
+    public static String advice(Collection<PolicyEntry> entries) {
+        return entries.isEmpty() ? "" : "\n" + PolicyEntry.step(INSTRUCTION, entries);
+    }
+
+    /** Returns the entries for a client that these rules block. */
+    static List<PolicyEntry> of(RecentClient client, List<AccessRule> ending) {
+        List<PolicyEntry> entries = new ArrayList<>();
+        List<AccessRule.Layer> layers = ending.stream().map(AccessRule::layer).toList();
+        if (layers.contains(AccessRule.Layer.KEYS)) {
+            // A person's key is removed because the policy has replaced it, and it may be stolen.
+            if (!client.path().user().equals("root")) {
+                return List.of();
+            }
+            entries.add(PolicyEntry.add("sshd.authorized_keys", client.path().method()));
+        }
+        if (layers.contains(AccessRule.Layer.ROOT_LOGIN) || layers.contains(AccessRule.Layer.PASSWORDS)) {
+            entries.add(login(client));
+        } else {
+            ending.stream()
+                    .filter(rule -> rule.layer() == AccessRule.Layer.FIREWALL)
+                    .map(AccessRule::path)
+                    .forEach(port -> entries.add(service(port, List.of(client.from()))));
+        }
+        return entries;
+    }
+}

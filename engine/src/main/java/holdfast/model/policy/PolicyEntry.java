@@ -1,0 +1,216 @@
+package holdfast.model.policy;
+
+import holdfast.base.yaml.YamlWriter;
+import holdfast.base.yaml.YamlEditor;
+import java.util.stream.Stream;
+import holdfast.base.text.Shell;
+import java.util.Optional;
+import java.util.Map;
+import java.util.Locale;
+import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.stream.Collectors;
+import java.util.Collection;
+import holdfast.base.text.Clean;
+import java.util.ArrayList;
+import holdfast.base.text.Advice;
+
+/**
+ * A change of one policy key, as advice proposes it and {@code holdfast policy} applies it.
+ *
+ * <p>Steps of advice are text in reports and in the history. There, an entry is one line with its {@link #command}.
+ *
+ * @param values one value, or the items of a list. An item that is a map is YAML, and any other is plain text
+ */
+public record PolicyEntry(Operation operation, String key, List<String> values, PolicyTarget target) {
+
+    /** The subcommands of {@code holdfast policy}. */
+    public enum Operation {
+        SET,
+        ADD,
+        REMOVE;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** What advice writes for a value that only the user knows. */
+    public enum Placeholder {
+        ADDRESS,
+        COMMAND,
+        DAYS,
+        DIRECTORY,
+        FILE,
+        FINGERPRINT,
+        HOST,
+        NETWORK,
+        PORT,
+        SERVER,
+        USER,
+        VALUE
+    }
+
+    private static final String PROGRAM = "holdfast";
+    private static final String GROUP = "--group=";
+    private static final String HOSTS = "--host=";
+    private static final String END_OF_OPTIONS = "--";
+
+    public PolicyEntry {
+        values = List.copyOf(values);
+    }
+
+    public static PolicyEntry set(String key, Object value) {
+        return of(Operation.SET, key, List.of(value));
+    }
+
+    public static PolicyEntry add(String key, Object item) {
+        return addAll(key, List.of(item));
+    }
+
+    public static PolicyEntry addAll(String key, Collection<?> items) {
+        return of(Operation.ADD, key, items);
+    }
+
+    public static PolicyEntry remove(String key, Object item) {
+        return of(Operation.REMOVE, key, List.of(item));
+    }
+
+    private static PolicyEntry of(Operation operation, String key, Collection<?> values) {
+        List<String> texts = values.stream()
+                .map(value -> value instanceof Map<?, ?> ? YamlWriter.line(value) : Clean.line(value.toString()))
+                .distinct()
+                .toList();
+        return new PolicyEntry(operation, key, texts, PolicyTarget.ALL);
+    }
+
+    public PolicyEntry on(PolicyTarget other) {
+        return new PolicyEntry(operation, key, values, other);
+    }
+
+    /** Returns a step of advice that ends with this entry. */
+    public String step(String instruction) {
+        return step(instruction, List.of(this));
+    }
+
+    public static String step(String instruction, Collection<PolicyEntry> entries) {
+        return Advice.block(instruction, entries.stream().map(PolicyEntry::command).distinct().toList());
+    }
+
+    /** The key's definition. A variable has that of {@code vars}. */
+    public Optional<PolicyKeys.Key> definition() {
+        String path = key.startsWith("vars.") ? "vars" : key;
+        return PolicyKeys.all().stream().filter(known -> known.path().equals(path)).findFirst();
+    }
+
+    public boolean isList() {
+        PolicyKeys.Type type = definition().map(PolicyKeys.Key::type).orElse(null);
+        return type instanceof PolicyKeys.Type.ListOf || type instanceof PolicyKeys.Type.Maps;
+    }
+
+    /** Whether it is an approval, an exemption or an address, which another cluster must not inherit. */
+    public boolean belongsToCluster() {
+        return definition().filter(known -> known.scope() == PolicyKeys.Scope.CLUSTER).isPresent();
+    }
+
+    /** Returns the first placeholder that is still in a value. */
+    public Optional<Placeholder> placeholder() {
+        for (String value : values) {
+            List<String> words = List.of(value.split("[\\s\\[\\]{},:@/'\"]+", -1));
+            for (Placeholder placeholder : Placeholder.values()) {
+                if (words.contains(placeholder.name())) {
+                    return Optional.of(placeholder);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The keys above its value in a policy file. */
+    public List<String> path() {
+        return Stream.concat(target.path().stream(), Stream.of(key.split("\\.", 2))).toList();
+    }
+
+    /** Returns its value as YAML. A list of maps has one line for each. */
+    public String yaml() {
+        List<String> items = values.stream().map(this::yaml).toList();
+        if (!isList()) {
+            return String.join(" ", items);
+        }
+        return items.stream().anyMatch(item -> item.startsWith("{"))
+                ? "- " + String.join("\n- ", items)
+                : "[" + String.join(", ", items) + "]";
+    }
+
+    /** Returns one value as YAML on one line. */
+    String yaml(String value) {
+        PolicyKeys.Type type = definition().map(PolicyKeys.Key::type).orElse(null);
+        if (type instanceof PolicyKeys.Type.Maps || type instanceof PolicyKeys.Type.Variables) {
+            return YamlEditor.oneLine(value).orElseGet(() -> YamlWriter.line(value));
+        }
+        boolean isFlag = type instanceof PolicyKeys.Type.Flag && value.matches("true|false|yes|no");
+        return isFlag || value.matches("0|[1-9]\\d{0,8}") ? value : YamlWriter.line(value);
+    }
+
+    /** Returns the command that applies it, quoted for the shell. */
+    public String command() {
+        return command(PROGRAM, "");
+    }
+
+    /** Takes the quoted program, and further quoted options, each after a space. */
+    public String command(String program, String options) {
+        List<String> words = new ArrayList<>(List.of(operation.word(), key));
+        List<String> where = target.isAll()
+                ? List.of()
+                : List.of((target.isGroup() ? GROUP : HOSTS) + String.join(",", target.names()));
+        if (values.stream().anyMatch(value -> value.startsWith("-"))) {
+            words.addAll(where);
+            return program + " policy" + quoted(words) + options + " " + END_OF_OPTIONS + quoted(values);
+        }
+        words.addAll(values);
+        words.addAll(where);
+        return program + " policy" + quoted(words) + options;
+    }
+
+    private static String quoted(List<String> words) {
+        return words.stream().map(word -> " " + Shell.word(word)).collect(Collectors.joining());
+    }
+
+    /** Reads a line that {@link #command()} has returned for an entry without a target; empty for any other line. */
+    public static Optional<PolicyEntry> ofCommand(String line) {
+        List<String> words = line.startsWith(PROGRAM + " policy ") ? Shell.words(line) : List.of();
+        for (Operation operation : Operation.values()) {
+            if (words.size() > 4 && words.get(2).equals(operation.word())) {
+                int first = words.get(4).equals(END_OF_OPTIONS) ? 5 : 4;
+                PolicyEntry entry =
+                        new PolicyEntry(operation, words.get(3), words.subList(first, words.size()), PolicyTarget.ALL);
+                return Optional.of(entry).filter(read -> read.command().equals(line));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the lines of a policy file with only these entries. A removal is a comment. */
+    public static List<String> document(List<PolicyEntry> entries) {
+        Map<List<String>, PolicyEntry> byPath = new LinkedHashMap<>();
+        List<String> comments = new ArrayList<>();
+        for (PolicyEntry entry : entries) {
+            if (entry.operation == Operation.REMOVE) {
+                String where = entry.target.isAll() ? "" : " for " + entry.target.key();
+                comments.add("# remove %s from %s%s".formatted(String.join(", ", entry.values), entry.key, where));
+            } else {
+                byPath.merge(entry.path(), entry, PolicyEntry::withValuesOf);
+            }
+        }
+        String text = "";
+        for (PolicyEntry entry : byPath.values()) {
+            text = YamlEditor.add(text, entry.path(), entry.yaml()).orElse(text + YamlEditor.nested(entry.path(), entry.yaml()) + "\n");
+        }
+        return Stream.concat(text.lines().filter(line -> !line.isBlank()), comments.stream()).toList();
+    }
+
+    private PolicyEntry withValuesOf(PolicyEntry other) {
+        List<String> all = Stream.concat(values.stream(), other.values.stream()).distinct().toList();
+        return isList() ? new PolicyEntry(operation, key, all, target) : other;
+    }
+}

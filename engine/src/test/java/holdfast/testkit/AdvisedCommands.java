@@ -1,0 +1,104 @@
+package holdfast.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.Set;
+import holdfast.base.problem.Problems;
+import holdfast.model.policy.PolicyTarget;
+import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.PolicyFiles;
+import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyEditor;
+import holdfast.model.policy.Policy;
+import java.util.Optional;
+import java.util.List;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.ArrayList;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Follows the {@code holdfast policy} commands in advice: each goes through a shell, and is applied for one group. */
+public final class AdvisedCommands {
+
+    private static final String POLICY = """
+            # The fleet's policy.
+            sshd: { break_glass: [rescue], root_login_from: [198.51.100.201] }
+            access: { administrators: [first@pve], without_second_factor: [robot@pve] }
+            firewall:
+              admin_networks: [198.51.100.192/29]
+              public_ports: [7]
+              private_services:
+                - { protocol: tcp, ports: [7], from: [198.51.100.201] }
+            guests: { unconfined: [99999] }
+            host: { root_users: [rescue] }
+            """;
+
+    private static final List<String> MEMBER = List.of("pve1", "all", "lab");
+    private static final List<String> OTHER = List.of("other1", "all", "others");
+    private static final Set<String> VERIFIED = ConcurrentHashMap.newKeySet();
+
+    private AdvisedCommands() {}
+
+    /** Verifies the commands in one step, or in the text of a plan's line. */
+    public static void verify(String step) {
+        for (String line : step.lines().toList()) {
+            if (line.contains("holdfast policy ") && VERIFIED.add(line)) {
+                Optional<PolicyEntry> advised = PolicyEntry.ofCommand(line);
+                assertThat(advised).as("an entry has a line of its own: " + line).isPresent();
+                follow(advised.orElseThrow().on(PolicyTarget.group("lab")));
+            }
+        }
+    }
+
+    private static void follow(PolicyEntry advised) {
+        List<String> words = new ArrayList<>(throughShell(advised.command()));
+        assertThat(words).startsWith("policy", advised.operation().word(), advised.key()).contains("--group=lab");
+        words.removeAll(List.of("--group=lab", "--"));
+        PolicyEntry typed = new PolicyEntry(advised.operation(), advised.key(), words.subList(3, words.size()), advised.target());
+        assertThat(typed).isEqualTo(advised);
+        assertThat(typed.definition()).as(typed.command()).isPresent();
+        if (typed.placeholder().isPresent()) {
+            return;
+        }
+        PolicyFiles before = new PolicyFiles(List.of("policy.yml"), List.of(POLICY));
+        Problems problems = new Problems();
+        PolicyEditor.validate(before, typed, problems);
+        assertThat(problems.list()).as(typed.command()).isEmpty();
+        PolicyEditor editor = new PolicyEditor(List.of(MEMBER, OTHER));
+        PolicyFiles after = editor.apply(before, typed).orElseThrow();
+        assertThat(editor.apply(after, typed)).as("the second run of " + typed.command()).contains(after);
+        assertThat(effective(after, OTHER)).as(typed.command()).isEqualTo(effective(before, OTHER));
+        PolicyKeys.Key key = typed.definition().orElseThrow();
+        Object value = key.get().apply(effective(after, MEMBER));
+        if (typed.operation() == PolicyEntry.Operation.SET) {
+            assertThat(value).hasToString(typed.values().getFirst());
+        } else if (typed.operation() == PolicyEntry.Operation.ADD) {
+            List<Object> earlier = List.copyOf((Collection<?>) key.get().apply(effective(before, MEMBER)));
+            assertThat(List.<Object>copyOf((Collection<?>) value))
+                    .as(typed.command())
+                    .containsAll(earlier)
+                    .hasSize(earlier.size() + typed.values().size());
+        }
+    }
+
+    private static Policy effective(PolicyFiles files, List<String> host) {
+        Problems problems = new Problems();
+        Policy policy = files.read(problems).forHost(host.getFirst(), host).base();
+        problems.throwIfAny();
+        return policy;
+    }
+
+    private static List<String> throughShell(String command) {
+        try {
+            Process shell = new ProcessBuilder("sh").start();
+            try (var input = shell.getOutputStream()) {
+                input.write(("holdfast() { printf '%s\\0' \"$@\"; }\n" + command + "\n").getBytes(StandardCharsets.UTF_8));
+            }
+            String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return List.of(output.substring(0, output.length() - 1).split("\0", -1));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
