@@ -1,5 +1,6 @@
 package holdfast.checks.config;
 
+import java.util.ArrayList;
 import holdfast.audit.check.ConfigNotes;
 import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.remote.cached.ConfigSnapshot;
@@ -18,6 +19,11 @@ final class AcceptedWork {
 
     private final Map<String, Optional<String>> items = new TreeMap<>();
     private final Set<String> sentences = new LinkedHashSet<>();
+    private final ExpectedConfig expected;
+
+    AcceptedWork(ExpectedConfig expected) {
+        this.expected = expected;
+    }
 
     void add(ItemChange change) {
         items.put(change.key(), Optional.ofNullable(change.after()));
@@ -62,18 +68,23 @@ final class AcceptedWork {
             }
         });
         if (!names.isEmpty()) {
-            add(
-                    packages.node() + ":" + ConfigSnapshot.PACKAGES,
-                    packages.before().updated(packages.now(), names, paths));
+            // Later lines take precedence.
+            List<String> added = packages.now().linesOf(names, paths);
+            List<String> lines = new ArrayList<>(expected.acceptedOrigins(packages.node()));
+            lines.removeAll(added);
+            lines.addAll(added);
+            add(packages.node() + ":" + ConfigSnapshot.PACKAGES, String.join("\n", lines) + "\n");
         }
     }
 
-    /**
-     * Returns what is to be stored; empty if nothing was accepted.
-     *
-     * @param earlier the sentences of the work that earlier scans have accepted
-     */
-    Optional<ConfigSnapshot.Accepted> since(String approvedRun, List<String> earlier) {
+    /** The sentences of the work that earlier scans have accepted. */
+    List<String> earlierSentences() {
+        return ItemChange.lines(expected.items().get(ConfigSnapshot.ACCEPTED));
+    }
+
+    /** Returns what is to be stored; empty if nothing was accepted. */
+    Optional<ConfigSnapshot.Accepted> since(String approvedRun) {
+        List<String> earlier = earlierSentences();
         Map<String, Optional<String>> all = new TreeMap<>(items);
         if (!earlier.containsAll(sentences)) {
             List<String> lines = Stream.concat(earlier.stream(), sentences.stream())

@@ -41,10 +41,10 @@ final class Comparison {
     private final List<Difference> routine = new ArrayList<>();
     private final Set<String> routineWork = new LinkedHashSet<>();
     private final Set<String> inEitherMode = new LinkedHashSet<>();
-    private final AcceptedWork accepted = new AcceptedWork();
+    private final AcceptedWork work;
 
     Comparison(
-            ConfigSnapshot.Approved approved, Map<String, String> read, GuestChanges.Present present, Policy policy) {
+            ConfigSnapshot.Approved approved, Map<String, String> read, Set<String> presentGuests, Policy policy) {
         this.approved = approved;
         this.acceptsRoutine = policy.acceptsRoutineChanges();
         this.expected = new ExpectedConfig(approved, acceptsRoutine);
@@ -53,14 +53,15 @@ final class Comparison {
         this.lostBaseline = lost.difference();
         this.now = lost.comparable(expected.items());
         this.timers = new OwnTimers(now, UserEntry.all(now.getOrDefault(ConfigSnapshot.USERS, "")));
-        this.guests = new GuestChanges(approved, expected, now, present);
+        this.guests = new GuestChanges(approved, expected, now, presentGuests);
         this.rules = new Routine(guests, policy);
+        this.work = new AcceptedWork(expected);
     }
 
     /** Compares the items for which {@code wasRead} holds. */
     void compare(Predicate<ConfigItem> wasRead, OwnRuns runs) {
         if (acceptsRoutine) {
-            routineWork.addAll(acceptedEarlier());
+            routineWork.addAll(work.earlierSentences());
             listAccessCommands();
         }
         Set<String> changed =
@@ -78,12 +79,12 @@ final class Comparison {
                         .add(change(item));
             }
         }
-        byNode.forEach(this::sort);
-        guests.acceptedLists().forEach(accepted::add);
+        byNode.forEach(this::classify);
+        guests.acceptedLists().forEach(work::add);
     }
 
-    /** Sorts the changes of one node or guest, or those of the shared files. */
-    private void sort(String owner, List<ItemChange> changes) {
+    /** Classifies the changes of one node or guest, or those of the shared files. */
+    private void classify(String owner, List<ItemChange> changes) {
         PackageChanges packages =
                 new PackageChanges(owner, ConfigOrigins.of(expected.items(), owner), ConfigOrigins.of(now, owner));
         Map<ItemChange, PackageChanges.Explanation> explained = new LinkedHashMap<>();
@@ -91,7 +92,7 @@ final class Comparison {
         for (ItemChange change : changes) {
             if (packages.isRegenerated(change, expected.withoutRuns(change.key()), changes)) {
                 if (packages.hasOnlyUpgradedProfiles(changes)) {
-                    accepted.add(change);
+                    work.add(change);
                 }
                 continue;
             }
@@ -106,15 +107,15 @@ final class Comparison {
                 list(ofPackage.get().text(), isNeverDrift, differences(change, packages));
             } else if (schedule.isPresent() || ofGuest.isPresent()) {
                 String sentence = schedule.or(() -> ofGuest).orElseThrow();
-                accepted.add(change);
-                accepted.describe(sentence);
+                work.add(change);
+                work.describe(sentence);
                 list(sentence, schedule.isPresent(), differences(change, packages));
             } else {
                 others.add(change);
-                sortParts(change, differences(change, packages));
+                classifyParts(change, differences(change, packages));
             }
         }
-        accepted.addPackages(packages, explained, others);
+        work.addPackages(packages, explained, others);
     }
 
     private void list(String sentence, boolean isNeverDrift, List<Difference> differences) {
@@ -127,7 +128,7 @@ final class Comparison {
     }
 
     /** An entry of {@code user.cfg} is accepted by itself, and any other file only without drift. */
-    private void sortParts(ItemChange change, List<Difference> differences) {
+    private void classifyParts(ItemChange change, List<Difference> differences) {
         Set<String> reported = new HashSet<>();
         for (Difference difference : differences) {
             if (!rules.isRoutine(difference) && !isOwnRoutine(difference)) {
@@ -136,7 +137,7 @@ final class Comparison {
         }
         boolean isAcceptedAsFile = reported.isEmpty() && !change.key().equals(ConfigSnapshot.USERS);
         if (isAcceptedAsFile) {
-            accepted.add(change);
+            work.add(change);
         }
         for (Difference difference : differences) {
             if (reported.contains(difference.changeKey())) {
@@ -145,9 +146,9 @@ final class Comparison {
             }
             routine.add(difference);
             routineWork.add(difference.text());
-            difference.entry().ifPresent(entry -> accepted.add(entry.key(), difference.after()));
+            difference.entry().ifPresent(entry -> work.add(entry.key(), difference.after()));
             if (isAcceptedAsFile || difference.entry().isPresent()) {
-                accepted.describe(difference.text());
+                work.describe(difference.text());
             }
         }
     }
@@ -257,20 +258,16 @@ final class Comparison {
     }
 
     /** The changes since the approved run that do not fail it. */
-    List<String> accepted() {
+    List<String> listedChanges() {
         return Stream.concat(acceptsRoutine ? routineWork.stream() : Stream.empty(), inEitherMode.stream())
                 .distinct()
                 .toList();
     }
 
     /** The state of the work that no earlier scan has accepted. Without the approved CA, it could not be compared later. */
-    Optional<ConfigSnapshot.Accepted> newlyAccepted() {
-        return acceptsRoutine && lostBaseline.isEmpty() && approved.moved().isEmpty()
-                ? accepted.since(approved.run(), acceptedEarlier())
+    Optional<ConfigSnapshot.Accepted> workToStore() {
+        return acceptsRoutine && lostBaseline.isEmpty()
+                ? work.since(approved.run())
                 : Optional.empty();
-    }
-
-    private List<String> acceptedEarlier() {
-        return ItemChange.lines(expected.items().get(ConfigSnapshot.ACCEPTED));
     }
 }

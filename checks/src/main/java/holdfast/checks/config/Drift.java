@@ -79,11 +79,6 @@ public final class Drift implements Check.OfConfig<Drift.Facts> {
         if (!comparison.open().isEmpty()) {
             return new DriftFailure(comparison, ownRuns(read), callsSince(approved, read)).verdict();
         }
-        if (approved.moved().isPresent()) {
-            return Verdict.unknown(
-                    "the Proxmox VE CA cannot be read, or another host has the same CA and name; no other item has changed since run %s",
-                    approved.run());
-        }
         List<String> unapproved =
                 unapproved(read, approved).stream().map(ConfigFiles::node).toList();
         if (!unapproved.isEmpty()) {
@@ -91,7 +86,7 @@ public final class Drift implements Check.OfConfig<Drift.Facts> {
                     "the approved run did not read %s; approve a run that includes every member",
                     Plural.list(unapproved, SHOWN));
         }
-        ConfigNotes notes = new ConfigNotes(comparison.accepted(), comparison.lacking(), List.of());
+        ConfigNotes notes = new ConfigNotes(comparison.listedChanges(), comparison.lacking(), List.of());
         return Member.unread(members).orElseGet(() -> pass(approved.run(), comparison.expected.exception(), notes));
     }
 
@@ -105,7 +100,7 @@ public final class Drift implements Check.OfConfig<Drift.Facts> {
             return Optional.empty();
         }
         return approved(read)
-                .flatMap(approved -> compare(read, approved, policy).newlyAccepted());
+                .flatMap(approved -> compare(read, approved, policy).workToStore());
     }
 
     private static Optional<ConfigSnapshot.Approved> approved(List<Facts> read) {
@@ -126,17 +121,15 @@ public final class Drift implements Check.OfConfig<Drift.Facts> {
         List<ConfigFiles> members = read.stream().map(Facts::files).toList();
         ConfigSnapshot now = ConfigFiles.snapshot(members);
         Set<String> guests = new HashSet<>();
-        Set<String> templates = new HashSet<>();
         for (ConfigFiles member : members) {
             guests.addAll(member.all());
-            templates.addAll(member.templates());
         }
         Set<String> unapprovedItems = new HashSet<>();
         unapproved(read, approved)
                 .forEach(member -> unapprovedItems.addAll(member.own().keySet()));
         unapprovedItems.removeAll(approved.items().keySet());
         Comparison comparison = new Comparison(
-                approved, now.items(), new GuestChanges.Present(guests, now.unread(), templates), policy);
+                approved, now.items(), guests, policy);
         comparison.compare(
                 item -> !approved.items().isEmpty()
                         && item.owner().filter(now.unread()::contains).isEmpty()

@@ -63,7 +63,7 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
                         "show the diff: holdfast scan --checks config.drift -v",
                         "revert the changes; or, to accept them, first repeat your usual scan: holdfast scan",
                         "then approve that scan: holdfast approve last --why 'changes reviewed'");
-        for (FaultId detail : new ConfigNotes(comparison.accepted(), comparison.lacking(), changes).details()) {
+        for (FaultId detail : new ConfigNotes(comparison.listedChanges(), comparison.lacking(), changes).details()) {
             fail = detail.recordIn(fail);
         }
         return fail;

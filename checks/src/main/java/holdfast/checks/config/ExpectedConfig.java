@@ -31,6 +31,7 @@ final class ExpectedConfig {
     /** The items, and the entries of {@code user.cfg} by their keys. */
     private final Map<String, String> state;
 
+    private final Map<String, String> acceptedOrigins = new HashMap<>();
     private final Map<String, String> found = new HashMap<>();
     private final Set<List<String>> earlier = new HashSet<>();
     private final List<ConfigChange> applied = new ArrayList<>();
@@ -57,6 +58,11 @@ final class ExpectedConfig {
     @Nullable
     String withoutRuns(String item) {
         return approved.get(item);
+    }
+
+    /** Returns the lines that accepted packages have added to a node's origins. */
+    List<String> acceptedOrigins(String node) {
+        return ItemChange.lines(acceptedOrigins.get(node + ":" + ConfigSnapshot.PACKAGES));
     }
 
     /** The entries of {@code user.cfg}. Its text in {@link #items} lacks the runs that shared the file with other changes. */
@@ -97,8 +103,7 @@ final class ExpectedConfig {
         String after = change.after().orElse(null);
         if (change.kind() == Kind.ACCEPTED) {
             if (withRoutine) {
-                approved.compute(item, (key, old) -> after);
-                set(item, after);
+                accept(item, after);
             }
         } else if (change.kind() == Kind.FOUND) {
             found.compute(item, (key, old) -> after);
@@ -118,6 +123,17 @@ final class ExpectedConfig {
                 ? earlier.contains(List.of(item, ConfigChange.digest(after)))
                 : change.kind() == Kind.FIX || withRoutine) {
             apply(change, after);
+        }
+    }
+
+    /** The accepted origins of a node are lines to add, and any other text replaces the item. */
+    private void accept(String item, @Nullable String text) {
+        if (text != null && ConfigItem.of(item).path().equals(ConfigSnapshot.PACKAGES)) {
+            acceptedOrigins.put(item, text);
+            state.computeIfPresent(item, (key, old) -> old + text);
+        } else {
+            approved.compute(item, (key, old) -> text);
+            set(item, text);
         }
     }
 

@@ -17,28 +17,20 @@ import org.jspecify.annotations.Nullable;
 /** Determines which guests were created, removed or replaced, and whether a new one is like the approved ones. */
 final class GuestChanges {
 
-    /**
-     * The guests that the members report.
-     *
-     * @param ids the VMIDs of all guests
-     * @param unread those on a member that was not read
-     */
-    record Present(Set<String> ids, Set<String> unread, Set<String> templates) {}
-
     private final ConfigSnapshot.Approved approved;
     private final ExpectedConfig expected;
     private final Map<String, String> now;
-    private final Present present;
+    private final Set<String> presentIds;
     private final Set<String> approvedIds;
     private final Set<String> expectedIds;
     private final Set<String> replacedIds = new HashSet<>();
     private final Set<List<String>> approvedNetworks = new HashSet<>();
 
-    GuestChanges(ConfigSnapshot.Approved approved, ExpectedConfig expected, Map<String, String> now, Present present) {
+    GuestChanges(ConfigSnapshot.Approved approved, ExpectedConfig expected, Map<String, String> now, Set<String> presentIds) {
         this.approved = approved;
         this.expected = expected;
         this.now = now;
-        this.present = present;
+        this.presentIds = presentIds;
         this.approvedIds = ids(approved.items());
         this.expectedIds = ids(expected.items());
         approvedIds.forEach(id -> approvedNetworks.addAll(networks(devices(approved.items()::get, id))));
@@ -50,7 +42,9 @@ final class GuestChanges {
     private static Set<String> ids(Map<String, String> items) {
         Set<String> ids = new HashSet<>(ItemChange.lines(items.get(ConfigSnapshot.GUESTS)));
         for (String key : items.keySet()) {
-            if (ConfigItem.of(key) instanceof ConfigItem.OfGuest guest) {
+            // A clone has its firewall file before its devices. Only an older approval needs that file to know a guest.
+            if (ConfigItem.of(key) instanceof ConfigItem.OfGuest guest
+                    && (guest instanceof ConfigItem.GuestDevices || !items.containsKey(ConfigSnapshot.GUESTS))) {
                 ids.add(guest.id());
             }
         }
@@ -58,9 +52,12 @@ final class GuestChanges {
     }
 
     private List<String> destroyLists() {
-        return now.keySet().stream()
-                .filter(key -> ConfigItem.of(key).path().equals(ConfigSnapshot.DESTROYED))
-                .toList();
+        return keysOf(now, ConfigSnapshot.DESTROYED);
+    }
+
+    /** Returns the key of each node's item with this path. */
+    private static List<String> keysOf(Map<String, String> items, String path) {
+        return items.keySet().stream().filter(key -> ConfigItem.of(key).path().equals(path)).toList();
     }
 
     /** An older approval lacks a node's list, so the time of the task decides. */
@@ -78,7 +75,7 @@ final class GuestChanges {
     }
 
     boolean exists(String id) {
-        return present.ids().contains(id);
+        return presentIds.contains(id);
     }
 
     boolean isRemoved(String id) {
@@ -115,32 +112,31 @@ final class GuestChanges {
         return approved.items().containsKey(ConfigSnapshot.GUESTS);
     }
 
-    /** Whether a firewall file equals the expected one of a template. */
+    /** Whether a firewall file equals the approved one of an approved template. An older approval does not say which guests those are. */
     boolean isCopyOfTemplate(String rules) {
-        return present.templates().stream()
+        Map<String, String> listed = keysOf(approved.items(), ConfigSnapshot.TEMPLATES).isEmpty() ? now : approved.items();
+        return keysOf(listed, ConfigSnapshot.TEMPLATES).stream()
+                .flatMap(key -> ItemChange.lines(listed.get(key)).stream())
                 .anyMatch(id -> rules.equals(expected.items().get("/etc/pve/firewall/%s.fw".formatted(id))));
     }
 
-    /** Returns the changed lists of guests, so that an accepted guest is not new in the next scan. */
+    /**
+     * Returns the changed lists of guests. A new guest is known through its accepted devices. Until it has one, as while it
+     * is cloned or restored, it stays new.
+     */
     Map<String, String> acceptedLists() {
         Map<String, String> lists = new HashMap<>();
         destroyLists().forEach(key -> lists.put(key, now.getOrDefault(key, "")));
         if (knowsAllGuests()) {
             lists.put(
                     ConfigSnapshot.GUESTS,
-                    ItemChange.lines(now.get(ConfigSnapshot.GUESTS)).stream()
-                            .filter(id -> expectedIds.contains(id) || isKnownWithoutDevices(id))
+                    ItemChange.lines(expected.items().get(ConfigSnapshot.GUESTS)).stream()
+                            .filter(this::exists)
                             .map(id -> id + "\n")
                             .collect(Collectors.joining()));
         }
-        lists.entrySet()
-                .removeIf(list -> list.getValue().equals(expected.items().get(list.getKey())));
+        lists.entrySet().removeIf(list -> list.getValue().equals(expected.items().get(list.getKey())));
         return lists;
-    }
-
-    /** A guest with network devices is known through them, once they are accepted. */
-    private boolean isKnownWithoutDevices(String id) {
-        return !present.unread().contains(id) && devices(now::get, id).isEmpty();
     }
 
     private static String devices(Function<String, @Nullable String> items, String id) {

@@ -78,11 +78,11 @@ final class LostBaseline {
 
     /** Returns the one difference that says what has changed, and what can no longer be compared. */
     Optional<Difference> difference() {
-        Optional<ConfigIdentity> moved = approved.moved().filter(ConfigIdentity::hasChanged);
+        Optional<ConfigIdentity> moved = approved.moved();
         if (moved.isEmpty() && !hasOtherKey) {
             return Optional.empty();
         }
-        String cause = moved.map(LostBaseline::cause).orElse("the key of the Proxmox VE CA changed");
+        String cause = moved.map(LostBaseline::cause).orElse("the key of the Proxmox VE CA changed or is missing");
         String rest = "";
         if (approved.items().isEmpty()) {
             rest = ", so nothing can be compared";
@@ -95,6 +95,9 @@ final class LostBaseline {
     }
 
     private static String cause(ConfigIdentity identity) {
+        if (identity.hasLostItsCa()) {
+            return "the Proxmox VE CA cannot be read, or another host has the same CA and name";
+        }
         return identity.hasOtherCa()
                 ? "the Proxmox VE CA changed"
                 : "the name of the cluster or standalone node changed from %s to %s"

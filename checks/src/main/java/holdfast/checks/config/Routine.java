@@ -46,7 +46,7 @@ final class Routine {
                 users.whole().isEmpty()
                         && List.of(UserEntry.NAME, UserEntry.COMMENT).contains(entry.part());
             case POOL_GUEST ->
-                isGone ? wasDestroyed(entry.part()) : guests.isOrdinaryNew(entry.part()) && !isExempt(entry.subject());
+                isGone ? hasLeft(entry.part()) : guests.isOrdinaryNew(entry.part()) && !isExempt(entry.subject());
             case ACL -> isGone && wasDestroyed(entry.path().replaceFirst("^/vms/", ""));
             default -> false;
         };
@@ -57,7 +57,7 @@ final class Routine {
         if (!(change.item() instanceof ConfigItem.OfGuest item)) {
             return Optional.empty();
         }
-        if (guests.isRemoved(item.id())) {
+        if (change.after() == null && !guests.exists(item.id())) {
             return Optional.of("guest %s removed".formatted(item.id()));
         }
         String text = change.after();
@@ -71,7 +71,7 @@ final class Routine {
     /** Purging a guest removes a backup job that has no other guest. */
     private boolean hadOnlyFormerGuests(Difference job) {
         List<String> listed = ItemChange.ids(ItemChange.values(job.before()).get("vmid"));
-        return !listed.isEmpty() && listed.stream().allMatch(this::wasDestroyed);
+        return !listed.isEmpty() && listed.stream().allMatch(this::hasLeft);
     }
 
     private boolean wasDestroyed(String id) {

@@ -63,11 +63,15 @@ final class AcceptedWorkTest {
     }
 
     @Test
-    void acceptedGuestWithoutDevicesIsNotNewAgain() {
+    void guestStaysNewUntilItHasADevice() {
+        node.approved.put("pve1:" + ConfigSnapshot.TEMPLATES, "103\n");
         node.append(GUESTS, "114");
+        node.now.put("/etc/pve/firewall/114.fw", RULES);
         node.passes();
         node.append("vm:114", LAN.formatted("C"));
-        assertThat(node.fails()).startsWith("network devices of vm:114 added");
+        node.passes();
+        node.append("vm:114", DMZ.formatted("D"));
+        assertThat(node.fails()).startsWith("network devices of vm:114 changed");
     }
 
     @Test
@@ -175,8 +179,11 @@ final class AcceptedWorkTest {
         String copy = "/etc/pve/firewall/120.fw";
         create("120", LAN);
         node.now.put(copy, RULES);
-        assertThat(node.verdict()).as("103 is no template").isInstanceOf(Verdict.Fail.class);
-        node.templates.add("103");
+        String templates = "pve1:" + ConfigSnapshot.TEMPLATES;
+        node.approved.put(templates, "");
+        node.append(templates, "103");
+        assertThat(node.verdict()).as("103 was approved as an ordinary guest").isInstanceOf(Verdict.Fail.class);
+        node.approved.put(templates, "103\n");
         node.append(copy, "IN ACCEPT");
         assertThat(node.verdict()).isInstanceOf(Verdict.Fail.class);
         node.now.put(copy, RULES);

@@ -66,10 +66,9 @@ final class BaselineTest {
 
     @Test
     void unreadableCaNeverPasses() {
-        node.moved = Optional.of(new ConfigIdentity("ca pve1", ""));
-        assertThat(node.verdict()).isInstanceOf(Verdict.Unknown.class);
+        node.moved = Optional.of(new ConfigIdentity("ca pve1", ConfigIdentity.withoutCa("fleet.yml", "pve1")));
         node.edit(SSHD, "22", "23");
-        node.fails();
+        assertThat(node.fails()).startsWith("the Proxmox VE CA cannot be read").contains("'Port 23' added");
     }
 
     @Test

@@ -28,7 +28,6 @@ final class DriftBench {
 
     final Map<String, String> approved;
     final Map<String, String> now;
-    final Set<String> templates = new HashSet<>();
     String mode = "accept";
     Optional<ConfigIdentity> moved = Optional.empty();
 
@@ -50,7 +49,7 @@ final class DriftBench {
     private List<Member<Drift.Facts>> members() {
         Set<String> guests = now.getOrDefault(ConfigSnapshot.GUESTS, "").lines().collect(Collectors.toSet());
         Drift.Facts facts = new Drift.Facts(
-                new ConfigFiles("pve1", true, Map.of(), now, guests, templates, guests),
+                new ConfigFiles("pve1", true, Map.of(), now, guests, guests),
                 List.of(),
                 List.of(),
                 Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, approved, changes, moved)));

@@ -41,9 +41,7 @@ final class DriftTest {
                 true,
                 Map.of(),
                 own,
-                guests.containsKey("vm:100") ? Set.of("100") : Set.of(),
-                Set.of(),
-                Set.of(all));
+                guests.containsKey("vm:100") ? Set.of("100") : Set.of(), Set.of(all));
     }
 
     private Verdict evaluate(List<ApiChange> calls, ConfigFiles... members) {

@@ -35,7 +35,7 @@ final class OwnChangesTest {
         Comparison comparison = new Comparison(
                 baseline,
                 now,
-                new GuestChanges.Present(Set.of(), Set.of(), Set.of()),
+                Set.of(),
                 DriftBench.policy(accept ? "accept" : "report"));
         comparison.compare(item -> true, new OwnRuns(Map.of()));
         return comparison;
@@ -51,7 +51,7 @@ final class OwnChangesTest {
     void accessCommandIsRoutineAndItsManualReversalIsNot() {
         disableAnn(ANN);
         assertThat(compare(true).open()).isEmpty();
-        assertThat(compare(true).accepted()).containsExactly("user ann@pve disabled");
+        assertThat(compare(true).listedChanges()).containsExactly("user ann@pve disabled");
         assertThat(compare(false).reportedRoutine()).hasSize(1);
 
         now.put(USERS, ANN);

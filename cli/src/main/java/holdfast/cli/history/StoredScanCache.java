@@ -1,5 +1,7 @@
 package holdfast.cli.history;
 
+import holdfast.cli.options.RunOptions;
+import holdfast.remote.cached.ConfigIdentity;
 import holdfast.audit.scan.ScanCache;
 import holdfast.cli.console.Notices;
 import holdfast.model.proxmox.LinkStatistics;
@@ -113,7 +115,7 @@ public final class StoredScanCache implements ScanCache {
         try {
             return approvedConfigs.isEmpty()
                     ? Optional.empty()
-                    : approvedConfigs.get().of(cluster.orElse(""), hosts);
+                    : approvedConfigs.get().of(key(cluster, hosts), hosts);
         } catch (StoreException e) {
             notices.error("cannot read the configuration of the approved run: " + e.why());
             return Optional.empty();
@@ -126,11 +128,14 @@ public final class StoredScanCache implements ScanCache {
             List<String> hosts,
             ConfigSnapshot config,
             Optional<ConfigSnapshot.Accepted> work) {
-        hosts.forEach(host -> keysOfHosts.put(host, cluster.orElse("")));
-        cluster.ifPresent(key -> {
-            configs.put(key, config);
-            work.ifPresent(some -> accepted.put(key, some));
-        });
+        String key = key(cluster, hosts);
+        hosts.forEach(host -> keysOfHosts.put(host, key));
+        configs.put(key, config);
+        work.ifPresent(some -> accepted.put(key, some));
+    }
+
+    private String key(Optional<String> cluster, List<String> hosts) {
+        return cluster.orElseGet(() -> ConfigIdentity.withoutCa(RunOptions.fullSeriesOf(series), hosts.getFirst()));
     }
 
     /** Writes the pending results. */

@@ -304,6 +304,7 @@ final class ConfigDriftTest {
         cluster.share("/etc/pve/jobs.cfg", "vzdump: nightly\n\tvmid 100\n");
         scan("config.drift", "--policy", policy);
         approve("last");
+        String earlier = scan("config.drift", "--policy", policy).json().at("/run/id").asString();
         String guests = cluster.node(1).read("/etc/pve/.vmlist");
         cluster.share(
                 "/etc/pve/.vmlist",
@@ -316,6 +317,8 @@ final class ConfigDriftTest {
             assertThat(accepted.with("pass")).as(accepted.out()).hasSize(1);
             assertThat(accepted.out()).contains("guest 900 added to backup job nightly");
         }
+        // A run is often approved after later scans.
+        approve(earlier);
         assertThat(run("history", "prune", "--keep-last", "1", "--yes").code()).isZero();
         cluster.share("/etc/pve/jobs.cfg", "vzdump: nightly\n\tvmid 100\n");
 
@@ -359,6 +362,32 @@ final class ConfigDriftTest {
         cluster.node(1).file(path, text + "\n");
 
         assertThat(drift().get("status").asString()).isEqualTo(status);
+    }
+
+    @Test
+    void runWithoutACaCanBeApprovedAndIsComparedWith() {
+        scan("config.drift");
+        approve("last");
+        cluster.share("/etc/pve/pve-root-ca.pem", "");
+        assertThat(drift().get("message").asString()).startsWith("the Proxmox VE CA cannot be read");
+        approve("last");
+        cluster.node(1).file("/etc/sudoers.d/eve", "eve ALL=(ALL) ALL\n");
+
+        assertThat(drift().get("message").asString()).startsWith("pve1:/etc/sudoers.d/eve added");
+    }
+
+    @Test
+    void newChannelHasReceivedNoChange() {
+        Path sent = directory.resolve("sent");
+        scan("config.drift");
+        approve("last");
+        cluster.node(1).file("/etc/sudoers.d/eve", "eve ALL=(ALL) ALL\n");
+        scan("config.drift", "--notify", "command=cat >" + sent);
+        scan("config.drift", "--notify", "command=cat >" + sent);
+        cluster.node(1).file("/etc/cron.d/new", "@daily root true\n");
+        scan("config.drift", "--notify", "command=cat >" + sent);
+
+        assertThat(sent).content().contains("sudoers.d/eve added, and 1 more").doesNotContain("reported earlier");
     }
 
     @Test

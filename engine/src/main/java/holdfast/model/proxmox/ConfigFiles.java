@@ -27,7 +27,6 @@ import java.util.stream.Stream;
  * @param shared the files of the cluster, by path
  * @param own the items of this member and of its guests, named as in {@link ConfigSnapshot}
  * @param ownGuests the VMIDs of its guests
- * @param templates the VMIDs of those that are templates
  * @param all the names of all members, and the VMIDs of all guests
  */
 public record ConfigFiles(
@@ -36,7 +35,6 @@ public record ConfigFiles(
         Map<String, String> shared,
         Map<String, String> own,
         Set<String> ownGuests,
-        Set<String> templates,
         Set<String> all) {
 
     private static final String SCRIPT = ClusterFiles.COMMON
@@ -84,16 +82,15 @@ public record ConfigFiles(
                         guest.nics().stream()
                                 .map(nic -> nic.name() + ": " + nic.text() + "\n")
                                 .collect(Collectors.joining())));
+        if (own.containsKey(node + ":" + ConfigSnapshot.SSHD_READ)) {
+            own.put(node + ":" + ConfigSnapshot.TEMPLATES, settings.stream().filter(GuestSettings::template).map(guest -> guest.id() + "\n").sorted().collect(Collectors.joining()));
+        }
         return new ConfigFiles(
                 node,
                 !membership.clustered() || membership.members().orThrow().quorate(),
                 shared,
                 own,
                 settings.stream().map(GuestSettings::id).collect(Collectors.toSet()),
-                settings.stream()
-                        .filter(GuestSettings::template)
-                        .map(GuestSettings::id)
-                        .collect(Collectors.toSet()),
                 Stream.concat(
                                 membership.memberNames().stream(),
                                 guests.stream().map(guest -> Integer.toString(guest.id())))

@@ -1,5 +1,6 @@
 package holdfast.model.proxmox;
 
+import java.util.ArrayList;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -71,6 +72,7 @@ public record ConfigOrigins(
                     offered.add(words[1]);
                 }
             }
+            case "absent" -> files.remove(words[2]);
             case "file" -> fromFile.add(words[1]);
             case "shipped", "enabled", "leftover", "modified", "missing" ->
                 files.put(words[2], new Origin(State.valueOf(words[0].toUpperCase(Locale.ROOT)), words[1]));
@@ -98,24 +100,18 @@ public record ConfigOrigins(
         return lines.toString();
     }
 
-    /** Returns the stored text of these origins, with the versions of some packages and the origins of some files from a later state. */
-    public String updated(ConfigOrigins later, Set<String> packages, Set<String> paths) {
-        StringBuilder lines = new StringBuilder();
-        Set<String> names = new TreeSet<>(versions.keySet());
-        names.addAll(packages);
-        for (String name : names) {
-            ConfigOrigins from = packages.contains(name) ? later : this;
-            String version = from.versions.get(name);
-            if (version != null) {
-                String source = from.offered.contains(name) ? "offered" : "local";
-                lines.append(version.isEmpty() ? "installed " + name : String.join(" ", source, name, version))
-                        .append('\n');
-            }
+    /** Returns the lines that give an earlier state these versions of some packages, and these origins of some files. */
+    public List<String> linesOf(Set<String> packages, Set<String> paths) {
+        List<String> lines = new ArrayList<>();
+        for (String name : new TreeSet<>(packages)) {
+            String version = versions.getOrDefault(name, "removed");
+            lines.add(version.isEmpty() ? "installed " + name : String.join(" ", offered.contains(name) ? "offered" : "local", name, version));
         }
-        Map<String, Origin> origins = new TreeMap<>(files);
-        paths.forEach(path -> origins.compute(path, (same, old) -> later.files.get(path)));
-        origins.forEach((path, origin) -> lines.append(origin.line(path)));
-        return lines.toString();
+        for (String path : new TreeSet<>(paths)) {
+            Origin origin = files.get(path);
+            lines.add(origin == null ? "absent - " + path : origin.line(path).strip());
+        }
+        return lines;
     }
 
     /** Whether two texts are equal, apart from what pam-auth-update generates from its profiles. */

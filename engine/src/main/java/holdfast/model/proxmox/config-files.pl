@@ -3,7 +3,8 @@
 mounted();
 require Digest::SHA;
 # The digests are keyed, so that they cannot be used to guess a password. The key is the same on all members.
-my $key = Digest::SHA::sha256("holdfast config.drift" . needed("/etc/pve/priv/pve-root-ca.key"));
+# Without the CA's key, the key for tickets keeps them secret.
+my $key = Digest::SHA::sha256("holdfast config.drift" . (needed("/etc/pve/priv/pve-root-ca.key") || needed("/etc/pve/priv/authkey.key")));
 sub hidden { my ($text) = @_; return "(hidden, " . substr(Digest::SHA::hmac_sha256_hex($text, $key), 0, 16) . ")" }
 sub lines { my ($text) = @_; return grep { length } map { s/^\s+|\s+$//gr =~ s/\s+/ /gr } split /\n/, $text }
 sub options { my ($allowed, $text) = @_; return map { /^#/ ? () : /^(?:$allowed)(?: |$)/ ? $_ : (/^([a-z][a-z_-]{0,19}) / ? "$1 " : "") . hidden($_) } lines($text) }

@@ -58,23 +58,31 @@ sub package_log {
     return (output("gzip", "-dcf", "--", @files))[0];
 }
 
-# Returns as keys "PACKAGE VERSION" what was last installed with "dpkg -i", or by an apt command that names a package file.
-sub installed_from_files {
-    my (%by_apt, %from_file, $is_direct);
-    for my $entry (split /\n\n/, package_log("/var/log/apt/history.log")) {
-        my $names_file = $entry =~ /^Commandline: .*\.deb(?: |$)/m;
+# For each "PACKAGE VERSION" in apt's history, whether the last command that installed it names a package file.
+sub installed_by_apt {
+    my ($history) = @_;
+    my %names_file;
+    for my $entry (split /\n\n/, $history) {
+        my $has_file = $entry =~ /^Commandline: .*\.deb(?: |$)/m;
         my $list = join " ", $entry =~ /^(?:Install|Upgrade|Reinstall|Downgrade): (.*)/mg;
-        while ($list =~ /([^\s:]+)\S* \(([^)]*)\)/g) {
-            my ($name, $last) = ($1, (split /, /, $2)[-1]);
-            $by_apt{"$name $last"} = $names_file;
-        }
+        while ($list =~ /([^\s:]+)\S* \((?:[^,)]*, (?=\d))?([^,)]*)(, automatic)?\)/g) { $names_file{"$1 $2"} = $has_file && !$3 }
     }
+    return %names_file;
+}
+
+# For each "PACKAGE VERSION", whether it was last installed from a file: with "dpkg -i", by such an apt command, or without
+# apt at a time that apt's history covers.
+sub installed_from_files {
+    my $history = package_log("/var/log/apt/history.log");
+    my %by_apt = installed_by_apt($history);
+    my $covered_since = join " ", $history =~ /^Start-Date: (\S+) +(\S+)/m;
     my $actions = package_log("/var/log/dpkg.log");
-    while ($actions =~ /^\S+ \S+ (?:startup \S+ (\S+)|(?:install|upgrade) ([^\s:]+)\S* \S+ (\S+))$/mg) {
-        if (defined $1) { $is_direct = $1 eq "install" }
-        else { $from_file{"$2 $3"} = $is_direct || $by_apt{"$2 $3"} }
+    my (%by_dpkg, $is_direct);
+    while ($actions =~ /^(\S+ \S+) (?:startup \S+ (\S+)|(?:install|upgrade) ([^\s:]+)\S* \S+ (\S+))$/mg) {
+        if (defined $2) { $is_direct = $2 eq "install" }
+        else { $by_dpkg{"$3 $4"} = $is_direct || ($by_apt{"$3 $4"} // ($covered_since && $1 ge $covered_since)) }
     }
-    return { %by_apt, %from_file };
+    return { %by_apt, %by_dpkg };
 }
 
 # Returns the sets of the packages that are offered, and of those that were installed from a file.

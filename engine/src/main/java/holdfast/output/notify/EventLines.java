@@ -159,7 +159,6 @@ record EventLines(List<Event> events, Map<Event, Event> causes, TextFormat forma
         boolean isExample = same.stream().anyMatch(one -> !key(root(one), false).equals(key(event, false)));
         String message = event.news().isEmpty() ? event.message() : event.news().lead();
         boolean isComplete = event.change() == Notification.Change.CHANGED
-                || event.kind() == Condition.Kind.WAIVER_EXPIRING
                 || !event.news().isEmpty();
         return "%s%s: %s%s%s%s"
                 .formatted(

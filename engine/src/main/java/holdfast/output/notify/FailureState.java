@@ -1,5 +1,6 @@
 package holdfast.output.notify;
 
+import java.util.stream.Collectors;
 import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.result.Basis;
 import holdfast.audit.result.ConfigFindings;
@@ -18,6 +19,9 @@ final class FailureState {
     private static final String DETAIL = "d ";
     private static final String WAIVED = "w ";
     private static final String CHANGE = "c ";
+
+    /** Distinguishes a state without received changes from that of an older version. */
+    private static final String NO_CHANGE = "-";
 
     private FailureState() {}
 
@@ -51,7 +55,23 @@ final class FailureState {
 
     /** Returns the IDs of the changes of {@code config.drift}. */
     static Set<String> changes(String state) {
-        return Set.copyOf(values(state, CHANGE));
+        return values(state, CHANGE).stream().filter(id -> !id.equals(NO_CHANGE)).collect(Collectors.toSet());
+    }
+
+    /**
+     * Returns a state for which no event was sent, without the changes that the channel has not received.
+     *
+     * @param former the channel's earlier state; empty without one. That of an older version lists no change, and counts as received
+     */
+    static String withoutUnsent(String state, String former) {
+        boolean isOfOlderVersion = !former.isEmpty() && values(former, CHANGE).isEmpty();
+        if (isOfOlderVersion || values(state, CHANGE).isEmpty()) {
+            return state;
+        }
+        Set<String> received = changes(former);
+        return state.lines()
+                .filter(line -> !line.startsWith(CHANGE) || received.contains(line.substring(CHANGE.length())))
+                .collect(Collectors.joining("\n", "", "\n" + CHANGE + NO_CHANGE));
     }
 
     /** Returns the subjects that are waived in one state and open in the other. */

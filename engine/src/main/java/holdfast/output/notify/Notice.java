@@ -31,6 +31,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param events the events to report
  * @param options what the suggested commands need to find this run
  * @param causes for each event that another one explains, that event
+ * @param renewals the commands that renew the expiring waivers
  * @param undelivered for a summary, the events that the channel did not accept
  * @param routine for a summary, the changes that needed no approval
  */
@@ -44,6 +45,7 @@ public record Notice(
         List<Notification.Event> events,
         CommandOptions options,
         Map<Notification.Event, Notification.Event> causes,
+        List<String> renewals,
         List<Notification.Event> undelivered,
         List<String> routine) {
 
@@ -52,9 +54,10 @@ public record Notice(
      *
      * @param show for {@code report show}
      * @param approve for {@code approve}
+     * @param waive for {@code waive}
      */
-    public record CommandOptions(String show, String approve) {
-        public static final CommandOptions NONE = new CommandOptions("", "");
+    public record CommandOptions(String show, String approve, String waive) {
+        public static final CommandOptions NONE = new CommandOptions("", "", "");
     }
 
     /** The schema name, used as the value of the {@code schema} field. */
@@ -93,13 +96,14 @@ public record Notice(
                 notification.events(),
                 CommandOptions.NONE,
                 Map.of(),
+List.of(),
                 List.of(),
                 List.of());
     }
 
     /** Returns a copy whose suggested commands have these options. */
     public Notice with(CommandOptions others) {
-        return new Notice(id, at, series, run, controller, counts, events, others, causes, undelivered, routine);
+        return new Notice(id, at, series, run, controller, counts, events, others, causes, renewals, undelivered, routine);
     }
 
     /** Returns a copy whose text lists each event that this run explains under its cause. */
@@ -114,6 +118,7 @@ public record Notice(
                 events,
                 options,
                 EventLines.causes(events, scanned),
+WaiverReminders.renewals(events, scanned),
                 undelivered,
                 routine);
     }
@@ -130,6 +135,7 @@ public record Notice(
                 List.of(),
                 CommandOptions.NONE,
                 Map.of(),
+List.of(),
                 undelivered.stream().map(Notification.Event::withoutMessage).toList(),
                 ConfigFindings.notes(run).entrySet().stream()
                         .flatMap(notes -> notes.getValue().accepted().stream()
@@ -149,6 +155,7 @@ public record Notice(
                 List.of(),
                 CommandOptions.NONE,
                 Map.of(),
+List.of(),
                 List.of(),
                 List.of());
     }
@@ -207,8 +214,10 @@ public record Notice(
                     : "These events could not be delivered to this channel. The next scan will retry.\n";
         }
         // A command that is cut could not be pasted.
-        String origin = format.escape(origin(Clean.line(options.show()).length() > limit / 5 ? "" : options.show())
-                + (Clean.line(options.approve()).length() > limit / 5 ? "" : approval()));
+        String origin = format.escape(origin(Clean.line(options.show()).length() > limit / 5 ? "" : options.show()));
+        for (String commands : List.of(renewal(), approval())) {
+            origin += format.escape(commands).length() > limit / 4 ? "" : format.escape(commands);
+        }
         String first = head
                 + new EventLines(events.isEmpty() ? undelivered : events, causes, format)
                         .text(limit - head.length() - origin.length());
@@ -227,6 +236,12 @@ public record Notice(
             }
         }
         return "";
+    }
+
+    private String renewal() {
+        StringBuilder text = new StringBuilder(renewals.isEmpty() ? "" : "\nTo renew, in the project's directory:\n");
+        renewals.forEach(command -> text.append(Clean.line(command + options.waive())).append('\n'));
+        return text.toString();
     }
 
     /** The command names the run and its history, because "last" may be another run when the notice is read. */

@@ -213,7 +213,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                         case ACCEPTED -> "waiver renewed";
                         case ENDED -> "expired waiver removed";
                     };
-                case WAIVER_EXPIRING -> "waiver expires soon";
+                case WAIVER_EXPIRING -> "expires soon";
                 case RUN_FAILED -> change == Change.ENDED ? "run succeeded again" : "run failed";
                 case MAINTENANCE -> change == Change.ENDED ? "maintenance completed" : "maintenance stopped";
             };
@@ -251,9 +251,13 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             after.put(condition.key(), condition.state());
             String unwaived = new Condition.Key(Condition.Kind.FAILING, condition.subject(), condition.check()).text();
             String received = before.getOrDefault(condition.key(), before.getOrDefault(unwaived, ""));
+            int earlierEvents = events.size();
             event(condition, before, failures, hasBaseline)
                     .map(event -> ConfigEvents.withNews(event, run, received))
                     .ifPresent(event -> add(events, event, wanted));
+            if (events.size() == earlierEvents) {
+                after.put(condition.key(), FailureState.withoutUnsent(condition.state(), received));
+            }
             partlyWaived(condition, before.getOrDefault(condition.key(), ""), run)
                     .ifPresent(event -> add(events, event, wanted));
         }

@@ -14,7 +14,16 @@ enum TextFormat {
 
     /** The places at which a zero-width space breaks a mention, a URL or a Markdown link. A user ID such as ann@pve stays intact. */
     private static final Pattern MARKUP = Pattern.compile(
-            "(?i)(?<!\\w)@|@(?!p(?:am|ve)\\b(?![.-]))|:(?=//)|\\](?=[(\\[:])|\\bwww(?=\\.)|(?<![\\w/.-])[\\w.-]{1,253}(?=\\.[a-z]{2,63}/)");
+            String.join(
+                    "|",
+                    "(?<!\\w)@",
+                    "@(?!p(?:am|ve)\\b(?![.-]))",
+                    ":(?=//)",
+                    "\\](?=[(\\[:])",
+                    "\\b(?:www(?=\\.)|mailto(?=:))",
+                    // The last dot of a host name or address that a port, a path or a query follows.
+                    "(?<![\\w/.-])[\\w.-]{1,253}(?=\\.(?:[a-z]{2,63}(?:[/?#]|:\\d)|\\d{1,3}(?::\\d+)?/[a-z]))"),
+            Pattern.CASE_INSENSITIVE);
 
     /** Quotes text that can come from a node. */
     String quote(String text) {

@@ -1,5 +1,7 @@
 package holdfast.output.notify;
 
+import java.util.Set;
+import java.util.stream.Collectors;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.Shell;
@@ -30,8 +32,7 @@ final class WaiverReminders {
                         "",
                         Optional.empty(),
                         waiver.expires().toString(),
-                        "granted by %s until %s; fix the failure, or renew the waiver: %s"
-                                .formatted(waiver.owner(), waiver.expires(), renewal(waiver, run))));
+                        "granted by %s until %s: %s".formatted(waiver.owner(), waiver.expires(), waiver.reason())));
             }
         }
         return reminders;
@@ -47,6 +48,20 @@ final class WaiverReminders {
                 .max(Comparator.naturalOrder())
                 .filter(last -> !last.isBefore(today) && !last.isAfter(today.plusDays(DAYS_BEFORE)))
                 .isPresent();
+    }
+
+    /** Returns the commands that renew the waivers of these events. */
+    static List<String> renewals(List<Notification.Event> events, Run run) {
+        Set<Condition.Scope> expiring = events.stream()
+                .filter(event -> event.kind() == Condition.Kind.WAIVER_EXPIRING)
+                .map(Notification.Event::subject)
+                .collect(Collectors.toSet());
+        return run.waivers().stream()
+                .map(WaiverReview::waiver)
+                .filter(waiver -> expiring.contains(Condition.subject(waiver)))
+                .map(waiver -> renewal(waiver, run))
+                .distinct()
+                .toList();
     }
 
     /** A node and a subject select the waiver if its check has others. */

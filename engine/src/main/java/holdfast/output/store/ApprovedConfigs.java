@@ -25,14 +25,14 @@ public final class ApprovedConfigs {
     /**
      * Returns the configuration of a cluster or standalone node. It has no items if the run has none of these hosts.
      *
-     * @param key its present key in the history; empty if it has none
+     * @param key its present key in the history
      * @throws StoreException if the database cannot be read
      */
     public Optional<ConfigSnapshot.Approved> of(String key, List<String> hosts) throws StoreException {
         Configurations stored = store.configurations();
         Map<String, String> keys = keysOfHosts();
         if (hosts.stream().anyMatch(host -> key.equals(keys.get(host)))) {
-            return key.isEmpty() ? Optional.empty() : stored.at(run, key);
+            return stored.at(run, key);
         }
         for (String host : hosts) {
             String former = keys.getOrDefault(host, "");

@@ -25,7 +25,7 @@ public final class Configurations {
     /** Precedes the cluster's key in the rows of changes. A new table would lock older versions out of a shared history. */
     private static final String CHANGES = "changes ";
 
-    /** Precedes an approved run and the cluster's key in the rows of accepted work. They are pruned like changes. */
+    /** Precedes the cluster's key in the rows of accepted work, whose items start with the approved run. They are pruned like changes. */
     private static final String ACCEPTED = CHANGES + "accepted ";
 
     /** Precedes a series in the rows that have the cluster's key of each host. */
@@ -88,13 +88,12 @@ public final class Configurations {
                     Instant.ofEpochMilli(entry.get().at()),
                     items(keys("", identity.approved()), seq),
                     changes,
-                    Optional.of(identity).filter(keys -> keys.hasChanged() || keys.isUnknown())));
+                    Optional.of(identity).filter(ConfigIdentity::hasChanged)));
         });
     }
 
     /**
-     * Returns the cluster's key of each host when a run was stored; an empty key if it had none. Older versions did not
-     * store them.
+     * Returns the cluster's key of each host when a run was stored. Older versions did not store them.
      *
      * @throws StoreException if the database cannot be read
      */
@@ -186,15 +185,12 @@ public final class Configurations {
                     }
                 }
                 for (Map.Entry<String, ConfigSnapshot.Accepted> work : accepted.entrySet()) {
-                    String key = ACCEPTED + work.getValue().run() + " " + work.getKey();
+                    String key = ACCEPTED + work.getKey();
                     for (Map.Entry<String, Optional<String>> item :
                             work.getValue().items().entrySet()) {
-                        Sql.update(
-                                connection,
-                                "DELETE FROM configuration WHERE cluster = ? AND item = ?",
-                                key,
-                                item.getKey());
-                        put(insert, key, item.getKey(), next, item.getValue());
+String stored = work.getValue().run() + " " + item.getKey();
+Sql.update(connection, "DELETE FROM configuration WHERE cluster = ? AND item = ?", key, stored);
+put(insert, key, stored, next, item.getValue());
                     }
                 }
             }
@@ -249,7 +245,7 @@ public final class Configurations {
     }
 
     private List<ConfigChange> changes(String run, String cluster, long after) throws SQLException, StoreException {
-        String accepted = ACCEPTED + run + " " + cluster;
+        String accepted = ACCEPTED + cluster;
         List<Object> parameters = new ArrayList<>(keys(CHANGES, cluster));
         parameters.addAll(List.of(accepted, after));
         List<ConfigChange> changes = new ArrayList<>();
@@ -260,13 +256,23 @@ public final class Configurations {
                 parameters,
                 row -> {
                     Optional<String> text = row.getInt(2) == 1 ? Optional.of(row.getString(3)) : Optional.empty();
-                    changes.add(
-                            row.getString(4).equals(accepted)
-                                    ? new ConfigChange(
-                                            cluster, "", ConfigChange.Kind.ACCEPTED, row.getString(1), "", text)
-                                    : ofRun(cluster, row.getString(1), text));
+                    if (row.getString(4).equals(accepted)) {
+                        acceptedFor(run, cluster, row.getString(1), text).ifPresent(changes::add);
+                    } else {
+                        changes.add(ofRun(cluster, row.getString(1), text));
+                    }
                 });
         return changes;
+    }
+
+    /**
+     * A run can be approved days later. Work that scans have accepted meanwhile, under an earlier approval, stays watched.
+     * What was compared with a later run can include changes that only its approval covers. Run IDs sort by time.
+     */
+    private static Optional<ConfigChange> acceptedFor(String run, String cluster, String stored, Optional<String> text) {
+        String[] key = stored.split(" ", 2);
+        boolean applies = key[1].equals(ConfigSnapshot.ACCEPTED) ? key[0].equals(run) : key[0].compareTo(run) <= 0;
+        return Optional.of(new ConfigChange(cluster, "", ConfigChange.Kind.ACCEPTED, key[1], "", text)).filter(change -> applies);
     }
 
     private static ConfigChange ofRun(String cluster, String stored, Optional<String> text) {

@@ -1,20 +1,28 @@
 package holdfast.remote.cached;
 
+import holdfast.base.text.Digests;
+
 /**
  * The keys under which the history stores the configuration of some hosts. A key is the fingerprint of the CA, a space,
  * and the name of the cluster or standalone node.
  *
  * @param approved the key in the approved run; empty if it cannot be determined
- * @param present empty if the CA cannot be read, or if a clone has the same key
  */
 public record ConfigIdentity(String approved, String present) {
 
-    public boolean isUnknown() {
-        return present.isEmpty();
+    private static final String NO_CA = "unidentified-";
+
+    /** Returns the key of a host whose CA cannot be read, or whose key a clone also has. */
+    public static String withoutCa(String series, String host) {
+        return NO_CA + Digests.sha256(series).substring(0, 16) + " " + host;
+    }
+
+    public boolean hasLostItsCa() {
+        return present.startsWith(NO_CA);
     }
 
     public boolean hasChanged() {
-        return !isUnknown() && !approved.equals(present);
+        return !approved.equals(present);
     }
 
     public boolean hasOtherCa() {

@@ -11,7 +11,7 @@ public sealed interface ConfigItem {
         BASIC,
         /** Logins, and what runs as root. */
         SYSTEM,
-        /** The configuration of sshd. */
+        /** The configuration of sshd, and the {@link Context} items of the same release. */
         SSHD
     }
 

@@ -27,6 +27,7 @@ final class ConfigKeys {
             ConfigSnapshot.PACKAGES, Group.SYSTEM,
             ConfigSnapshot.CRON_BACKUPS, Group.SYSTEM,
             ConfigSnapshot.SSHD_READ, Group.SSHD,
+            ConfigSnapshot.TEMPLATES, Group.SSHD,
             ConfigSnapshot.DESTROYED, Group.SSHD,
             ConfigSnapshot.KERNEL_DIRECTIVES, Group.SSHD,
             ConfigSnapshot.ACCEPTED, Group.SSHD);

@@ -28,7 +28,7 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
      *
      * @param items empty if none was stored by then
      * @param changes what confirmed fixes and undos have changed since, and what scans have accepted, in order
-     * @param moved present unless the hosts are known to have the key that they had then
+     * @param moved present if the hosts had another key in the history then
      */
     public record Approved(
             String run,
@@ -78,6 +78,9 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
 
     /** The path of a node's item with the present VMIDs under which it has destroyed a guest, each with the time. */
     public static final String DESTROYED = "/var/log/pve/tasks/index";
+
+    /** The path of a node's item with the VMIDs of its templates. */
+    public static final String TEMPLATES = "/etc/pve/local/templates";
 
     /** The path of the file in which Proxmox's kernel hook lists the kernels that apt keeps. */
     public static final String KERNEL_LIST = "/etc/apt/apt.conf.d/76pveconf";

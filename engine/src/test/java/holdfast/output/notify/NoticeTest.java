@@ -39,7 +39,7 @@ final class NoticeTest {
                         Optional.empty(),
                         new Notification(events, Map.of()),
                         Instant.EPOCH)
-                .with(new Notice.CommandOptions(" --checks-dir /srv/checks", ""))
+                .with(new Notice.CommandOptions(" --checks-dir /srv/checks", "", ""))
                 .text();
         assertThat(text.lines())
                 .hasSizeLessThan(25)
@@ -80,8 +80,9 @@ final class NoticeTest {
                     "desk",
                     Optional.empty(),
                     events,
-                    new Notice.CommandOptions(" --checks-dir /srv".repeat(5 * count), " --store /srv/history.db"),
-                    Map.of(),
+                    new Notice.CommandOptions(" --checks-dir /srv".repeat(5 * count), " --store /srv/history.db", ""),
+Map.of(),
+List.of(),
                     List.of(),
                     List.of());
             JsonNode json = JsonMapper.shared().readTree(notice.json(2000, TextFormat.CHAT));
@@ -105,7 +106,7 @@ final class NoticeTest {
                 "https://evil.example",
                 "[a](b)",
                 "www.evil.example",
-                "evil.example/login",
+                "evil.example/login", "evil.example:8443", "evil.example?x", "10.1.2.3/login", "mailto:a",
                 "ann@pve.example"
             })
     void nodeTextFormsNoMentionOrLinkInAChat(String markup) {

@@ -374,8 +374,11 @@ class NotificationTest {
         Notification early = first(withWaiver(0, 8, WaiverReview.State.USED));
         assertThat(early.events()).isEmpty();
         Notification reminded = next(withWaiver(1, 7, WaiverReview.State.USED), early);
-        assertThat(words(reminded)).containsExactly("waiver time.skew for * waiver expires soon");
-        assertThat(reminded.events().getFirst().message()).contains("holdfast waive time.skew --until 30d --why ");
+        assertThat(words(reminded)).containsExactly("waiver time.skew for * expires soon");
+        assertThat(WaiverReminders.renewals(reminded.events(), withWaiver(1, 7, WaiverReview.State.USED)))
+                .singleElement()
+                .asString()
+                .startsWith("holdfast waive time.skew --until 30d --why ");
         Notification unknown = next(withWaiver(2, 6, WaiverReview.State.UNTOLD), reminded);
         Notification again = next(withWaiver(3, 5, WaiverReview.State.USED), unknown);
         Notification renewed = next(withWaiver(4, 30, WaiverReview.State.USED), again);
