@@ -1,5 +1,6 @@
 package holdfast.checks;
 
+import holdfast.testkit.AdvisedCommands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.accounts.AccessComparison;
@@ -45,7 +46,9 @@ public final class Queries {
     }
 
     public static List<String> ends(AccessComparison access) {
-        return access.ends(true).stream().map(PlannedLoss::text).toList();
+        List<String> losses = access.ends(true).stream().map(PlannedLoss::text).toList();
+        losses.forEach(AdvisedCommands::verify);
+        return losses;
     }
 
     /** The comparison of access without recent clients. */

@@ -1,5 +1,6 @@
 package holdfast.testkit;
 
+import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Set;
 import holdfast.base.problem.Problems;
@@ -44,11 +45,28 @@ public final class AdvisedCommands {
     public static void verify(String step) {
         for (String line : step.lines().toList()) {
             if (line.contains("holdfast policy ") && VERIFIED.add(line)) {
-                Optional<PolicyEntry> advised = PolicyEntry.ofCommand(line);
+                Optional<PolicyEntry> advised = PolicyEntry.ofCommand(withCompleteFingerprints(line));
                 assertThat(advised).as("an entry has a line of its own: " + line).isPresent();
                 follow(advised.orElseThrow().on(PolicyTarget.group("lab")));
             }
         }
+    }
+
+    /** Returns a policy after all commands in a text have been applied to it. */
+    public static String applied(String policy, String advice) {
+        verify(advice);
+        PolicyFiles files = new PolicyFiles(List.of("policy.yml"), List.of(policy));
+        for (PolicyEntry entry : advice.lines().flatMap(line -> PolicyEntry.ofCommand(line).stream()).toList()) {
+            files = new PolicyEditor(List.of()).apply(files, entry).orElseThrow();
+        }
+        return files.texts().getFirst();
+    }
+
+    /** Test cases abbreviate them. */
+    private static String withCompleteFingerprints(String line) {
+        return Pattern.compile("SHA256:[A-Za-z0-9+/]+")
+                .matcher(line)
+                .replaceAll(found -> (found.group() + "A".repeat(43)).substring(0, 50));
     }
 
     private static void follow(PolicyEntry advised) {

@@ -214,15 +214,11 @@ final class Access {
         };
     }
 
-    /** Rewrites the suggested commands to spell user names as Proxmox VE does, and says where the access list is. */
+    /** Rewrites the suggested commands to spell user names as Proxmox VE does. */
     private Verdict.Fail withExactNames(Verdict.Fail fail) {
         Map<String, String> names = config().nativeNames();
         List<String> steps = new ArrayList<>(fail.advice());
         steps.replaceAll(step -> PveumAdvice.withExactNames(step, names));
-        if (steps.stream().anyMatch(step -> step.contains("access list"))) {
-            steps.add(
-                    "the access list is the key access.lists in your policy file, usually policy.yml; see docs/guides/access-and-tokens.md");
-        }
         return fail.remedy()
                 .map(remedy -> fail.remedy(remedy.advising(steps)))
                 .orElseGet(() -> fail.advice(steps.toArray(String[]::new)));

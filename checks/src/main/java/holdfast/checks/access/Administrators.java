@@ -141,7 +141,7 @@ public final class Administrators implements AccessCheck {
                     .ifPresent(why -> blockers.addUndefined(
                             subject,
                             why,
-                            PolicyEntry.add("access.administrators", subject).step("define its permissions in the access list, as in acl: [{ path: PATH, subject: '%s', role: ROLE }], or approve it in the policy".formatted(Clean.line(subject.toString())))));
+                            PolicyEntry.add("access.administrators", subject).step("define its permissions in the policy's access.lists, as in acl: [{ path: PATH, subject: '%s', role: ROLE }], or approve it in the policy".formatted(Clean.line(subject.toString())))));
         }
         if (!blockers.isEmpty()) {
             return blockers.refused();

@@ -486,7 +486,7 @@ public final class DestructiveReach implements AccessCheck {
                 .map(Principal::toString)
                 .toList();
         return users.isEmpty()
-                ? "or, if this is intended, set the token's scope in the access list: tokens: [{ id: %s, scope: [PATH] }]"
+                ? "or, if this is intended, set the token's scope in the policy's access.lists: tokens: [{ id: %s, scope: [PATH] }]"
                         .formatted(PveumAdvice.quote(excess.subjects().get(0).toString()))
                 : PolicyEntry.addAll("access.administrators", users).step("or, if this is intended, approve the account in the policy");
     }

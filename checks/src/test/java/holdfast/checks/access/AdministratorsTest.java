@@ -23,7 +23,7 @@ final class AdministratorsTest {
                 .showing("@ops: Administrator on / (user.cfg line 6, via @ops)")
                 .advising("pveum acl delete '/' --groups 'ops' --roles 'Administrator'")
                 .advising("holdfast token narrow 'bob@pve!ci'")
-                .advising("access: { administrators: ['@ops'] }");
+                .advising("policy add access.administrators @ops");
     }
 
     @Test

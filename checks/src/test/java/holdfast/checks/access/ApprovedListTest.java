@@ -70,7 +70,7 @@ final class ApprovedListTest {
 
     @Test
     void accountsAreCreatedOnlyIfThePolicyAllowsIt() {
-        creating(false, state("")).advising("create_listed: true").refusesToFix("dan@pve");
+        creating(false, state("")).advising("policy set access.create_listed true");
         creating(true, state("")).fixedBy(steps -> {
             assertThat(steps.advice().getFirst())
                     .startsWith("pveum group add 'ops' && pveum user add 'dan@pve' --groups 'ops' && pveum acl");

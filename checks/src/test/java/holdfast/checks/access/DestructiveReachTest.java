@@ -50,7 +50,7 @@ final class DestructiveReachTest {
                         "destructive permissions are too broad: alice@pve can delete all guests and their backups")
                 .showing("VM.Allocate on 3 of 3 guests through PVEVMAdmin on / (user.cfg line 5); backups on local")
                 .advising("pveum acl delete '/' --users 'alice@pve' --roles 'PVEVMAdmin'")
-                .advising("access: { administrators: ['alice@pve'] }")
+                .advising("policy add access.administrators alice@pve")
                 .refusesToFix(
                         "the policy has no access list that specifies which permissions these accounts should have instead");
     }

@@ -12,7 +12,7 @@ final class ExpiringTokensTest {
     void tokenIsReportedBeforeItExpires() {
         ofCi(new ExpiringTokens(), "token:ci@pve!run:%d:1::\n".formatted(in(13)))
                 .failsAs(Severity.LOW, "API tokens that expire soon: ci@pve!run (2026-12-05)")
-                .advising("pveum user token remove 'ci@pve' 'run'");
+                .advising("holdfast token rotate 'ci@pve!run'");
         ofCi(new ExpiringTokens(), "token:ci@pve!run:%d:1::\n".formatted(in(14)))
                 .passes("within 14 days");
     }

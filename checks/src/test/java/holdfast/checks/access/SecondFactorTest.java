@@ -15,7 +15,7 @@ final class SecondFactorTest {
         bench(new SecondFactor(), AccessFixture.fresh().source())
                 .failsAs(Severity.HIGH, "users without two-factor authentication: root@pam")
                 .showing("user root@pam (administrator): no second factor")
-                .advising("access: { without_second_factor: [root@pam] }");
+                .advising("policy add access.without_second_factor root@pam");
         bench(new SecondFactor(), AccessFixture.fresh().source())
                 .under("access: { without_second_factor: [root@pam] }")
                 .passes();

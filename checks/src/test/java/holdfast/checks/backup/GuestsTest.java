@@ -33,7 +33,7 @@ final class GuestsTest {
                         "2 of 2 guests have no backup from the last 8 days on another machine: vm:100, ct:101")
                 .showing("vm:100 on pve1: the newest backup is 9 days old")
                 .showing("ct:101 on pve2: none")
-                .advising("backup: { guests_without: [100] }")
+                .advising("policy add backup.guests_without 100")
                 .offersNoFix();
         on(pbs(1).backup("pbs", 100, 3).backup("pbs", 101, 1))
                 .under("backup: { guests_days: 2 }")

@@ -1162,8 +1162,8 @@ final class EnabledTest {
         node().under(ADMINS)
                 .fixedBy(steps -> assertThat(Queries.ends(Queries.compared(steps, root)))
                         .containsExactly(
-                                "in use on pve1: connections to the API from 203.0.113.9 (mon@pve!t, last on 2026-12-29)\nto keep it, add to firewall.private_services: {protocol: tcp, ports: [8006], from: [\"203.0.113.9\"]}",
-                                "in use on pve1: connections to SSH from 192.0.2.5 (backup, last on 2026-11-23)\nto keep it, add to firewall.private_services: {protocol: tcp, ports: [22], from: [\"192.0.2.5\"]}",
+                                "in use on pve1: connections to the API from 203.0.113.9 (mon@pve!t, last on 2026-12-29)\nto keep it, add to the policy:\nholdfast policy add firewall.private_services '{ protocol: tcp, ports: [8006], from: [\"203.0.113.9\"] }'",
+                                "in use on pve1: connections to SSH from 192.0.2.5 (backup, last on 2026-11-23)\nto keep it, add to the policy:\nholdfast policy add firewall.private_services '{ protocol: tcp, ports: [22], from: [\"192.0.2.5\"] }'",
                                 // A public address without a login may be a scanner.
                                 "in use on pve1: connections to SSH from 2001:db8:7::9 (connected)"));
     }

@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import holdfast.testkit.AdvisedCommands;
 import static holdfast.checks.firewall.PlannedNode.listening;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,10 +45,10 @@ final class PrivateServicesTest {
         node.protocols = "4 51 0 vmbr0 keepalived\n4 17 4789 10.20.0.7 tunnel vx0";
         String refusal = node.refusal();
         assertThat(refusal)
-                .containsSubsequence("NFS exports", "keepalived", "tunnel vx0", "tcp 9100", "private_services:");
+                .containsSubsequence("NFS exports", "keepalived", "tunnel vx0", "tcp 9100", "policy add firewall.private_services");
 
         node.policy =
-                POLICY + refusal.lines().filter(line -> line.startsWith("  ")).collect(Collectors.joining("\n"));
+                AdvisedCommands.applied(POLICY, refusal);
         node.compiled = List.of(
                 COMPILED,
                 "-s 10.20.0.0/24 -p tcp -m tcp --dport 2049 -j RETURN",
@@ -163,7 +164,7 @@ final class PrivateServicesTest {
     @Test
     void closedServiceHasTheEntryThatKeepsIt() throws EditException {
         String entry = Queries.query(node.steps(), "tcp 9100").instead();
-        node.policy = POLICY + entry.replace("firewall.private_services:", "  private_services:\n  -");
+        node.policy = AdvisedCommands.applied(POLICY, entry);
         assertThat(node.edited("host.fw")).contains("IN ACCEPT -source 203.0.113.0/24 -p tcp -dport 9100");
     }
 
@@ -177,7 +178,7 @@ final class PrivateServicesTest {
 -A INPUT_ZONES ! -s 10.1.0.0/24 -p tcp -m tcp --dport 9100 -j DROP
 COMMIT
 """;
-        assertThat(Queries.query(node.steps(), "tcp 9100").instead()).endsWith("from: [\"10.1.0.0/24\"]}");
+        assertThat(Queries.query(node.steps(), "tcp 9100").instead()).contains("from: [\"10.1.0.0/24\"] }");
         assertThat(node.steps().notes()).anyMatch(note -> note.startsWith("firewalld also filters"));
     }
 
@@ -203,7 +204,7 @@ COMMIT
         node.policy = POLICY + "  private_services: [{ protocol: tcp, ports: ['7000:7005'], from: [10.9.0.5] }]";
         assertThat(node.ends())
                 .containsExactly(
-                        "tcp 7006:7010 on pve1 from 10.9.0.5\nto keep it, add to firewall.private_services: {protocol: tcp, ports: [\"7006:7010\"], from: [\"10.9.0.5\"]}");
+                        "tcp 7006:7010 on pve1 from 10.9.0.5\nto keep it, add to the policy:\nholdfast policy add firewall.private_services '{ protocol: tcp, ports: [\"7006:7010\"], from: [\"10.9.0.5\"] }'");
     }
 
     @Test

@@ -69,7 +69,7 @@ final class PrivilegedUsersTest {
         on(ROOT, OPS, ANNA)
                 .failsAs(Severity.MEDIUM, "anna can become root with sudo")
                 .refusesToFix("the policy does not list the accounts that are allowed to become root")
-                .advising("host: { root_users: [anna] }");
+                .advising("policy add host.root_users anna");
     }
 
     private static CheckBench managing(String name, String... accounts) {

@@ -97,7 +97,7 @@ final class AuthorizedKeysTest {
                         Severity.LOW,
                         ANNAS + " (anna@desk), for root, is not approved: sshd.authorized_keys in the policy is empty")
                 .refusesToFix("cannot determine which of these keys are legitimate")
-                .advising("sshd: { authorized_keys: ['%s'] }".formatted(ANNAS));
+                .advising("policy add sshd.authorized_keys " + ANNAS);
         on(with(ANNA)).under(LIST.formatted(ANNAS)).passes(ANNAS);
     }
 
@@ -138,8 +138,9 @@ final class AuthorizedKeysTest {
     void removedMembersKeyIsNeverOfferedForApproval(int bits) {
         on(with(key("RSA", bits, "SHA256:pve9", "member", "root@pve9"), ANNA))
                 .advising("delete the removed member's key SHA256:pve9 (root@pve9) from " + SHARED)
-                .advising("authorized_keys: ['%s']".formatted(ANNAS))
-                .notAdvising("'SHA256:pve9'")
+                .advising("policy add sshd.authorized_keys " + ANNAS)
+                .notAdvising(ANNAS + " SHA256:pve9")
+                .notAdvising("authorized_keys SHA256:pve9")
                 .under(LIST.formatted(ANNAS))
                 .fixedBy(steps -> assertThat(steps.advice()).anyMatch(step -> step.contains("SHA256:pve9")));
     }

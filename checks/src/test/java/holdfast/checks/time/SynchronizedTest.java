@@ -646,8 +646,8 @@ final class SynchronizedTest {
         assertThat(planned(root))
                 .isEqualTo(Remedy.refused(
                         "these time sources do not respond, or are not synchronized themselves: 192.0.2.7; these time sources do not resolve: ntp1.example.org",
-                        "list a working server in time.servers, and allow UDP port 123 from the node to it",
-                        "correct the names or the node's DNS servers, or list IP addresses in time.servers"));
+                        "allow UDP port 123 from the node to a working server, and list that in the policy:\nholdfast policy add time.servers SERVER",
+                        "correct the names or the node's DNS servers, or list IP addresses in the policy:\nholdfast policy add time.servers ADDRESS"));
     }
 
     @Test
