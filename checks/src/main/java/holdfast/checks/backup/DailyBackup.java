@@ -131,14 +131,10 @@ public final class DailyBackup {
                         List.of(
                                 "set up daily backups with a systemd service and timer: holdfast fix --checks backup.cluster-config"))
                 .caveat("undo removes the script and its timer, but retains the backups");
-        if (target.isRemote()) {
+        if (settings.recipients().isEmpty()) {
             steps = steps.noting(
-                    "root on each node must trust the destination's host key and log in there without a password: ssh-copy-id %s",
-                    target.text().substring(0, target.text().indexOf(':')));
+                    "backups contain private keys and passwords, and are not encrypted because backup.recipients is empty");
         }
-        return settings.recipients().isEmpty()
-                ? steps.noting(
-                        "backups contain private keys and passwords, and are not encrypted because backup.recipients is empty")
-                : steps;
+        return new DestinationAccess(target).guarding(steps);
     }
 }

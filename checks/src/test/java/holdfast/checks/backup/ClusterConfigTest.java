@@ -142,9 +142,7 @@ final class ClusterConfigTest {
                     .isInstanceOfSatisfying(
                             Change.Reload.class,
                             reload -> assertThat(reload.command()).contains("systemctl start holdfast-backup.service"));
-            assertThat(steps.notes())
-                    .anySatisfy(note -> assertThat(note).contains("not encrypted"))
-                    .anySatisfy(note -> assertThat(note).endsWith("ssh-copy-id root@backup.example.com"));
+            assertThat(steps.notes()).anySatisfy(note -> assertThat(note).contains("not encrypted"));
         });
     }
 

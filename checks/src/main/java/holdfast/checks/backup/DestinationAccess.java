@@ -1,0 +1,94 @@
+package holdfast.checks.backup;
+
+import holdfast.base.text.Shell;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Remedy;
+import java.util.Optional;
+import java.util.List;
+import java.util.function.Function;
+import holdfast.base.text.Clean;
+import holdfast.remote.remedy.Change;
+import holdfast.base.text.BackupTarget;
+
+/**
+ * Tests whether root on a node can write to the backup destination. A scan does not run this test, because it logs in to
+ * another machine.
+ */
+public record DestinationAccess(BackupTarget target) {
+
+    private static final String SCRIPT = ScriptFile.beside(DestinationAccess.class, "destination-access.sh");
+
+    /** Returns the read-only command for the node. */
+    public String query() {
+        return "set -- %s %s\n%s".formatted(Shell.quote(login()), Shell.quote(directory()), SCRIPT);
+    }
+
+    /** Returns what is missing according to the output of {@link #query}. */
+    public Optional<Remedy.Refused> refusal(List<String> output) {
+        if (output.isEmpty()) {
+            return Optional.empty();
+        }
+        String error = Clean.line(output.getLast().strip(), 300);
+        String login = Shell.word(login());
+        String failedLogin = "root on the node cannot log in to the backup destination %s: %s".formatted(login(), error);
+        return Optional.of(
+                switch (output.getFirst()) {
+                    case "login" ->
+                        Remedy.refused(
+                                failedLogin,
+                                "as root on each node, accept the host key and install root's key: ssh-copy-id " + login);
+                    case "changed-key" ->
+                        Remedy.refused(
+                                "the host key of the backup destination %s has changed".formatted(login()),
+                                "verify the new key, and replace the old one as ssh explains to root on the node: ssh %s true"
+                                        .formatted(login));
+                    case "unreachable" ->
+                        Remedy.refused(
+                                failedLogin,
+                                "correct backup.to in the policy or the network, until this works as root on the node: ssh %s true"
+                                        .formatted(login));
+                    case "missing" ->
+                        Remedy.refused(
+                                "the parent directory of %s does not exist".formatted(target.text()),
+                                "create the directory, as root on the node: ssh %s mkdir -p %s"
+                                        .formatted(login, Shell.word(directory())));
+                    case "read-only" ->
+                        Remedy.refused(
+                                "the backup destination %s is not a writable directory".formatted(target.text()),
+                                "make it writable for %s, or correct backup.to in the policy"
+                                        .formatted(target.isRemote() ? login() : "root"));
+                    case "same-machine" ->
+                        Remedy.refused(
+                                "the backup destination %s is the node itself".formatted(login()),
+                                "set backup.to in the policy to another machine");
+                    default ->
+                        Remedy.refused(
+                                "the backup destination %s could not be tested: %s".formatted(target.text(), error),
+                                "set backup.to in the policy to a directory, or to an account with a POSIX shell");
+                });
+    }
+
+    /** Makes the fix depend on this test, because a failed first backup would roll back the node's other fixes. */
+    Remedy.Steps guarding(Remedy.Steps fix) {
+        return fix.given(Change.Precondition.keeps(
+                query(), "the backup destination could not be tested", new Replanning(this, fix)));
+    }
+
+    /** A record, so that equal policies give equal remedies. */
+    private record Replanning(DestinationAccess access, Remedy.Steps fix) implements Function<List<String>, Remedy> {
+        @Override
+        public Remedy apply(List<String> output) {
+            Optional<Remedy.Refused> refusal = access.refusal(output);
+            return refusal.isPresent() ? refusal.get() : fix;
+        }
+    }
+
+    /** Empty for a directory on the node. */
+    private String login() {
+        return target.isRemote() ? target.text().substring(0, target.text().indexOf(':')) : "";
+    }
+
+    private String directory() {
+        return target.text().substring(target.text().indexOf(':') + 1);
+    }
+}

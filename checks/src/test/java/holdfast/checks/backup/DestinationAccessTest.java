@@ -1,0 +1,63 @@
+package holdfast.checks.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import holdfast.testkit.ScriptNode;
+import holdfast.remote.remedy.Remedy;
+import holdfast.checks.Queries;
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.List;
+import org.junit.jupiter.params.provider.CsvSource;
+import holdfast.remote.remedy.Change;
+import holdfast.base.text.BackupTarget;
+
+final class DestinationAccessTest {
+
+    @TempDir
+    private Path root;
+
+    /** Returns the fix as a plan has it, if ssh runs this script. */
+    private Remedy planned(String destination, String ssh) {
+        new ScriptNode(root)
+                .file("/etc/machine-id", "0123abcd\n")
+                .program("ssh", "[ \"$1\" != -G ] || exit 0\n" + ssh);
+        Remedy.Steps fix = (Remedy.Steps)
+                DailyBackup.installation(new DailyBackup.Script(new BackupTarget(destination), 3, List.of()));
+        Change.Precondition query = Queries.query(fix, "backup destination");
+        return query.keeping().orElseThrow().apply(Queries.run(query.command(), root));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "echo Host key verification failed. >&2; exit 255 | Host key verification | ssh-copy-id ops@nas",
+                "echo ops@nas: Permission denied >&2; exit 255 | Permission denied | ssh-copy-id ops@nas",
+                "echo REMOTE HOST IDENTIFICATION HAS CHANGED >&2; exit 255 | has changed | ssh ops@nas true",
+                "echo Connection refused >&2; exit 255 | Connection refused | ssh ops@nas true",
+                "exit 124 | timed out | ssh ops@nas true",
+                "exit 72 | parent directory | ssh ops@nas mkdir -p /srv/pve",
+                "exit 71 | not a writable directory | backup.to in the policy",
+                "echo 0123abcd | the node itself | another machine",
+                "echo sftp connections only; exit 1 | sftp connections only | POSIX shell"
+            })
+    void planRefusesTheBackupAndNamesWhatIsMissing(String ssh, String reason, String advice) {
+        assertThat(planned("ops@nas:/srv/pve", ssh)).isInstanceOfSatisfying(Remedy.Refused.class, refused -> {
+            assertThat(refused.why()).contains(reason);
+            assertThat(refused.instead()).singleElement().asString().endsWith(advice);
+        });
+    }
+
+    @Test
+    void usableDestinationIsNotCreatedByTheTest() {
+        String runsLocally = "for last; do :; done; sh -c \"${last#*; }\"";
+        Path directory = root.resolve("copies");
+
+        assertThat(planned("ops@nas:" + directory, runsLocally)).isInstanceOf(Remedy.Steps.class);
+        assertThat(planned(directory.toString(), "exit 255")).isInstanceOf(Remedy.Steps.class);
+        assertThat(planned("ops@nas:" + directory + "/pve", runsLocally)).isInstanceOf(Remedy.Refused.class);
+        assertThat(directory).doesNotExist();
+    }
+}
