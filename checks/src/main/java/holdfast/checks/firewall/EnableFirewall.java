@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import holdfast.model.policy.ApprovedAccess;
 import static holdfast.remote.remedy.Remedy.refused;
 
 import holdfast.base.text.Cidr;
@@ -151,6 +152,12 @@ final class EnableFirewall {
                 && facts.configured() != InputPolicy.ACCEPT
                 && (nftables || traffic.settings().isEmpty())
                 && new Activation(facts, callers).loaded();
+        boolean dependsOnOwnAddress = !filters
+                && policy.firewall().adminNetworks().isEmpty()
+                && callers.needsEntryForController(callers.reach(targetPolicy));
+        if (dependsOnOwnAddress) {
+            callers.requireAdminNetworks();
+        }
         Optional<LocalSubnet> subnet =
                 LocalSubnet.unapproved(facts, callers).filter(open -> !filters && open.canBeRestricted());
         List<Change> alias = subnet.isEmpty()
@@ -219,6 +226,9 @@ final class EnableFirewall {
             return steps;
         }
         steps = steps.caveat("existing connections survive only if the kernel tracks them");
+        if (dependsOnOwnAddress) {
+            steps = steps.given(lockoutWarning());
+        }
         return clients.isPresent()
                 ? new TrafficComparison(steps, planned, present.reach(), startsGuests(), facts.members(), obstacles)
                         .planned(clusterText, hostText)
@@ -226,6 +236,16 @@ final class EnableFirewall {
                         KnownClient.QUERY,
                         "the firewall would block the services of " + nodeName(membership),
                         new ForClients(facts, policy)));
+    }
+
+    /** The address depends on the operator, so a saved plan does not compare this line. */
+    private Change.Precondition lockoutWarning() {
+        return Change.Precondition.ends(
+                        "your access if this machine's address %s changes: you are then locked out, because the policy lists no firewall.admin_networks"
+                                .formatted(environment.client().orElseThrow().shortest()),
+                        "")
+                .keptBy(List.of(ApprovedAccess.NETWORKS + ": NETWORK"))
+                .identifiedBy(Change.Precondition.Identity.NONE);
     }
 
     private Traffic traffic() throws Refusal {

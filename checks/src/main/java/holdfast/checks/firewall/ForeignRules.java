@@ -55,6 +55,7 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
     }
 
     private List<Cidr> clients() throws Refusal {
+        access.requireAdminNetworks();
         for (Cidr client : access.essentialClients()) {
             if (!access.isApproved(client)) {
                 access.unapprovedController(obstacles);

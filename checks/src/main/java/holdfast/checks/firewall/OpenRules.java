@@ -264,6 +264,10 @@ final class OpenRules {
                     .map(listener -> new Opening(listener.protocol(), listener.port(), client))
                     .filter(opening -> !(after.decide(opening) instanceof Decision.Allowed))
                     .toList();
+            boolean narrowsSsh = closed.stream().anyMatch(opening -> access.isSsh(opening) && isAllowed(opening));
+            if (narrowsSsh && access.administrators().contains(client)) {
+                access.requireAdminNetworks();
+            }
             ownersRules().stream()
                     .filter(rule -> closed.stream().anyMatch(opening -> allows(rule, opening)))
                     .forEach(rule -> reason.allowing(narrowed(rule, client), isShared(rule)));

@@ -387,6 +387,28 @@ record RequiredAccess(
         return entries;
     }
 
+    /** Whether the controller keeps SSH only through an entry for its own address. */
+    boolean needsEntryForController(ReachModel reach) {
+        int port = environment.clientPort().orElse(SSH);
+        return environment
+                .client()
+                .filter(client -> !client.isWithin(subnet()))
+                .filter(client -> !(reach.tcp(client, port) instanceof ReachModel.Decision.Allowed))
+                .isPresent();
+    }
+
+    /** Refuses to use the controller's address in place of admin networks that the owner has declined. */
+    void requireAdminNetworks() throws Refusal {
+        Policy.Firewall firewall = policy.firewall();
+        if (firewall.requiresAdminNetworks() && firewall.adminNetworks().isEmpty()) {
+            throw new Refusal(
+                    "the policy lists no admin network, so SSH would be limited to this machine's present address%s, and a new address would be locked out"
+                            .formatted(environment.client().map(client -> " " + client.shortest()).orElse("")),
+                    "list a network that you always connect from, such as a VPN, in the policy: firewall: { admin_networks: [NETWORK] }",
+                    "without one, leave SSH open to any address, and accept this failure: holdfast waive");
+        }
+    }
+
     /** A rule for an address that the policy does not approve would fail the next scan. */
     void unapprovedController(Obstacles obstacles) {
         String address = environment.client().map(Cidr::shortest).orElse("");

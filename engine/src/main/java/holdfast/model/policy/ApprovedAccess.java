@@ -125,7 +125,8 @@ public record ApprovedAccess(String key, Object value) {
                         value instanceof InputPolicy input ? input : firewall.inputPolicy(),
                         extended(firewall.adminNetworks(), NETWORKS, Cidr.class),
                         extended(firewall.publicPorts(), PORTS, Integer.class),
-                        extended(firewall.privateServices(), PrivateService.KEY, PrivateService.class)),
+                        extended(firewall.privateServices(), PrivateService.KEY, PrivateService.class),
+                        firewall.requiresAdminNetworks()),
                 new Policy.Host(
                         host.rootUsers().isEmpty() ? List.of() : users,
                         extended(host.acceptedSudoCommands(), COMMANDS, String.class),

@@ -124,7 +124,8 @@ public record Policy(
                         firewall.inputPolicy(),
                         rest,
                         firewall.publicPorts(),
-                        firewall.privateServices()),
+                        firewall.privateServices(),
+                        firewall.requiresAdminNetworks()),
                 host,
                 access);
     }
@@ -185,13 +186,18 @@ public record Policy(
      * @param inputPolicy the action for packets that match no rule; {@code DROP} also allows {@code REJECT}
      * @param adminNetworks the networks that administrators connect from
      * @param publicPorts the ports that may be open to any address
+     * @param requiresAdminNetworks whether a fix must not use the controller's address in place of admin networks
      */
     public record Firewall(
             boolean enabled,
             InputPolicy inputPolicy,
             List<Cidr> adminNetworks,
             List<Integer> publicPorts,
-            List<PrivateService> privateServices) {
+            List<PrivateService> privateServices,
+            boolean requiresAdminNetworks) {
+
+        public static final String REQUIRE_NETWORKS = "firewall.require_admin_networks";
+
         public Firewall {
             publicPorts = List.copyOf(publicPorts);
             adminNetworks = List.copyOf(adminNetworks);

@@ -559,6 +559,12 @@ public final class PolicyKeys {
                             .toList(),
                     "The networks that administrators connect from."),
             new Key(
+                    Policy.Firewall.REQUIRE_NETWORKS,
+                    Scope.FLEET,
+                    new Type.Flag(),
+                    p -> p.firewall().requiresAdminNetworks(),
+                    "Whether the firewall fix is refused while admin_networks is empty, if it would limit SSH to the address that holdfast runs from. init sets it if you decline the admin networks."),
+            new Key(
                     "firewall.public_ports",
                     Scope.CLUSTER,
                     new Type.ListOf(Item.PORT),

@@ -416,7 +416,8 @@ final class PolicyReader {
                                 .map(Fields::of)
                                 .map(entry -> new PrivateService(
                                         entry.text("protocol"), entry.texts("ports"), networks(entry.texts("from"))))
-                                .toList()),
+                                .toList(),
+                        flag(s, Policy.Firewall.REQUIRE_NETWORKS)),
                 new Policy.Certificates(
                         number(s, "certificates.warn_days"),
                         number(s, "certificates.fail_days"),

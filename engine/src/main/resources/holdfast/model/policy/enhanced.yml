@@ -20,6 +20,7 @@ firewall:
   enabled: true
   input_policy: DROP
   admin_networks: []
+  require_admin_networks: false
   public_ports: []
   private_services: []
 certificates:
