@@ -1,5 +1,7 @@
 package holdfast.cli.fix;
 
+import java.util.Comparator;
+import java.time.LocalDate;
 import holdfast.base.yaml.Value;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -69,7 +71,13 @@ record AnsibleLogin(Host host, AnsibleConfig config, Inventory inventory) {
                 && (isSame
                         ? own.byKey()
                         : own.hasAnyOf(node.run().keys().of(user).keySet()));
-        boolean byPassword = !hasKey && (isSame || !passwordSettings().isEmpty());
+        // A role or a playbook can supply a password that the inventory does not show.
+        boolean hasLoggedPassword = node.use().loginsFromController(user).stream()
+                .max(Comparator.comparing((RecentClient client) -> client.last().orElse(LocalDate.MIN))
+                        .thenComparing(RecentClient::byPassword))
+                .filter(RecentClient::byPassword)
+                .isPresent();
+        boolean byPassword = !hasKey && (isSame || !passwordSettings().isEmpty() || hasLoggedPassword);
         return node.use()
                 .own()
                 .map(run -> run.as(

@@ -69,6 +69,12 @@ final class ChangeReport {
         typed = typed.with(blocks);
     }
 
+    /** Omits {@code -k} from the next steps, once every node accepts a key. */
+    void omitPasswordOption() {
+        String options = typed.targetOptions().replaceFirst(" -k(?= -|$)", "");
+        typed = new TypedCommand(typed.program(), typed.line(), options, typed.lacksProject(), typed.policy());
+    }
+
     /** Adds the differing files to the console's plan, or to the log if a report takes standard output. */
     void name(DifferenceView files) {
         differences = files;

@@ -319,6 +319,9 @@ public final class FixCommand implements Callable<Integer> {
         archive.saveConfigChanges(done.configChanges());
         Scan.Result after =
                 done.touched() ? fleet.withProgress(size, () -> scan.run(switched(in.nodes(), done))) : before;
+        if (after.seen().stream().allMatch(seen -> seen.source().matches(source -> source.login().byKey()))) {
+            report.omitPasswordOption();
+        }
         Run result = run.result(
                         options.context(inventory, fleet.hosts(), in.registry(), selection.words()),
                         in.checkIds(),

@@ -107,6 +107,20 @@ final class AnsibleAdviceTest {
                         "- \"127.0.0.1\"");
     }
 
+    @Test
+    void passwordOfARoleIsTakenFromTheLog() throws IOException {
+        given("", "", "");
+        cluster.node(1)
+                .file(
+                        "/state/journal",
+                        "1795400000.000000 pve1 sshd[7]: Accepted password for root from 127.0.0.1 port 4711 ssh2\n");
+        cluster.node(1).file("/root/.ssh/authorized_keys", "");
+
+        assertThat(summaryAsOps())
+                .contains("Ansible's login as root with a password", "{user: root, from:", "the role")
+                .doesNotContain("root_login_from", "host variables");
+    }
+
     @ParameterizedTest
     @CsvSource({"ansible_password=hunter2, '', ansible_password", "'', ask_pass = True, ask_pass"})
     void summaryNamesPasswordLogin(String variables, String defaults, String name) throws IOException {

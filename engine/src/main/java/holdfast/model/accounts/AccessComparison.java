@@ -36,7 +36,7 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
     public List<PlannedLoss> ends(boolean followsPolicy) {
         List<RecentClient> ended = present().filter(change::ends).toList();
         List<RecentClient> others =
-                ended.stream().filter(client -> !use.isOwn(client)).toList();
+                ended.stream().filter(client -> !use.isOwn(client) && !use.isSetupLogin(client)).toList();
         List<PlannedLoss> losses = new ArrayList<>();
         others.stream()
                 .limit(SHOWN)
@@ -69,6 +69,13 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                     /* isOwn= */ false,
                     /* isUrgent= */ true));
         }
+        ended.stream()
+                .filter(use::isSetupLogin)
+                .forEach(client -> losses.add(new PlannedLoss(
+                        "on %s: %s, which holdfast no longer needs".formatted(node, describe(client)),
+                        List.of(client.id()),
+                        /* isOwn= */ false,
+                        /* isUrgent= */ false)));
         ended.stream()
                 .filter(use::isOwn)
                 .forEach(client -> losses.add(new PlannedLoss(

@@ -121,6 +121,24 @@ public record NodeUse(
         return own.filter(run -> run.id().equals(client.id())).isPresent();
     }
 
+    /**
+     * Whether it is root's password from this machine, where holdfast has a key by now. A new installation is set up with
+     * that login, so the log does not show that anything still needs it.
+     */
+    boolean isSetupLogin(RecentClient client) {
+        boolean isReplaced = own.filter(run -> run.from().equals(client.from()) && !run.byPassword())
+                .isPresent();
+        return isReplaced && client.byPassword() && client.path().user().equals("root") && !hasAnsible;
+    }
+
+    /** Returns the SSH logins as this user from this machine. */
+    public List<RecentClient> loginsFromController(String user) {
+        return clients.stream()
+                .filter(client -> client.isSshLogin() && client.path().user().equals(user))
+                .filter(client -> own.filter(run -> run.from().equals(client.from())).isPresent())
+                .toList();
+    }
+
     private static Optional<RecentClient> client(Sections sections, AccessPath path, String address, String time) {
         return Cidr.parse(address)
                 .map(from -> new RecentClient(

@@ -214,8 +214,11 @@ final class Preconditions {
                         "no break-glass login was verified on %s: %s cannot log in with a key and become root: %s"
                                 .formatted(target.name(), user, Clean.line(problem.get(), 400)),
                         List.of(
-                                "authorize one of this machine's SSH keys for %s, set NOPASSWD in sudoers, then try again"
-                                        .formatted(user))));
+                                // This run has become root as its own user, with or without a password.
+                                user.equals(self)
+                                        ? "install your SSH key for %s with ssh-copy-id, then try again".formatted(user)
+                                        : "authorize one of this machine's SSH keys for %s, set NOPASSWD in sudoers, then try again"
+                                                .formatted(user))));
             }
         }
         return Optional.empty();

@@ -38,6 +38,24 @@ final class AccessComparisonTest {
     }
 
     @Test
+    void rootPasswordOfTheSetupIsInUseOnlyIfAnsibleHasRun() {
+        RecentClient setup = OWN.as("root", AccessPath.PASSWORD);
+        RecentClient admin = OWN.as("anna", "SHA256:anna");
+        AccessEffect closed = AccessEffect.of(
+                List.of(new AccessRule(Layer.ROOT_LOGIN, setup.path(), Origins.ALL, Origins.NONE)));
+        for (boolean hasAnsible : List.of(false, true)) {
+            NodeUse use = new NodeUse(List.of(setup, admin), Optional.of(admin), Optional.empty(), true, hasAnsible);
+            assertThat(new AccessComparison("pve1", closed, closed, use, SshFilter.UNKNOWN).ends(true))
+                    .filteredOn(loss -> loss.keys().contains(setup.id()))
+                    .singleElement()
+                    .satisfies(loss -> {
+                        assertThat(loss.isUrgent()).isEqualTo(hasAnsible);
+                        assertThat(loss.text().contains("password_logins")).isEqualTo(hasAnsible);
+                    });
+        }
+    }
+
+    @Test
     void ownKeyFromAnotherAddressIsAnotherClient() {
         List<PlannedLoss> ends =
                 compared(sshd(Origins.ALL, Origins.NONE), SshFilter.UNKNOWN).ends(true);
