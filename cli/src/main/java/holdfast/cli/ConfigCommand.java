@@ -167,7 +167,7 @@ final class ConfigCommand implements Callable<Integer> {
             case FORKS -> "automatic";
             case TIME_FACTOR -> "1";
             case STORE -> environment.state().resolve("history.db").toString();
-            case NOTIFY_SUMMARY, VULNERABILITY_DOWNLOAD -> "false";
+            case BECOME, NOTIFY_SUMMARY, VULNERABILITY_DOWNLOAD -> "false";
             case NOTIFY_SMTP -> "local sendmail";
             case KNOWN_HOSTS,
                     TEMPLATES,

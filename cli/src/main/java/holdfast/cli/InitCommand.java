@@ -1,5 +1,7 @@
 package holdfast.cli;
 
+import holdfast.cli.init.BackupTrial;
+import holdfast.cli.init.LoginQuestions;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Clean;
@@ -163,6 +165,12 @@ final class InitCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set once the options are valid
     private ProjectReader existing;
 
+    @SuppressWarnings("NullAway.Init") // likewise
+    private LoginQuestions logins;
+
+    /** The nodes that this run has read. */
+    private Survey surveyed = Survey.NONE;
+
     /** Whether a cluster could not be read completely, or a decision could not be recorded. */
     private boolean isIncomplete;
 
@@ -182,6 +190,7 @@ final class InitCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Prompts prompts = Prompts.of(terminal, yes);
         ssh.validate();
+        logins = new LoginQuestions(ssh, prompts);
         policy.validate();
         addresses.byNode();
         mail.validate(prompts);
@@ -451,7 +460,8 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private Survey survey(List<Host> hosts, Prompts prompts) throws InterruptedException {
-        Survey survey = Survey.of(hosts, ssh, new Notices(environment, false), prompts.enabled());
+        Survey survey = Survey.of(hosts, ssh, logins, new Notices(environment, false), prompts.enabled());
+        surveyed = survey;
         ssh.confirmHostKeys(false);
         if (!survey.others().isEmpty()) {
             println("Not Proxmox VE: " + Plural.list(survey.others(), 12));
@@ -556,7 +566,8 @@ final class InitCommand implements Callable<Integer> {
             println("warning: the policy has no administrator account, so holdfast fix cannot harden SSH.");
             println("To add one: %s init --admin-user NAME".formatted(RunOptions.program()));
         }
-        new NextCommands(ssh, store, inventory, terminal.out()).print(project, fleet);
+        new BackupTrial(ssh, new Notices(environment, false), terminal).run(fleet, surveyed);
+        new NextCommands(ssh, store, inventory, terminal.out()).print(project, fleet, surveyed);
         return isIncomplete ? ExitCode.INCOMPLETE : scanned;
     }
 
@@ -577,6 +588,9 @@ final class InitCommand implements Callable<Integer> {
         } else if (writer().isMissing(project.settings())) {
             Map<SettingKey, String> settings = writer().settings(project, fleet.sources(), baseline());
             settings.putAll(more);
+            if (needsSudoSetting()) {
+                settings.put(SettingKey.BECOME, "true");
+            }
             // Mail needs an account or a relay that another machine may not have.
             personal.putAll(mail.settings(prompts));
             // The paths are those of this user.
@@ -605,6 +619,9 @@ final class InitCommand implements Callable<Integer> {
         Optional.ofNullable(ssh.user)
                 .filter(user -> !existing.stored(SettingKey.USER).contains(user))
                 .ifPresent(user -> personal.put(SettingKey.USER, user));
+        if (needsSudoSetting() && Settings.in(project.directory()).get(SettingKey.BECOME).isEmpty()) {
+            personal.put(SettingKey.BECOME, "true");
+        }
         if (!personal.isEmpty()) {
             PersonalFile file = PersonalFile.of(project.settings());
             file.set(personal);
@@ -613,11 +630,19 @@ final class InitCommand implements Callable<Integer> {
         project.ignorePersonalFiles().ifPresent(file -> println("wrote " + file));
     }
 
+    /** Whether this run used sudo, and the inventory may not request it in a later one. */
+    private boolean needsSudoSetting() {
+        boolean mayBeExtraVariable = !inventory.extraVars.isEmpty();
+        return surveyed.sudoHosts().stream()
+                .anyMatch(host -> mayBeExtraVariable || host.access().become().isEmpty());
+    }
+
     private ClusterDiscovery discovery(Project project) {
         return new ClusterDiscovery(
                 project,
                 knownHosts,
                 new ClusterReader(ssh, addresses, new Notices(environment, false), screen()),
+                logins,
                 confirmsHostKeys());
     }
 

@@ -213,6 +213,63 @@ class InitTest extends OwnState {
     }
 
     @Test
+    void sudoAndItsPasswordArePromptedForAndOnlySudoIsStored() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            cluster.node(1).file("/state/sudo-asks", "");
+            String[] words = words(cluster, DECLINED);
+            words[1] = "ops@pve1";
+
+            assertThat(program().answering(List.of("n"), words).code()).isEqualTo(3);
+            assertThat(program().answering(List.of("", ""), words).err()).contains("missing sudo password");
+            List<String> answers = new ArrayList<>(List.of("", "zzqx4711"));
+            answers.addAll(Collections.nCopies(9, ""));
+            Invocation made = program().answering(answers, words);
+
+            assertThat(made.code()).as(made.out() + made.err()).isZero();
+            assertThat(made.out()).contains(" -K");
+            assertThat(directory.resolve("fleet/fleet.yml")).content().contains("ansible_become: true");
+            try (Stream<Path> files = Files.walk(directory)) {
+                assertThat(files.filter(Files::isRegularFile))
+                        .allSatisfy(file -> assertThat(file)
+                                .content(StandardCharsets.ISO_8859_1)
+                                .doesNotContain("zzqx4711"));
+            }
+        }
+    }
+
+    @Test
+    void sudoIsStoredOutsideAnExistingInventory() throws IOException, InterruptedException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            OrdinaryUser.give(cluster.directory());
+            String hosts = "[proxmox]\npve1 ansible_user=ops\n";
+            Files.writeString(directory.resolve("hosts.ini"), hosts);
+            String ssh = cluster.sshConfig().toString();
+
+            Launched made = Launched.in(
+                    directory, "", "init", "-i", "hosts.ini", "-l", "proxmox", "-F", ssh, "-b", "--trust");
+
+            assertThat(made.code()).as(made.output()).isZero();
+            assertThat(made.output()).doesNotContain(" -b");
+            assertThat(directory.resolve("hosts.ini")).hasContent(hosts);
+            assertThat(Launched.in(directory, "", "scan", "--checks", "sshd.crypto").code())
+                    .isLessThan(2);
+            assertThat(Launched.in(directory, "", "schedule", "print", "--program", "/bin/true").output()).contains(" -b");
+        }
+    }
+
+    @Test
+    void backupDestinationIsTestedFromTheNode() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            cluster.node(1).file("/state/ssh-nas", "Host key verification failed.\n");
+
+            Invocation made = init(cluster, "--yes", "--backup-to", "root@nas:/srv/pve");
+
+            assertThat(made.code()).isZero();
+            assertThat(made.out()).contains("ssh-copy-id root@nas");
+        }
+    }
+
+    @Test
     void inventoryScriptRunsOnlyAfterConfirmation() throws IOException {
         Path script = Files.writeString(
                 directory.resolve("hosts.sh"), "#!/bin/sh\ntouch \"$0.ran\"\necho '{\"proxmox\": [\"pve1\"]}'\n");

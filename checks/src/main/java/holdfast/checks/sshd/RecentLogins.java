@@ -23,14 +23,12 @@ public final class RecentLogins {
                     .flatMap(line -> Cidr.parse(line).stream())
                     .toList());
 
-    /** The logins as root, which {@code init} offers to keep. */
-    public static final Probe<List<Login>> OF_ROOT = Probe.command(
+    /** The successful logins, which {@code init} offers to keep. */
+    public static final Probe<List<Login>> ACCEPTED = Probe.command(
             "sshd.accepted-logins",
             NodeUse.ACCEPTED,
             Duration.ofSeconds(20),
-            output -> logins(Sections.parse(output.stdout()).finished()).stream()
-                    .filter(login -> login.user().equals("root"))
-                    .toList());
+            output -> logins(Sections.parse(output.stdout()).finished()));
 
     private RecentLogins() {}
 

@@ -77,6 +77,12 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
         if (entries.isEmpty() && startsList(approved)) {
             entries.put(ADMINS, "the administrators' keys");
         }
+        if (!entries.isEmpty()) {
+            // The next steps install this key, and a fix would remove it again.
+            for (Survey.Node node : approved.cluster().lackingOwnKey()) {
+                node.ownKeys().forEach(key -> entries.putIfAbsent(key.fingerprint(), "your key"));
+            }
+        }
         draft.approve(approved.cluster(), "sshd.authorized_keys", List.copyOf(entries.keySet()), entries);
         draft.approve(approved.cluster(), "host.root_users", approved.users(), Map.of());
     }

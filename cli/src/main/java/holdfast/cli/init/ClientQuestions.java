@@ -1,5 +1,6 @@
 package holdfast.cli.init;
 
+import holdfast.base.text.Names;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
@@ -23,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Prompts for the root logins and API accounts of one cluster. No option approves them. */
+/** Prompts for the SSH logins and API accounts of one cluster. No option approves them. */
 record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
 
     static final String TOKEN_EXPIRY = "access.token-expiry";
@@ -31,80 +32,95 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
     private static final int MAX_LOGINS = 20;
 
     /**
-     * Offers to keep the recent logins as root.
+     * Offers to keep the recent logins as root, and those with a password.
      *
-     * @param isOwnDecided whether the login from this machine had its own prompt
+     * @param isOwnKeyDecided whether root's login with a key from this machine had its own prompt
      */
-    void rootLogins(boolean isOwnDecided) {
+    void recentLogins(boolean isOwnKeyDecided) {
         cluster.nodes()
                 .forEach(node ->
                         reportUnknown(node, "recent logins", node.clients().logins()));
         Set<List<?>> seen = new HashSet<>();
         List<RecentLogins.Login> open = cluster.nodes().stream()
                 .flatMap(node -> node.clients().logins().orElse(List.of()).stream())
-                .filter(login -> !login.source().isLoopback()
-                        && !draft.has(cluster, policy -> keeps(policy, login.source(), login.byPassword())))
-                .filter(login -> !isOwn(login) || !(isOwnDecided || login.byPassword()))
-                .filter(login -> login.byPassword() || key(login).isPresent())
+                .filter(login -> !login.source().isLoopback() && !isKept(login))
+                .filter(login -> login.byPassword() ? needsPasswordEntry(login) : needsRootEntry(login, isOwnKeyDecided))
                 .sorted(Comparator.comparing(RecentLogins.Login::last).reversed())
-                .filter(login -> seen.add(List.of(login.source(), login.byPassword())))
+                .filter(login -> seen.add(List.of(login.user(), login.source(), login.byPassword())))
                 .toList();
         if (!open.isEmpty()) {
             println("");
             println(
-                    "holdfast fix ends these recent SSH logins as root to %s. Keep one if a tool such as Ansible or a backup job needs it."
+                    "holdfast fix ends these recent SSH logins to %s. Keep one if a tool such as Ansible or a backup job needs it."
                             .formatted(cluster.name()));
         }
         for (RecentLogins.Login login : open.subList(0, Math.min(open.size(), MAX_LOGINS))) {
             List<String> from = List.of(login.source().shortest());
-            if (prompts.confirm(
-                    "Keep root's login from %s%s (%s, last on %s)?"
-                            .formatted(
-                                    isOwn(login) ? "this machine at " : "",
-                                    from.getFirst(),
-                                    key(login)
-                                            .map(key -> "key "
-                                                    + Clean.line(
-                                                            key.comment().isBlank() ? key.fingerprint() : key.comment(),
-                                                            60))
-                                            .orElse("password"),
-                                    login.last()),
-                    false)) {
-                draft.approve(
-                        cluster,
-                        login.byPassword() ? LoginExceptions.PASSWORD_KEY : LoginExceptions.ROOT_KEY,
-                        login.byPassword() ? List.of(Map.of("user", "root", "from", from)) : from,
-                        Map.of());
+            String method = key(login)
+                    .map(key -> "key " + Clean.line(key.comment().isBlank() ? key.fingerprint() : key.comment(), 60))
+                    .orElse("password");
+            String question = "Keep %s's login from %s%s (%s, last on %s)?"
+                    .formatted(login.user(), isOwn(login) ? "this machine at " : "", from.getFirst(), method, login.last());
+            if (!prompts.confirm(question, false)) {
+                continue;
+            }
+            if (login.byPassword()) {
+                keepPassword(login.user(), from);
+            } else {
+                draft.approve(cluster, LoginExceptions.ROOT_KEY, from, Map.of());
             }
         }
         if (open.size() > MAX_LOGINS) {
-            println("To show the %d older ones, run on a node: journalctl -g '^Accepted .* root'"
+            println("To show the %d older ones, run on a node: journalctl -g '^Accepted '"
                     .formatted(open.size() - MAX_LOGINS));
         }
     }
 
-    /** Offers to keep root's password for this machine. If holdfast needed it with an existing inventory, so does Ansible. */
-    void ansiblePassword() {
+    /** The log also has the login of this run, which the administrator's key replaces. */
+    private boolean needsPasswordEntry(RecentLogins.Login login) {
+        boolean isOfThisRun = isOwn(login) && cluster.passwordUsers().contains(login.user());
+        return !isOfThisRun && Names.isLinuxUser(login.user());
+    }
+
+    private boolean needsRootEntry(RecentLogins.Login login, boolean isOwnKeyDecided) {
+        return login.user().equals("root") && key(login).isPresent() && !(isOwn(login) && isOwnKeyDecided);
+    }
+
+    private boolean isKept(RecentLogins.Login login) {
+        return draft.has(cluster, policy -> keeps(policy, login.user(), login.source(), login.byPassword()));
+    }
+
+    /** Offers to keep the password logins of this run. If holdfast needed one with an existing inventory, so does Ansible. */
+    void ansiblePasswords() {
+        cluster.passwordUsers().stream().filter(Names::isLinuxUser).forEach(this::ansiblePassword);
+    }
+
+    private void ansiblePassword(String user) {
         List<String> from = cluster.clients().stream()
                 .flatMap(text -> Cidr.parse(text).stream())
-                .filter(source -> !draft.has(cluster, policy -> keeps(policy, source, /* byPassword= */ true)))
+                .filter(source -> !draft.has(cluster, policy -> keeps(policy, user, source, /* byPassword= */ true)))
                 .map(Cidr::shortest)
                 .toList();
-        if (!cluster.usesRootPassword() || from.isEmpty()) {
+        if (from.isEmpty()) {
             return;
         }
-        println("%s inventory logs in to %s with root's password. holdfast fix ends that login, for Ansible too."
-                .formatted(prompts.enabled() ? "The" : "warning: the", cluster.name()));
-        println("To use a key instead, install it with ssh-copy-id, then run init with: --root-login-from "
-                + String.join(",", from));
-        if (!prompts.enabled()) {
-            println("To keep the password, add to %s in the policy: { user: root, from: %s }"
-                    .formatted(LoginExceptions.PASSWORD_KEY, YamlWriter.line(from)));
-        } else if (prompts.confirm(
-                "Keep root's password login from this machine at %s?".formatted(String.join(", ", from)), false)) {
-            draft.approve(
-                    cluster, LoginExceptions.PASSWORD_KEY, List.of(Map.of("user", "root", "from", from)), Map.of());
+        println("%s inventory logs in to %s with %s's password. holdfast fix ends that login, for Ansible too."
+                .formatted(prompts.enabled() ? "The" : "warning: the", cluster.name(), user));
+        if (user.equals("root")) {
+            println("To use a key instead, install it with ssh-copy-id, then run init with: --root-login-from "
+                    + String.join(",", from));
         }
+        if (!prompts.enabled()) {
+            println("To keep the password, add to %s in the policy: { user: %s, from: %s }"
+                    .formatted(LoginExceptions.PASSWORD_KEY, YamlWriter.line(user), YamlWriter.line(from)));
+        } else if (prompts.confirm(
+                "Keep %s's password login from this machine at %s?".formatted(user, String.join(", ", from)), false)) {
+            keepPassword(user, from);
+        }
+    }
+
+    private void keepPassword(String user, List<String> from) {
+        draft.approve(cluster, LoginExceptions.PASSWORD_KEY, List.of(Map.of("user", user, "from", from)), Map.of());
     }
 
     void apiAdministrators() {
@@ -192,7 +208,12 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
                 .contains(login.source().shortest() + "/" + login.source().prefix());
     }
 
-    private static boolean keeps(Policy policy, Cidr source, boolean byPassword) {
+    private static boolean keeps(Policy policy, String user, Cidr source, boolean byPassword) {
+        if (!user.equals("root")) {
+            return !byPassword
+                    || policy.sshd().passwordAuthentication()
+                    || policy.sshd().exceptions().allowsPassword(user, source);
+        }
         RootLogin needed = byPassword ? RootLogin.YES : RootLogin.PROHIBIT_PASSWORD;
         return policy.sshd().exceptions().rootLogin(source).compareTo(needed) >= 0
                 || (policy.sshd().rootLogin().compareTo(needed) >= 0

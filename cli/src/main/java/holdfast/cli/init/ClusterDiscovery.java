@@ -1,5 +1,6 @@
 package holdfast.cli.init;
 
+import java.util.List;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Discovers clusters for a project's own inventory, and saves their host keys. */
 public record ClusterDiscovery(
-        Project project, @Nullable Path knownHosts, ClusterReader reader, boolean confirmsHostKeys) {
+        Project project, @Nullable Path knownHosts, ClusterReader reader, LoginQuestions logins, boolean confirmsHostKeys) {
 
     /**
      * Returns the cluster of a member; empty if that could not be read.
@@ -29,9 +30,14 @@ public record ClusterDiscovery(
     public Optional<Discovered> read(MemberAddress member, boolean replacesKeys)
             throws IOException, InterruptedException {
         OutputFile own = new OutputFile("--known-hosts", keys()).check(true);
+        boolean hasOtherCluster = !replacesKeys && project.isStarted();
         // Only this login prompts for a host key. The keys of the other members must match the cluster's.
         reader.ssh().confirmHostKeys(confirmsHostKeys);
-        Optional<Discovered> found = reader.read(member);
+        Optional<Discovered> found = reader.read(
+                member,
+                error -> logins.resolve(
+                        List.of(new LoginQuestions.Failure(member.host(), error, /* lacksUser= */ false)),
+                        hasOtherCluster));
         reader.ssh().confirmHostKeys(false);
         found.ifPresent(cluster -> {
             PrintStream out = reader.screen().out();

@@ -1,5 +1,9 @@
 package holdfast.cli.init;
 
+import java.util.stream.Stream;
+import holdfast.base.text.Clean;
+import holdfast.inventory.Access;
+import holdfast.remote.node.Target;
 import holdfast.base.text.Shell;
 import holdfast.cli.options.Credentials;
 import holdfast.cli.options.RunOptions;
@@ -17,17 +21,24 @@ public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoi
 
     private static final String SUDO_CREDENTIAL = "/etc/holdfast-sudo.cred";
 
-    public void print(Project project, Fleet fleet) {
+    public void print(Project project, Fleet fleet, Survey survey) {
         List<String> fix = new ArrayList<>(List.of("fix"));
         boolean trusted = Trust.covers(project.settings());
         if (!trusted && !fleet.isAdopted()) {
             ssh.configuration().ifPresent(file -> fix.addAll(List.of("-F", ProjectWriter.absolute(file))));
             fix.addAll(store.arguments());
         }
-        ssh.arguments().stream().filter(word -> word.matches("-[kK]")).forEach(fix::add);
+        if (ssh.askBecomePassword) {
+            fix.add("-K");
+        }
+        List<Survey.Node> lackingKey = survey.lackingOwnKey();
+        long passwordLogins = survey.nodes().stream().filter(node -> !node.login().byKey()).count();
+        if (ssh.askPassword && (survey.isEmpty() || passwordLogins > lackingKey.size())) {
+            fix.add("-k");
+        }
         // The settings have no place for these.
         List<String> unstored = new ArrayList<>(inventory.ansible.given());
-        if (fleet.isAdopted() && ssh.become && !ssh.askBecomePassword) {
+        if (fleet.isAdopted() && ssh.become && !ssh.askBecomePassword && survey.isEmpty()) {
             unstored.add("-b");
         }
         fix.addAll(unstored);
@@ -46,6 +57,7 @@ public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoi
         if (!ProjectWriter.isSame(project.directory(), Path.of(""))) {
             out.println("  cd " + Shell.word(project.directory().toString()));
         }
+        lackingKey.forEach(node -> out.println("  " + copyKey(node)));
         if (!trusted && fleet.isAdopted()) {
             out.println("  %s config --trust    # until then, ansible.cfg and the vault are ignored"
                     .formatted(RunOptions.program()));
@@ -72,5 +84,22 @@ public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoi
                         unstored.isEmpty()
                                 ? ""
                                 : unstored.stream().map(Shell::word).collect(Collectors.joining(" ", " -- ", ""))));
+    }
+
+    /** Returns the command that lets the operator log in with a key, which a fix of sshd requires. */
+    private String copyKey(Survey.Node node) {
+        Target target = node.place().host().target(ssh.login());
+        List<String> words = new ArrayList<>(List.of("ssh-copy-id"));
+        target.privateKey().ifPresent(key -> words.addAll(List.of("-i", key.toString())));
+        target.port().ifPresent(port -> words.addAll(List.of("-p", Integer.toString(port))));
+        ssh.configuration().ifPresent(file -> words.addAll(List.of("-F", ProjectWriter.absolute(file))));
+        Access access = node.place().host().access();
+        boolean isSecret = Stream.of("ansible_host", "ansible_user", "ansible_port", "ansible_ssh_private_key_file")
+                .anyMatch(access::isSecret);
+        if (isSecret) {
+            return "ssh-copy-id USER@HOST    # for " + Clean.line(target.name(), 100);
+        }
+        words.add(node.login().user() + "@" + target.host());
+        return words.stream().map(Shell::word).collect(Collectors.joining(" "));
     }
 }

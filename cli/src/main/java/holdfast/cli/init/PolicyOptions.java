@@ -160,12 +160,7 @@ public final class PolicyOptions {
         draft.add(found, "sshd.break_glass", breakGlass, isCommon.test(found));
         AccessQuestions access = new AccessQuestions(found, draft, prompts, Optional.ofNullable(approveAccess), isNew);
         List<AccessQuestions.Approved> approved = access.decide();
-        draft.lacking(
-                        found,
-                        policy -> networks.isEmpty()
-                                && !policy.firewall().adminNetworks().isEmpty())
-                .ifPresent(part ->
-                        draft.add(part, "firewall.admin_networks", networks(part, prompts), isCommon.test(part)));
+        new NetworkQuestion(draft, prompts, networks, Boolean.TRUE.equals(approveAccess)).decide(found, isCommon);
         boolean isOwnDecided = rootLogin(found, draft, fleet.isAdopted(), isCommon, prompts);
         Optional<String> administrator = withoutAccount(found, draft)
                 .flatMap(part -> account(
@@ -196,10 +191,10 @@ public final class PolicyOptions {
         for (Survey cluster : found.clusters()) {
             ClientQuestions clients = new ClientQuestions(cluster, draft, prompts);
             if (fleet.isAdopted()) {
-                clients.ansiblePassword();
+                clients.ansiblePasswords();
             }
             if (prompts.enabled() && cluster.errors().isEmpty()) {
-                clients.rootLogins(isOwnDecided);
+                clients.recentLogins(isOwnDecided);
                 new ServiceQuestions(cluster, draft, prompts).ask();
                 clients.apiAdministrators();
                 clients.singleAdministrator(isNew);
@@ -287,19 +282,6 @@ public final class PolicyOptions {
                     For a key in another place, add --private-key FILE. To set up no account, add --admin-user none.""");
             throw new UsageError("no SSH key found; create one, then run init again to continue");
         }
-    }
-
-    private List<String> networks(Survey found, Prompts prompts) {
-        if (networks.isEmpty() && prompts.enabled()) {
-            return promptForNetworks(found, prompts);
-        }
-        if (!networks.isEmpty() || !Boolean.TRUE.equals(approveAccess)) {
-            return networks;
-        }
-        found.clients()
-                .forEach(network -> prompts.terminal().say("  admin network  %s (this machine)".formatted(network)));
-        warnOfSingleAddress(found.clients(), prompts.terminal().out());
-        return found.clients();
     }
 
     /** Keeps the login that an Ansible inventory uses, and returns whether it prompted for that. */
@@ -400,36 +382,6 @@ public final class PolicyOptions {
         return Prompts.unlessNone(name, given -> given);
     }
 
-    private static List<String> promptForNetworks(Survey found, Prompts prompts) {
-        Optional<String> own = Optional.of(String.join(", ", found.clients())).filter(text -> !text.isEmpty());
-        PrintStream out = prompts.terminal().out();
-        own.ifPresent(address -> out.println("This machine connects from %s.".formatted(address)));
-        for (Cidr subnet : found.subnets()) {
-            out.println("Proxmox VE also lets the node's own subnet %s reach SSH and the API."
-                    .formatted(subnet.shortest()));
-            if (!subnet.isPrivate()) {
-                out.println("That subnet is public. List it only if you trust every host in it.");
-            }
-        }
-        warnOfSingleAddress(found.clients(), out);
-        out.println("Include the networks of all other administrators too, separated by commas.");
-        return prompts.optional(
-                        "Admin networks, such as 203.0.113.0/24",
-                        own,
-                        answer -> words(answer).stream()
-                                .map(word -> network("", word))
-                                .toList())
-                .orElse(List.of());
-    }
-
-    private static void warnOfSingleAddress(List<String> proposed, PrintStream out) {
-        if (proposed.size() == 1) {
-            out.println("warning: %s is a single address. If it changes, the firewall can lock you out."
-                    .formatted(proposed.getFirst()));
-            out.println("Prefer the network of your LAN or VPN; see docs/guides/one-server.md.");
-        }
-    }
-
     /** The administrator account gets only the key of this login: the probes do not read the text of other keys. */
     private static void warnOfOtherKeys(Survey found, PrintStream out) {
         List<RootAccess.Key> others = found.keys().stream()
@@ -519,7 +471,7 @@ public final class PolicyOptions {
         return name;
     }
 
-    private static String network(String option, String text) {
+    static String network(String option, String text) {
         Cidr network = Cidr.parse(text)
                 .orElseThrow(() ->
                         new UsageError("%s'%s' is not a valid network or address, such as 203.0.113.0/24 or 203.0.113.7"
@@ -527,7 +479,7 @@ public final class PolicyOptions {
         return text.contains("/") ? text : text + "/" + network.prefix();
     }
 
-    private static List<String> words(String answer) {
+    static List<String> words(String answer) {
         return List.of(answer.split("[\\s,]+"));
     }
 

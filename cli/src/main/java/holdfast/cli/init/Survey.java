@@ -1,5 +1,7 @@
 package holdfast.cli.init;
 
+import java.util.ArrayList;
+import holdfast.remote.node.Target;
 import holdfast.audit.scan.ClusterKey;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Cidr;
@@ -59,6 +61,8 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
 
     private static final int FORKS = 32;
 
+    public static final Survey NONE = new Survey(List.of(), List.of(), List.of());
+
     public Survey {
         nodes = List.copyOf(nodes);
         errors = List.copyOf(errors);
@@ -108,23 +112,51 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
      *
      * @param forPrompts whether to also read what only a prompt can approve
      */
-    public static Survey of(List<Host> hosts, SshOptionGroup ssh, Notices notices, boolean forPrompts)
+    public static Survey of(
+            List<Host> hosts, SshOptionGroup ssh, LoginQuestions logins, Notices notices, boolean forPrompts)
             throws InterruptedException {
-        return joined(ssh.on(
+        Map<String, Survey> byHost = new LinkedHashMap<>();
+        List<Host> remaining = hosts;
+        while (true) {
+            List<LoginQuestions.Failure> failures = new ArrayList<>();
+            for (Attempt attempt : attempt(remaining, ssh, notices, forPrompts)) {
+                byHost.put(attempt.host(), attempt.result());
+                attempt.failure().ifPresent(failures::add);
+            }
+            Survey all = joined(List.copyOf(byHost.values()));
+            if (!logins.resolve(failures, /* hasOtherLogin= */ !all.isEmpty())) {
+                return all;
+            }
+            Set<String> failed =
+                    failures.stream().map(LoginQuestions.Failure::host).collect(Collectors.toSet());
+            remaining = hosts.stream().filter(host -> failed.contains(host.name())).toList();
+        }
+    }
+
+    /** The result for one host. */
+    private record Attempt(String host, Survey result, Optional<LoginQuestions.Failure> failure) {}
+
+    private static List<Attempt> attempt(List<Host> hosts, SshOptionGroup ssh, Notices notices, boolean forPrompts)
+            throws InterruptedException {
+        return ssh.on(
                 hosts,
                 notices,
                 (sessions, nodes, progress) -> Parallel.map(
                         FORKS, IntStream.range(0, nodes.size()).boxed().toList(), index -> {
                             Host host = hosts.get(index);
-                            try (RootSession session =
-                                    sessions.open(nodes.get(index).target())) {
-                                return read(session, host, forPrompts);
+                            Target target = nodes.get(index).target();
+                            try (RootSession session = sessions.open(target)) {
+                                return new Attempt(host.name(), read(session, host, forPrompts), Optional.empty());
                             } catch (NodeException e) {
-                                return new Survey(List.of(), List.of(host.name() + ": " + e.why()), List.of());
+                                return new Attempt(
+                                        host.name(),
+                                        new Survey(List.of(), List.of(host.name() + ": " + e.why()), List.of()),
+                                        Optional.of(new LoginQuestions.Failure(
+                                                host.name(), e, target.user().isEmpty())));
                             } finally {
                                 progress.reached(host.name(), Phase.DONE);
                             }
-                        })));
+                        }));
     }
 
     static Survey joined(List<Survey> parts) {
@@ -143,7 +175,7 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
         Probe<Reading<RootAccess>> probe = RootAccess.probe(host.policy());
         Probe<List<Cidr>> subnets = LocalSubnet.probe(host.policy());
         Probe<List<String>> channels = forPrompts ? EnabledChannels.PROBE : Probe.constant(List.of());
-        Probe<List<RecentLogins.Login>> logins = forPrompts ? RecentLogins.OF_ROOT : Probe.constant(List.of());
+        Probe<List<RecentLogins.Login>> logins = forPrompts ? RecentLogins.ACCEPTED : Probe.constant(List.of());
         Probe<Reading<ApiAccounts>> api =
                 forPrompts ? ApiAccounts.probe(host.policy()) : Probe.constant(Reading.unknown("not read"));
         Probe<Function<Policy, OwnerServices.Closed>> services =
@@ -351,10 +383,30 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
         return nodes.stream().anyMatch(node -> node.login().user().equals("root"));
     }
 
-    boolean usesRootPassword() {
+    /** Returns the users that holdfast logged in as with a password. */
+    List<String> passwordUsers() {
         return nodes.stream()
                 .map(Node::login)
-                .anyMatch(login -> !login.byKey() && login.user().equals("root"));
+                .filter(login -> !login.byKey())
+                .map(LoginUsed::user)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the hosts on which holdfast became root with sudo. */
+    public List<Host> sudoHosts() {
+        return nodes.stream()
+                .filter(node -> !node.login().user().equals("root"))
+                .map(node -> node.place().host())
+                .toList();
+    }
+
+    /** Returns the nodes where an account other than root lacks the operator's key, which a fix of sshd verifies. */
+    List<Node> lackingOwnKey() {
+        return nodes.stream()
+                .filter(node -> !node.login().byKey() && !node.login().user().equals("root"))
+                .filter(node -> !node.ownKeys().isEmpty())
+                .toList();
     }
 
     boolean usesRootKey() {

@@ -1,5 +1,6 @@
 package holdfast.cli.inventory;
 
+import java.util.function.Predicate;
 import holdfast.audit.scan.Discovery;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -24,19 +25,35 @@ public record ClusterReader(SshOptionGroup ssh, AddressOption addresses, Notices
 
     /** Returns the cluster, or reports why the member could not be read. */
     public Optional<Discovered> read(MemberAddress member) throws InterruptedException {
-        Target first = member.target(ssh);
+        return read(member, error -> false);
+    }
+
+    /** Like {@link #read(MemberAddress)}, but tries again while {@code resolves} changes the login options. */
+    public Optional<Discovered> read(MemberAddress member, Predicate<NodeException> resolves)
+            throws InterruptedException {
+        while (true) {
+            Target first = member.target(ssh);
+            try {
+                return Optional.of(discover(first));
+            } catch (NodeException e) {
+                if (!resolves.test(e)) {
+                    screen.err()
+                            .println("holdfast: %s: %s: %s"
+                                    .formatted(Clean.line(first.host(), 100), e.phase().label(), Clean.line(e.why(), 1000)));
+                    return Optional.empty();
+                }
+            }
+        }
+    }
+
+    private Discovered discover(Target first) throws NodeException, InterruptedException {
         try (Sessions sessions = ssh.sessions(notices);
                 LiveProgress live = notices.progress().start(1)) {
             Discovered found = new Discovery(
                             sessions, sessions.connector().scanner().orElseThrow(), FORKS, live, addresses.byNode())
                     .run(first);
             addresses.reportUnused(found, notices);
-            return Optional.of(found);
-        } catch (NodeException e) {
-            screen.err()
-                    .println("holdfast: %s: %s: %s"
-                            .formatted(Clean.line(first.host(), 100), e.phase().label(), Clean.line(e.why(), 1000)));
-            return Optional.empty();
+            return found;
         }
     }
 

@@ -48,6 +48,7 @@ import picocli.CommandLine.Option;
 public final class SshOptionGroup {
 
     private static final int TIMEOUT = 10;
+    private static final String SUDO_PASSWORD = "sudo password";
 
     @Option(
             names = {"-u", "--user"},
@@ -97,6 +98,9 @@ public final class SshOptionGroup {
 
     /** The user setting of the project that the inventory belongs to, once the hosts are known. */
     private Optional<String> inventoryUser = Optional.empty();
+
+    /** Whether the settings of that project request sudo. */
+    private boolean inventoryBecomes;
 
     /** The login name of each host that takes it from the user setting. */
     private Map<String, String> personalLogins = Map.of();
@@ -156,13 +160,21 @@ public final class SshOptionGroup {
                 Optional.ofNullable(user).or(this::personalUser),
                 port == null ? OptionalInt.empty() : OptionalInt.of(port),
                 key(),
-                become || askBecomePassword);
+                usesSudo());
+    }
+
+    private boolean usesSudo() {
+        return become
+                || askBecomePassword
+                || inventoryBecomes
+                || Settings.ofProcess().get(SettingKey.BECOME).filter(Setting::isOn).isPresent();
     }
 
     /** Returns the login options, with the user setting of the project that these hosts belong to. */
     public Login login(List<Host> hosts) {
-        inventoryUser = Settings.ofInventory(
-                hosts.stream().limit(1).map(host -> host.where().file()).toList(), SettingKey.USER);
+        List<String> sources = hosts.stream().limit(1).map(host -> host.where().file()).toList();
+        inventoryUser = Settings.ofInventory(sources, SettingKey.USER);
+        inventoryBecomes = Settings.requestsSudo(sources);
         return login();
     }
 
@@ -198,7 +210,7 @@ public final class SshOptionGroup {
         reportOverridden(
                 askBecomePassword ? "-K" : "-b",
                 "ansible_become",
-                Optional.of("true").filter(become -> login.become()),
+                Optional.of("true").filter(value -> become || askBecomePassword),
                 hosts,
                 host -> host.access().become().map(String::valueOf),
                 notices);
@@ -358,7 +370,35 @@ public final class SshOptionGroup {
         if (credential.isPresent()) {
             return credential;
         }
-        return Optional.of(loginPrompts().secrets().computeIfAbsent("sudo password", this::readSecret));
+        return Optional.of(loginPrompts().secrets().computeIfAbsent(SUDO_PASSWORD, this::readSecret));
+    }
+
+    /** Prompts for the sudo password, and continues as with {@code -K}. Returns false for an empty answer. */
+    public boolean promptForSudoPassword() {
+        boolean isEntered = replaceSecret(SUDO_PASSWORD, SUDO_PASSWORD);
+        askBecomePassword |= isEntered;
+        return isEntered;
+    }
+
+    /** Prompts for the password of {@code USER@HOST}, and continues as with {@code -k}. Returns false for an empty answer. */
+    public boolean promptForPassword(String login) {
+        boolean isEntered = replaceSecret(passwordSubject(login), "password for " + login);
+        askPassword |= isEntered;
+        return isEntered;
+    }
+
+    private boolean replaceSecret(String subject, String prompt) {
+        Secret secret = readSecret(prompt);
+        if (secret.reveal().isEmpty()) {
+            return false;
+        }
+        loginPrompts().secrets().put(subject, secret);
+        return true;
+    }
+
+    /** A user has the same password on all hosts. */
+    private static String passwordSubject(String login) {
+        return "user " + login.replaceFirst("@[^@]*$", "");
     }
 
     private LoginPrompts loginPrompts() {
@@ -382,7 +422,7 @@ public final class SshOptionGroup {
         }
         if (askBecomePassword) {
             arguments.add("-K");
-        } else if (become) {
+        } else if (usesSudo()) {
             arguments.add("-b");
         }
         if (askPassword) {
@@ -512,7 +552,12 @@ public final class SshOptionGroup {
         return new Prompter() {
             @Override
             public Secret password(String login) throws IOException {
-                return prompt("user " + login.replaceFirst("@[^@]*$", ""), "password for " + login);
+                return prompt(passwordSubject(login), "password for " + login);
+            }
+
+            @Override
+            public boolean hasPassword(String user) {
+                return loginPrompts().secrets().containsKey(passwordSubject(user + "@"));
             }
 
             @Override

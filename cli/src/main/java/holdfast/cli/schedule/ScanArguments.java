@@ -180,6 +180,11 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                     .filter(value -> !all.contains(option))
                     .ifPresent(value -> all.addAll(List.of(option, new Argument.Text(value))));
         }
+        boolean usesSudo = Settings.requestsSudo(sources)
+                || settings.get(SettingKey.BECOME).filter(Setting::isOn).isPresent();
+        if (usesSudo && !parsed.hasMatchedOption(SettingKey.BECOME.option())) {
+            all.add(new Argument.Text("-b"));
+        }
         if (!parsed.hasMatchedOption(SettingKey.LIMIT.option())) {
             Settings.limitOf(sources.isEmpty() ? ansible.configuration().inventory() : sources)
                     .ifPresent(limit -> add(all, parsed, limit));

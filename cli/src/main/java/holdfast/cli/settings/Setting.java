@@ -62,6 +62,7 @@ public record Setting(SettingKey key, List<String> values, Level level, String s
             case SERIES,
                     LIMIT,
                     USER,
+                    BECOME,
                     FORKS,
                     TIME_FACTOR,
                     STORE,
@@ -85,6 +86,10 @@ public record Setting(SettingKey key, List<String> values, Level level, String s
 
     /** Whether a setting that is true or false is true. */
     public boolean isOn() {
-        return value().matches("(?i)true|yes");
+        return meansOn(value());
+    }
+
+    static boolean meansOn(String value) {
+        return value.matches("(?i)true|yes");
     }
 }

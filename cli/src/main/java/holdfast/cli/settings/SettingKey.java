@@ -18,6 +18,8 @@ public enum SettingKey {
     /** The hosts of that inventory that form the fleet. {@code --limit} narrows it, and does not replace it. */
     LIMIT("--project-limit", Form.PATTERN, true),
     USER("--user", Form.USER, true),
+    /** Ansible does not read it, so the playbooks that share the inventory do not start to use sudo. */
+    BECOME("--become", Form.SWITCH, true),
     KNOWN_HOSTS("--project-known-hosts", Form.FILE, false),
     SSH_CONFIG("--ssh-config", Form.FILE, false),
     PRIVATE_KEY("--private-key", Form.FILE, true),

@@ -104,6 +104,11 @@ public final class Settings {
                 .findFirst();
     }
 
+    /** Whether the settings that name exactly these inventory files request sudo. */
+    public static boolean requestsSudo(List<String> sources) {
+        return ofInventory(sources, SettingKey.BECOME).filter(Setting::meansOn).isPresent();
+    }
+
     /**
      * Returns the limit from the settings file whose inventory these sources include, however the command got them.
      *

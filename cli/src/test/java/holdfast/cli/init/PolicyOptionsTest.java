@@ -324,6 +324,41 @@ final class PolicyOptionsTest {
     }
 
     @Test
+    void declinedAdminNetworksAreRecordedAndNotProposedAgain() throws IOException {
+        Survey survey = survey(List.of(node("root", "")), List.of());
+        String[] others = Arrays.copyOfRange(DECIDED, 2, DECIDED.length);
+        assertThat(policy(survey, List.of(""), others)).doesNotContain("require_admin_networks");
+
+        String declined = policy(survey, List.of("none"), others);
+        assertThat(of("pve1").firewall().requiresAdminNetworks()).isTrue();
+        assertThat(of("pve1").firewall().adminNetworks()).isEmpty();
+
+        present = Optional.of(declined);
+        assertThat(policy(survey, List.of(""), others)).isEqualTo(declined);
+        assertThat(policy(survey, List.of(), others)).isEqualTo(declined);
+        assertThat(policy(survey, List.of("192.0.2.0/24"), others)).contains("192.0.2.0/24");
+    }
+
+    @Test
+    void recentPasswordLoginsOfAnyUserAreOfferedEvenFromThisMachine() throws IOException {
+        Cidr own = Cidr.parse("203.0.113.7").orElseThrow();
+        Survey.Clients clients = new Survey.Clients(
+                Reading.known(List.of(
+                        new RecentLogins.Login("root", own, "password", DAY),
+                        new RecentLogins.Login("ops", own, "password", DAY),
+                        new RecentLogins.Login("anna", own, OWN, DAY))),
+                NO_CLIENTS.api(),
+                NO_CLIENTS.closedBy(),
+                ExistingAccounts.NONE);
+        Survey survey = survey(List.of(node("pve1", "anna", "", EarlierSetup.NONE, clients)), List.of());
+
+        present = Optional.of(policy(survey, List.of("y", "y"), DECIDED));
+
+        assertThat(of("pve1").sshd().exceptions().passwordUsers()).containsExactly("root", "ops");
+        assertThat(of("pve1").sshd().exceptions().rootFrom()).isEmpty();
+    }
+
+    @Test
     void adoptedInventoryKeepsRootsPasswordOnlyAtItsPrompt() throws IOException {
         Survey survey = installation(PUBLIC_KEY);
         policy(survey, List.of(), DECIDED);

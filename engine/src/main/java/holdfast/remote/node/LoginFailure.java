@@ -7,5 +7,11 @@ public enum LoginFailure {
     /** The server rejected every credential. */
     DENIED,
     /** The server presented its key, but authentication timed out. */
-    HUNG
+    HUNG,
+    /** The user is not root, and sudo was not requested. */
+    NOT_ROOT,
+    /** sudo requires a password, and none was given. */
+    SUDO_PASSWORD_MISSING,
+    /** sudo rejected the password that was entered. */
+    SUDO_PASSWORD_INCORRECT
 }

@@ -1,5 +1,6 @@
 package holdfast.remote.session;
 
+import holdfast.remote.node.LoginFailure;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -318,7 +319,8 @@ public final class RootSession implements AutoCloseable {
                 Phase.BECOME,
                 "logged in as %s (UID %d), but root is required: to use sudo, add -b, or set ansible_become: true in the inventory",
                 connection.user(),
-                uid);
+                uid)
+                .causedBy(Optional.of(LoginFailure.NOT_ROOT));
     }
 
     private NodeException notStarted(Execution execution) {
@@ -448,10 +450,12 @@ public final class RootSession implements AutoCloseable {
                 return passwordError;
             }
             return new NodeException(
-                    Phase.BECOME, "missing sudo password for %s: use -K, or grant %s NOPASSWD in sudoers", user, user);
+                    Phase.BECOME, "missing sudo password for %s: use -K, or grant %s NOPASSWD in sudoers", user, user)
+                    .causedBy(Optional.of(LoginFailure.SUDO_PASSWORD_MISSING));
         }
         if (isIncorrect(stderr)) {
-            return new NodeException(Phase.BECOME, "incorrect sudo password for %s (entered with -K)", user);
+            return new NodeException(Phase.BECOME, "incorrect sudo password for %s (entered with -K)", user)
+                    .causedBy(Optional.of(LoginFailure.SUDO_PASSWORD_INCORRECT));
         }
         if (stderr.contains("not in the sudoers")
                 || stderr.contains("not allowed")

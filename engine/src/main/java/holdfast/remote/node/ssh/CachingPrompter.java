@@ -38,7 +38,7 @@ final class CachingPrompter {
     boolean has(String user) {
         terminal.lock();
         try {
-            return passwords.containsKey(user);
+            return passwords.containsKey(user) || prompter.hasPassword(user);
         } finally {
             terminal.unlock();
         }

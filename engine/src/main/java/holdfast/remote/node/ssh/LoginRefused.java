@@ -8,6 +8,8 @@ public final class LoginRefused extends Exception {
     /** Whether the server accepted one credential, and requires another. */
     final boolean needsSecondFactor;
 
+    private final boolean acceptsPassword;
+    private final String login;
     private final String user;
     private final String problem;
     private final String details;
@@ -20,10 +22,24 @@ public final class LoginRefused extends Exception {
     LoginRefused(Exception cause, ConnectionContext context, String problem, String details, String advice) {
         super(cause);
         this.needsSecondFactor = context.needsSecondFactor();
+        String methods = context.serverMethods();
+        this.acceptsPassword =
+                methods != null && (methods.contains("password") || methods.contains("keyboard-interactive"));
+        this.login = context.host.login();
         this.user = context.host.user();
         this.problem = problem;
         this.details = details;
         this.advice = advice;
+    }
+
+    /** Whether the server offers a method that takes a password. */
+    public boolean acceptsPassword() {
+        return acceptsPassword;
+    }
+
+    /** Returns {@code USER@HOST}. */
+    public String login() {
+        return login;
     }
 
     public String user() {

@@ -22,6 +22,11 @@ public interface Prompter {
      */
     Secret passphrase(Path keyFile, int attempt) throws IOException;
 
+    /** Whether this user's password is known without a prompt. A login then saves a failed attempt with keys alone. */
+    default boolean hasPassword(String user) {
+        return false;
+    }
+
     /** Whether the user can be asked about an unknown host key. */
     default boolean confirmsHostKeys() {
         return false;

@@ -1,0 +1,89 @@
+package holdfast.cli.init;
+
+import holdfast.cli.console.Terminal;
+import holdfast.cli.options.SshOptionGroup;
+import holdfast.remote.session.Sessions;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.remedy.Remedy;
+import holdfast.model.policy.Policies;
+import holdfast.base.text.Plural;
+import holdfast.remote.session.Parallel;
+import java.util.Optional;
+import java.util.Objects;
+import holdfast.cli.console.Notices;
+import holdfast.remote.node.NodeException;
+import java.util.Map;
+import java.util.List;
+import java.util.LinkedHashMap;
+import holdfast.inventory.Host;
+import java.util.HashMap;
+import java.time.Duration;
+import holdfast.checks.backup.DestinationAccess;
+import holdfast.base.text.Clean;
+import holdfast.base.text.BackupTarget;
+import java.util.ArrayList;
+import holdfast.base.problem.Problems;
+import holdfast.remote.node.Phase;
+import holdfast.remote.node.Target;
+
+/** Tests the policy's backup destination from the nodes, and prints what is missing. Changes nothing. */
+public record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal) {
+
+    private static final int FORKS = 8;
+    private static final Duration LIMIT = Duration.ofSeconds(40);
+
+    /** Tests on the surveyed hosts that have a destination. */
+    public void run(Fleet fleet, Survey survey) throws InterruptedException {
+        Policies written = Policies.read(fleet.policies(), new Problems());
+        Map<String, BackupTarget> targets = new HashMap<>();
+        for (Host host : survey.hosts()) {
+            host.policy()
+                    .backup()
+                    .to()
+                    .or(() -> written.forHost(host.name(), host.groups()).base().backup().to())
+                    .ifPresent(target -> targets.put(host.name(), target));
+        }
+        List<Host> hosts = survey.hosts().stream()
+                .filter(host -> targets.containsKey(host.name()))
+                .toList();
+        if (hosts.isEmpty()) {
+            return;
+        }
+        List<Optional<Remedy.Refused>> results = ssh.on(
+                hosts,
+                notices,
+                (sessions, nodes, progress) -> Parallel.map(FORKS, nodes, node -> {
+                    String name = node.target().name();
+                    Optional<Remedy.Refused> result =
+                            test(sessions, node.target(), Objects.requireNonNull(targets.get(name)));
+                    progress.reached(name, Phase.DONE);
+                    return result;
+                }));
+        Map<Remedy.Refused, List<String>> refusals = new LinkedHashMap<>();
+        for (int i = 0; i < hosts.size(); i++) {
+            String name = hosts.get(i).name();
+            results.get(i)
+                    .ifPresent(refusal -> refusals.computeIfAbsent(refusal, first -> new ArrayList<>())
+                            .add(name));
+        }
+        refusals.forEach(this::print);
+    }
+
+    private static Optional<Remedy.Refused> test(Sessions sessions, Target node, BackupTarget target) {
+        DestinationAccess access = new DestinationAccess(target);
+        try (RootSession session = sessions.open(node)) {
+            return access.refusal(
+                    session.query(access.query(), LIMIT, 1 << 16).output().lines().toList());
+        } catch (NodeException e) {
+            return Optional.of(Remedy.refused("the backup destination could not be tested: " + e.why()));
+        }
+    }
+
+    private void print(Remedy.Refused refusal, List<String> hosts) {
+        terminal.say(Clean.line(
+                "warning: holdfast fix cannot set up the backup on %s yet: %s"
+                        .formatted(Plural.list(hosts, 6), refusal.why()),
+                1000));
+        refusal.instead().forEach(step -> terminal.out().println("  " + Clean.line(step, 1000)));
+    }
+}

@@ -1,0 +1,128 @@
+package holdfast.cli.init;
+
+import holdfast.cli.console.UsageError;
+import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.settings.SettingKey;
+import holdfast.cli.console.Prompts;
+import java.util.Optional;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.ssh.LoginRefused;
+import holdfast.remote.node.LoginFailure;
+import java.util.List;
+import holdfast.base.text.Clean;
+
+/** Prompts for what a failed login lacks, so that {@code init} can continue without further options. */
+public final class LoginQuestions {
+
+    /** A third wrong password can lock the account (pam_faillock). */
+    private static final int MAX_PASSWORDS = 2;
+
+    private final SshOptionGroup ssh;
+    private final Prompts prompts;
+    private boolean hasOfferedUser;
+    private int sshPasswords;
+    private int sudoPasswords;
+
+    /**
+     * A login that has failed.
+     *
+     * @param lacksUser whether neither the inventory nor an option or a setting names its user
+     */
+    record Failure(String host, NodeException error, boolean lacksUser) {}
+
+    public LoginQuestions(SshOptionGroup ssh, Prompts prompts) {
+        this.ssh = ssh;
+        this.prompts = prompts;
+        this.sshPasswords = ssh.askPassword ? 1 : 0;
+        this.sudoPasswords = ssh.askBecomePassword ? 1 : 0;
+    }
+
+    /**
+     * Changes the login options for the first failure that an answer can resolve, and returns whether to log in again.
+     *
+     * @param hasOtherLogin whether another host has accepted the present options, so that they must not be replaced
+     */
+    boolean resolve(List<Failure> failures, boolean hasOtherLogin) {
+        if (!prompts.enabled()) {
+            return false;
+        }
+        for (Failure failure : failures) {
+            if (canResolve(failure, hasOtherLogin)) {
+                return prompt(failure, hasOtherLogin);
+            }
+        }
+        return false;
+    }
+
+    private boolean canResolve(Failure failure, boolean hasOtherLogin) {
+        Optional<LoginFailure> kind = failure.error().loginFailure();
+        if (kind.isEmpty()) {
+            return false;
+        }
+        return switch (kind.get()) {
+            case NOT_ROOT -> !ssh.login().become();
+            case SUDO_PASSWORD_MISSING -> sudoPasswords == 0;
+            case SUDO_PASSWORD_INCORRECT -> sudoPasswords < MAX_PASSWORDS && !hasOtherLogin;
+            case DENIED -> mayChooseUser(failure, hasOtherLogin) || mayEnterPassword(failure, hasOtherLogin);
+            case HOST_KEY_CHANGED, HUNG -> false;
+        };
+    }
+
+    private boolean mayChooseUser(Failure failure, boolean hasOtherLogin) {
+        return failure.lacksUser() && !hasOfferedUser && !hasOtherLogin;
+    }
+
+    private boolean mayEnterPassword(Failure failure, boolean hasOtherLogin) {
+        boolean hasAttempt = sshPasswords == 0 || (sshPasswords < MAX_PASSWORDS && !hasOtherLogin);
+        return hasAttempt && refusal(failure).filter(LoginRefused::acceptsPassword).isPresent();
+    }
+
+    private boolean prompt(Failure failure, boolean hasOtherLogin) {
+        String host = Clean.line(failure.host(), 100);
+        LoginFailure kind = failure.error().loginFailure().orElseThrow();
+        if (kind == LoginFailure.NOT_ROOT) {
+            ssh.become = prompts.confirm("holdfast needs root privileges on %s. Use sudo?".formatted(host), true);
+            return ssh.become;
+        }
+        if (kind != LoginFailure.DENIED) {
+            say(
+                    sudoPasswords++ == 0
+                            ? "sudo on %s requires a password. holdfast does not store it.".formatted(host)
+                            : "sudo on %s rejected the password.".formatted(host));
+            return ssh.promptForSudoPassword();
+        }
+        String login = Clean.line(refusal(failure).map(LoginRefused::login).orElse(host), 200);
+        if (mayChooseUser(failure, hasOtherLogin)) {
+            hasOfferedUser = true;
+            say("The inventory names no user, and the login as %s was refused.".formatted(login));
+            ssh.user = prompts.value("User to log in as", "root", LoginQuestions::user);
+            return true;
+        }
+        say(
+                sshPasswords++ == 0
+                        ? "%s accepts none of your SSH keys. Enter the password, or nothing to skip. holdfast does not store it."
+                                .formatted(login)
+                        : "%s rejected the password.".formatted(login));
+        return ssh.promptForPassword(login);
+    }
+
+    private static Optional<LoginRefused> refusal(Failure failure) {
+        for (Throwable cause = failure.error().getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof LoginRefused refused) {
+                return Optional.of(refused);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static String user(String name) {
+        if (!SettingKey.USER.accepts(name)) {
+            throw new UsageError("'%s' is not a valid user name".formatted(name));
+        }
+        return name;
+    }
+
+    private void say(String line) {
+        prompts.terminal().say(line);
+    }
+}
