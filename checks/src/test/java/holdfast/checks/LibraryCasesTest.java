@@ -82,6 +82,17 @@ final class LibraryCasesTest {
     }
 
     @Test
+    void noFailureShowsTheMechanicsOfItsCheck() {
+        Pattern mechanics = Pattern.compile(
+                "no alternative is satisfied|the (?:output|exit code) of '|\\(where: |the check's pattern|state that is not allowed");
+        List<String> shown = new ArrayList<>();
+        RESULTS.forEach((id, results) -> results.stream()
+                .filter(result -> result.actual().equals("fail") && mechanics.matcher(result.message()).find())
+                .forEach(result -> shown.add(id + ": " + result.message())));
+        assertThat(shown).isEmpty();
+    }
+
+    @Test
     void everyCheckHasAPassingAndAFailingCase() {
         List<String> incomplete = new ArrayList<>();
         RESULTS.forEach((id, results) -> {

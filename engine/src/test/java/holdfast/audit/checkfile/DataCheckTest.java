@@ -89,6 +89,25 @@ final class DataCheckTest {
                 .toList();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{command: echo off, equals: enabled%s}",
+                "{any: [{command: echo off, equals: a}, {command: echo off, equals: b}]%s}",
+                "{not: {command: echo off, contains: 'off'}%s}"
+            })
+    void ownMessageReplacesTheObservationButNotTheFingerprint(String item) {
+        Verdict.Fail plain = (Verdict.Fail) run(bench.load("require: [%s]".formatted(item.formatted(""))), FactBench.POLICY);
+        DataCheck worded = bench.load("require: [%s]".formatted(item.formatted(", failure: the feature is off")));
+
+        assertThat(run(worded, FactBench.POLICY)).isInstanceOfSatisfying(Verdict.Fail.class, fail -> {
+            assertThat(fail.because()).isEqualTo("the feature is off");
+            assertThat(fail.expected()).isNotEmpty().doesNotContain("echo");
+            assertThat(fail.evidence()).containsExactly(plain.because());
+            assertThat(fail.identity()).isEqualTo(plain.identity());
+        });
+    }
+
     @Test
     void variableReachesTheShellOnlyAsData() {
         DataCheck check =
