@@ -57,12 +57,12 @@ public final class CheckSchema {
         ArrayNode items = definitions.putObject(ITEM).putArray("anyOf");
         ArrayNode given = definitions.putObject("given").putArray("anyOf");
         for (FactSchema kind : kinds) {
-            item(object(items.addObject(), kind.name()), kind);
+            item(worded(items.addObject(), kind.name()), kind);
             given(object(given.addObject(), kind.name()), kind);
         }
-        key(object(items.addObject(), "all"), "all", ITEMS, "Every item must hold");
-        key(object(items.addObject(), "any"), "any", ITEMS, "At least one item must hold");
-        ArrayNode negated = key(object(items.addObject(), "not"), "not", "The item must not hold")
+        key(worded(items.addObject(), "all"), "all", ITEMS, "Every item must hold");
+        key(worded(items.addObject(), "any"), "any", ITEMS, "At least one item must hold");
+        ArrayNode negated = key(worded(items.addObject(), "not"), "not", "The item must not hold")
                 .putArray("anyOf");
         refer(negated.addObject(), ITEM);
         refer(negated.addObject(), ITEMS);
@@ -222,6 +222,13 @@ public final class CheckSchema {
         ObjectNode ofMember = given.addObject().put("type", "object").putObject("additionalProperties");
         refer(ofMember.put("type", "array").putObject(ITEMS), "given");
         choice(keys, "then", "The expected result", Stream.of("pass", "fail", "skip", "unknown"));
+    }
+
+    /** Returns the keys of an item, which can have its own message. */
+    private static ObjectNode worded(ObjectNode node, String required) {
+        ObjectNode keys = object(node, required);
+        key(keys, RuleReader.FAILURE, VALUE, "The message if this item fails. What was observed moves to the evidence");
+        return keys;
     }
 
     /** Makes the node a map that has only known keys, and returns the place for them. */

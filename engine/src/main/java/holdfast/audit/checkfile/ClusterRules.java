@@ -91,7 +91,8 @@ final class ClusterRules {
                                 fault.ids().stream()
                                         .map(id -> FaultId.of(id.key(), member.name(), id.value()))
                                         .toList(),
-                                fault.advice()))
+                                fault.advice(),
+ fault.observed().stream().map(text -> member.name() + ": " + text).toList()))
                         .toList(),
                 Optional::empty,
                 result.evidence());

@@ -232,7 +232,9 @@ final class Requirement<S> implements Rule {
                         .orElseGet(() -> fact.describe(item, violation.condition(), violation.value())));
                 String stable = attribute.type().isStable() ? violation.value() : "";
                 ids.add(FaultId.of("deviation", fact.schema().name(), item.name(), attribute.name(), stable));
-                actual = actual.isEmpty() ? quoted.orElseGet(() -> Trace.shown(attribute, violation.value())) : actual;
+                // "false" would not say what is false.
+                String shown = attribute.type() == ValueType.BOOLEAN ? messages.getLast() : Trace.shown(attribute, violation.value());
+                actual = actual.isEmpty() ? quoted.orElse(shown) : actual;
             }
             if (!violations.isEmpty()) {
                 Set<String> attributes = new HashSet<>();

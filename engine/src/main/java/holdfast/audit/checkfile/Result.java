@@ -1,5 +1,7 @@
 package holdfast.audit.checkfile;
 
+import java.util.stream.Stream;
+import java.util.ArrayList;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Verdict;
 import holdfast.remote.remedy.Remedy;
@@ -35,10 +37,26 @@ record Result(
     /**
      * A failed requirement.
      *
+     * @param expected empty if the check's title is to be shown
      * @param actual the first value that was found instead
      * @param advice the manual steps
+     * @param observed the messages that the author's own has replaced
      */
-    record Fault(String expected, String actual, List<FaultId> ids, List<String> advice) {}
+    record Fault(String expected, String actual, List<FaultId> ids, List<String> advice, List<String> observed) {
+        Fault(String expected, String actual, List<FaultId> ids, List<String> advice) {
+            this(expected, actual, ids, advice, List.of());
+        }
+    }
+
+    /** Returns this failure with the author's message. What identifies its faults stays. */
+    Result worded(String message) {
+        List<Fault> reworded = new ArrayList<>();
+        for (Fault fault : faults) {
+            List<String> observed = Stream.concat(messages.stream(), fault.observed().stream()).toList();
+            reworded.add(new Fault("", message, fault.ids(), fault.advice(), observed));
+        }
+        return new Result(status, List.of(message), reworded, remedy, evidence);
+    }
 
     Result(Status status, List<String> messages, List<Fault> faults, Supplier<Optional<Remedy>> remedy) {
         this(status, messages, faults, remedy, UnaryOperator.identity());

@@ -1,5 +1,6 @@
 package holdfast.audit.checkfile;
 
+import java.util.Optional;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import java.util.ArrayList;
@@ -22,8 +23,16 @@ sealed interface Rule permits Rule.Group, Requirement {
     /** Like {@link #summary}, but with patterns instead of their meanings, for the author. */
     String definition();
 
-    /** Rules of which all, or at least one, must hold. A skipped rule does not count. */
-    record Group(boolean isAny, List<Rule> rules) implements Rule {
+    /**
+     * Rules of which all, or at least one, must hold. A skipped rule does not count.
+     *
+     * @param failure the author's message for a failure of its only rule
+     */
+    record Group(boolean isAny, List<Rule> rules, Optional<String> failure) implements Rule {
+
+        Group(boolean isAny, List<Rule> rules) {
+            this(isAny, rules, Optional.empty());
+        }
 
         private static final List<Result.Status> ALL_PRECEDENCE =
                 List.of(Result.Status.FAIL, Result.Status.UNKNOWN, Result.Status.PASS, Result.Status.SKIP);
@@ -33,7 +42,8 @@ sealed interface Rule permits Rule.Group, Requirement {
         @Override
         public Result evaluate(Observer observer) {
             if (rules.size() == 1) {
-                return rules.getFirst().evaluate(observer);
+                Result only = rules.getFirst().evaluate(observer);
+                return failure.filter(text -> only.status() == Result.Status.FAIL).map(only::worded).orElse(only);
             }
             List<Result> results = new ArrayList<>(rules.size());
             rules.forEach(rule -> results.add(rule.evaluate(observer)));
@@ -52,7 +62,7 @@ sealed interface Rule permits Rule.Group, Requirement {
                             Rules.sentence(failed.messages().stream().distinct().toList()));
             String expected = Clean.line(summary(), 300);
             List<Result.Fault> faults = failed.faults().stream()
-                    .map(fault -> new Result.Fault(expected, fault.actual(), fault.ids(), fault.advice()))
+                    .map(fault -> new Result.Fault(expected, fault.actual(), fault.ids(), fault.advice(), fault.observed()))
                     .toList();
             return new Result(failed.status(), List.of(message), faults, failed.remedy());
         }
@@ -100,9 +110,13 @@ sealed interface Rule permits Rule.Group, Requirement {
             return joined(Rule::definition);
         }
 
+        private static boolean isCompound(Rule rule) {
+            return rule instanceof Group group && (group.rules.size() > 1 || group.rules.stream().anyMatch(Group::isCompound));
+        }
+
         private String joined(Function<Rule, String> text) {
             return rules.stream()
-                    .map(rule -> rule instanceof Group group && group.rules.size() > 1
+                    .map(rule -> isCompound(rule)
                             ? "(" + text.apply(rule) + ")"
                             : text.apply(rule))
                     .collect(Collectors.joining(isAny ? " or " : "; "));

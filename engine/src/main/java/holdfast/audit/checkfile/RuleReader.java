@@ -1,5 +1,6 @@
 package holdfast.audit.checkfile;
 
+import holdfast.base.text.Clean;
 import holdfast.base.problem.Problems;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Mapping;
@@ -24,8 +25,10 @@ final class RuleReader {
 
     static final String SAME = "same_on_all_members";
 
+    static final String FAILURE = "failure";
+
     private static final List<String> GROUPS = List.of("all", "any", "not");
-    private static final List<String> COMMON = List.of(Deviation.EXISTS, "if_missing", "where", SAME);
+    private static final List<String> COMMON = List.of(Deviation.EXISTS, "if_missing", "where", SAME, FAILURE);
 
     private final Map<String, Fact<?>> facts;
     private final Fields fields;
@@ -56,6 +59,16 @@ final class RuleReader {
     }
 
     private Optional<Rule> rule(Value item, boolean isNegated, boolean isNested) {
+        Optional<String> failure = (item instanceof Mapping map ? map.get(FAILURE) : Optional.<Value>empty())
+                .flatMap(value -> fields.text(value, FAILURE));
+        if (failure.isPresent() && (isNegated || failure.get().isBlank())) {
+            return fields.error(item.where(), isNegated ? "'failure' cannot be used under 'not': put it beside 'not'" : "'failure' needs a message");
+        }
+        return withoutMessage(item, isNegated, isNested)
+                .map(rule -> failure.isEmpty() ? rule : new Rule.Group(false, List.of(rule), failure.map(text -> Clean.line(text.strip(), 300))));
+    }
+
+    private Optional<Rule> withoutMessage(Value item, boolean isNegated, boolean isNested) {
         return fields.map(item, "a requirement").flatMap(map -> {
             Optional<String> group =
                     GROUPS.stream().filter(map.entries()::containsKey).findFirst();
@@ -65,7 +78,7 @@ final class RuleReader {
             String key = group.get();
             Value inner = map.get(key).orElseThrow();
             Optional<String> other = map.entries().keySet().stream()
-                    .filter(name -> !name.equals(key))
+                    .filter(name -> !name.equals(key) && !name.equals(FAILURE))
                     .findFirst();
             if (other.isPresent()) {
                 return fields.error(

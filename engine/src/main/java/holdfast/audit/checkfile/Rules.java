@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  */
 record Rules(
         String id,
+        String title,
         Optional<Rule.Group> when,
         Rule.Group require,
         Optional<Rule.Group> recognized,
@@ -81,6 +82,7 @@ record Rules(
         }
         return new Rules(
                 check.get("id").flatMap(value -> fields.literal(value, "id")).orElse(""),
+check.get("title").orElse(null) instanceof Value.Scalar title ? title.text() : "",
                 when,
                 require,
                 check.get("recognized").map(list -> new RuleReader(facts, fields, false).read(list, "recognized")),
@@ -174,9 +176,9 @@ record Rules(
                 .map(fix -> fix instanceof Remedy.Steps changes ? warned(changes.guarded()) : fix);
         Verdict.Fail fail = new Verdict.Fail(
                 sentence(messages),
-                first.expected(),
+                first.expected().isEmpty() ? title : first.expected(),
                 first.actual(),
-                messages.size() > 1 ? messages : List.of(),
+                Stream.concat(messages.stream().filter(any -> messages.size() > 1), result.faults().stream().flatMap(fault -> fault.observed().stream())).distinct().toList(),
                 Optional.empty(),
                 advice.isEmpty()
                         ? result.faults().stream()

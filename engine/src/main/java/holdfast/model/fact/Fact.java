@@ -1,5 +1,6 @@
 package holdfast.model.fact;
 
+import holdfast.base.text.Clean;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -40,6 +41,9 @@ public interface Fact<S> {
                         || condition.attribute().type() == ValueType.BOOLEAN
                 ? found.label()
                 : "the %s of %s".formatted(condition.attribute().words(), found.label());
+        if (found.origin().equals(Observation.DEFAULT)) {
+            return "%s; %s is the default".formatted(condition.describe(label, value), Clean.line(condition.attribute().type().show(value), 100));
+        }
         return condition.describe(label, value) + (found.origin().isEmpty() ? "" : " (" + found.origin() + ")");
     }
 

@@ -14,6 +14,9 @@ import java.util.Map;
  */
 public record Observation(String name, String context, String origin, Map<String, Reading<String>> values) {
 
+    /** The origin of a value that no file sets. */
+    public static final String DEFAULT = "the default";
+
     /** Creates an observation. The map must not be modified afterward. */
     public static Observation of(String name, Map<String, String> values) {
         Map<String, Reading<String>> known = new HashMap<>();

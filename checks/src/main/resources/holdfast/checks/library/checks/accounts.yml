@@ -149,6 +149,7 @@
         - {session: timeout, at_least: 1, if_missing: skip}
         - {file: /etc/profile, matches: &timeout {pattern: '^[^#\n]*\bTMOUT\b', meaning: 'a line about TMOUT'}}
         - {file: "/etc/profile.d/*.sh", where: {matches: *timeout}, exists: true}
+      failure: no timeout is set for login shells
     - {session: timeout, at_most: 900, readonly: true, exported: true, if_missing: pass}
   warning: shells in the web interface and in tmux also end after 15 idle minutes at the prompt, and bash scripts that they start wait no longer for input
   fix:

@@ -8,7 +8,7 @@
   require:
     - {package: unattended-upgrades, installed: true}
     - {unit: apt-daily-upgrade.timer, active: true, enabled: true}
-    - {command: apt-config dump APT::Periodic::Unattended-Upgrade, matches: {pattern: '"([1-9]|always)', meaning: an interval other than 0}}
+    - {command: apt-config dump APT::Periodic::Unattended-Upgrade, matches: {pattern: '"([1-9]|always)', meaning: an interval other than 0}, failure: apt does not run unattended upgrades periodically}
   advice: install unattended-upgrades, and limit it to Debian's security updates
 
 - id: hse.local-storage
@@ -27,6 +27,7 @@
   why: Microcode fixes vulnerabilities that let one guest read the memory of another.
   require:
     - any: [{package: intel-microcode, installed: true}, {package: amd64-microcode, installed: true}]
+      failure: no microcode package is installed
   advice: enable the component non-free-firmware, and install intel-microcode or amd64-microcode
 
 - id: hse.lockdown
@@ -56,6 +57,7 @@
   require:
     - command: 'source=$(findmnt -nvo SOURCE /) && case $source in /dev/*) lsblk -nlso TYPE "$source" ;; *) zfs get -Ho value encryption "$source" && zpool status -P "$(echo "$source" | cut -d/ -f1)" | grep -o "/dev/[^ ]*" | xargs lsblk -nlso TYPE ;; esac'
       matches: {pattern: '^(crypt|aes-\S+)$', meaning: a dm-crypt device or ZFS encryption}
+      failure: the root file system is on neither a dm-crypt device nor an encrypted ZFS dataset
   advice: reinstall the node on LUKS or an encrypted ZFS dataset, and plan how it is unlocked after a reboot
 
 - id: hse.firmware-repository
@@ -66,6 +68,7 @@
   require:
     - command: 'apt-get indextargets --format "\$(COMPONENT)" "Component: non-free-firmware"'
       matches: {pattern: '^non-free-firmware$', meaning: the component non-free-firmware}
+      failure: no source of apt has the component non-free-firmware
   advice: "add non-free-firmware to the components of Debian's repositories, then run: apt-get update"
 
 - id: hse.secure-boot
@@ -76,6 +79,7 @@
   require:
     - command: 'set -- /sys/firmware/efi/efivars/SecureBoot-8be4df61-93ca-11d2-aa0d-00e098032b8c; if [ -e "$1" ]; then od -An -tu1 "$1"; else echo no Secure Boot variable; fi'
       matches: {pattern: '\s1$', meaning: the value 1 of the UEFI variable SecureBoot}
+      failure: the firmware does not report Secure Boot as enabled
   advice: follow Secure Boot Setup in the Proxmox VE wiki, and enable it in the firmware
 
 - id: hse.subscription
@@ -88,6 +92,7 @@
     - command: 'pvesubscription get | grep ^status:'
       timeout: 20s
       matches: {pattern: '(?i)^status: active$', meaning: the status active}
+      failure: the status of the subscription is not active
   advice: "buy a subscription, and enter its key: pvesubscription set KEY"
 
 - id: hse.forward-policy
@@ -100,13 +105,16 @@
     - command: 'pvesh get /cluster/firewall/options --output-format json'
       timeout: 20s
       matches: {pattern: '"policy_forward":"DROP"', meaning: the option policy_forward DROP}
+      failure: the datacenter's forward policy is not DROP
     - command: 'pvesh get /cluster/firewall/options --output-format json'
       timeout: 20s
       matches: {pattern: '"enable":"?[1-9]', meaning: the option enable}
+      failure: the datacenter's firewall is disabled
     - command: 'pvesh get /nodes/localhost/firewall/options --output-format json'
       timeout: 20s
       matches: {pattern: '"nftables":"?1', meaning: the option nftables}
       not_matches: {pattern: '"enable":"?0', meaning: a disabled host firewall}
+      failure: the host firewall is disabled, or does not use nftables
     - {unit: proxmox-firewall.service, active: true}
   advice: first add the admin networks, the members and your own address to the IP set 'management'; switch the node to the nftables firewall, add rules for the forwarded traffic that you need, and then set the datacenter's forward policy to DROP; keep your session open until a new login works
 
@@ -120,6 +128,7 @@
   require:
     - command: 'lsblk -ndo TYPE /var/lib/ceph/osd/ceph-*/block'
       matches: {pattern: '\A(crypt\s*)+\z', meaning: a dm-crypt device for every OSD}
+      failure: an OSD is not on a dm-crypt device
   advice: destroy and create one OSD at a time with the option --encrypted, and wait until Ceph is healthy in between
 
 - id: hse.backup-encryption
@@ -131,6 +140,7 @@
     - any:
         - {command: 'grep -qs "^recipients [^ ]" /var/lib/holdfast-backup/last', exit_code: 0}
         - {command: 'grep -qs "^[^#]*--keyfile" /etc/systemd/system/pbc-host-backup.service', exit_code: 0}
+      failure: neither holdfast's backup nor pbc-host-backup.service encrypts the configuration
   advice: "set backup.to and backup.recipients in the policy, then run: holdfast fix --checks backup.cluster-config"
 
 - id: hse.audit-rules
@@ -140,7 +150,7 @@
   why: The audit log shows which user and program on this node changed the cluster's configuration.
   require:
     - {unit: auditd.service, active: true, enabled: true}
-    - {command: auditctl -l, matches: {pattern: '(-w |-F dir=)/etc/pve/? (-p |-F perm=)r?wx?a', meaning: a rule for writes and attribute changes in /etc/pve}}
+    - {command: auditctl -l, matches: {pattern: '(-w |-F dir=)/etc/pve/? (-p |-F perm=)r?wx?a', meaning: a rule for writes and attribute changes in /etc/pve}, failure: auditd has loaded no rule for writes and attribute changes in /etc/pve}
     - {file: /etc/audit/audit.rules, matches: {pattern: '^[^#\n]*(-w |dir=)/etc/pve/?\s', meaning: a rule for /etc/pve}}
   advice:
     - "install auditd, write the rule '-w /etc/pve -p wa' to a file in /etc/audit/rules.d, then run: augenrules --load"

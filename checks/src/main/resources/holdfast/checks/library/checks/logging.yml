@@ -53,6 +53,7 @@
           not_contains: /run/log/
         - command: &storage systemd-analyze cat-config systemd/journald.conf | grep '^\s*Storage' | tail -n 1
           not_contains: persistent
+      failure: journald is set to persistent storage, but has no journal open on disk
     - {mount: [/var/log, /var/log/journal], type: {not_one_of: [tmpfs, ramfs]}, if_missing: pass}
   advice: keep /var/log on a disk, set Storage=persistent, and run systemctl restart systemd-journald && journalctl --flush
   fix: auto
@@ -138,6 +139,7 @@
   why: *logs-why
   require:
     - any: [{unit: rsyslog.service, active: false}, {unit: syslog-ng.service, active: false}]
+      failure: rsyslog and syslog-ng are both running
   advice: disable rsyslog or syslog-ng
 
 - id: cis.rsyslog-service
@@ -166,6 +168,7 @@
     - {setting: ForwardToSyslog, in: journald, equals: "yes", if_missing: pass}
     # Only Debian 12 forwards without the setting.
     - any: [{setting: ForwardToSyslog, in: journald, exists: true}, {package: systemd, version: {at_most: "255"}}]
+      failure: ForwardToSyslog is not set, and this version of systemd does not forward without it
     - {setting: MaxLevelSyslog, in: journald, one_of: [info, debug, "6", "7"], if_missing: pass}
   advice: set ForwardToSyslog=yes and MaxLevelSyslog=info for journald, and restart it
   fix: auto
@@ -195,6 +198,7 @@
     - any:
         - {file: /etc/rsyslog.conf, matches: &private {pattern: '(?i)^[^#\n]*FileCreateMode[\s="]+0[0246][04]0\b', meaning: 'a FileCreateMode of at most 0640'}}
         - {file: "/etc/rsyslog.d/*.conf", where: {matches: *private}, exists: true}
+      failure: rsyslog has no FileCreateMode of at most 0640
     - file: [/etc/rsyslog.conf, "/etc/rsyslog.d/*.conf"]
       not_matches: {pattern: '(?i)^[^#\n]*FileCreateMode[\s="]+0(\d\d[1-7]|\d[123567]\d)', meaning: 'a FileCreateMode that gives others access'}
       if_missing: pass
@@ -248,4 +252,5 @@
     - any:
         - {unit: dailyaidecheck.timer, active: true, enabled: true}
         - {file: /etc/cron.daily/aide, min_mode: "0100"}
+      failure: neither dailyaidecheck.timer nor /etc/cron.daily/aide runs AIDE
   advice: initialize the database with aideinit, and enable its daily job

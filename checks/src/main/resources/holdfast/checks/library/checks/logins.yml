@@ -46,6 +46,7 @@
         - {sshd: AllowGroups, not_matches: *everyone}
         - {sshd: DenyUsers, not_equals: ""}
         - {sshd: DenyGroups, not_equals: ""}
+      failure: none of AllowUsers, AllowGroups, DenyUsers and DenyGroups restricts logins
   advice: set AllowUsers or AllowGroups; include root from the cluster members, every administrator, the break-glass users and the account that holdfast uses
 
 - id: cis.sshd-banner
@@ -56,7 +57,9 @@
   why: A banner states the conditions of use.
   require:
     - any: [{sshd: Banner, equals: /etc/issue.net}, {sshd: Banner, matches: {pattern: '^/', meaning: 'an absolute path'}}]
+      failure: sshd has no Banner file
     - any: [{file: "sshd:Banner", matches: {pattern: '\S', meaning: 'any text'}}, {sshd: Banner, not_matches: {pattern: '^/', meaning: 'an absolute path'}}]
+      failure: the Banner file of sshd is missing or empty
   deviation:
     reason: before Proxmox VE 8.2, a banner breaks the insecure migration and replication of local disks
     when:
@@ -166,6 +169,7 @@
     - any:
         - {sshd: MaxStartups, equals: "10:30:60"}
         - {sshd: MaxStartups, matches: {pattern: '^([1-9]|10):([3-9]\d|100):([1-5]?\d|60)$', meaning: 'limits of at most 10:30:60'}}
+      failure: MaxStartups allows more than 10:30:60
   fix: auto
 
 - id: cis.sshd-empty-passwords
@@ -241,6 +245,7 @@
       - {package: sudo, installed: true}
   require:
     - any: [{setting: logfile, in: sudoers, equals: /var/log/sudo.log}, {setting: logfile, in: sudoers, matches: {pattern: '^/', meaning: 'an absolute path'}, not_equals: /dev/null}]
+      failure: sudoers sets no log file
   fix:
     - auto
     - write: /etc/logrotate.d/holdfast-sudo

@@ -102,8 +102,8 @@
     when:
       - {pam: lockout, where: {enforced: true}, enforced: true, if_missing: pass}
   require:
-    - {setting: pam_faillock.so, in: pam/common-auth, where: {arguments: {contains: preauth}}, exists: true}
-    - {setting: pam_faillock.so, in: pam/common-auth, where: {arguments: {contains: authfail}}, exists: true}
+    - {setting: pam_faillock.so, in: pam/common-auth, where: {arguments: {contains: preauth}}, exists: true, failure: common-auth does not call pam_faillock before the password is checked}
+    - {setting: pam_faillock.so, in: pam/common-auth, where: {arguments: {contains: authfail}}, exists: true, failure: common-auth does not call pam_faillock after a wrong password}
     - {setting: pam_faillock.so, in: pam/common-account, exists: true}
     # Without a condition, every cron job of a user lifts that user's lock.
     - {file: /usr/share/pam-configs/holdfast-faillock-check, contains: pam_succeed_if.so, if_missing: pass}

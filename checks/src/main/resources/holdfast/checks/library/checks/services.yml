@@ -222,6 +222,7 @@
   require:
     - {unit: rsync.service, active: false}
     - any: [{unit: rsync.service, enabled: false}, {file: /etc/rsyncd.conf, exists: false}]
+      failure: rsync.service is enabled, and has a configuration
     - {listening: tcp/873, exists: false}
     - {listening: "*", where: {program: rsync, port: {not_equals: 873}}, exists: false}
   advice: "stop the unit or inetd entry that starts it, usually with: systemctl disable --now rsync"

@@ -327,6 +327,7 @@
     - command: grep -Ec '^\s*(set superusers=|password_pbkdf2 )' /boot/grub/grub.cfg
       exit_code: {at_most: 1}
       at_least: 2
+      failure: grub.cfg has no superuser with a password
     - {file: /sys/firmware/efi/efivars/LoaderEntries-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f, exists: false}
   advice: >-
     for GRUB, set a superuser and password in /etc/grub.d/40_custom, and mark the menu entries --unrestricted so that the node still boots unattended;
@@ -369,6 +370,7 @@
     - any:
         - {file: /etc/security/limits.conf, matches: &core {pattern: '^\s*\*\s+(hard|-)\s+core\s+0\s*(#.*)?$', meaning: 'a hard core limit of 0 for all users'}}
         - {file: "/etc/security/limits.d/*.conf", where: {matches: *core}, exists: true}
+      failure: no hard core limit of 0 is set for all users
     - any:
         - {session: core, where: {domain: "*", equals: 0}, equals: 0, if_missing: skip}
         - {file: [/etc/security/limits.conf, "/etc/security/limits.d/*.conf"], not_matches: &dumps {pattern: '^\s*\*\s+(hard|-)\s+core\s+[^0\s]', meaning: 'a hard core limit above 0 for all users'}, if_missing: pass}
@@ -376,6 +378,7 @@
         - all:
             - {file: "/etc/security/limits.d/[a-z]*.conf", where: {matches: *core}, exists: true}
             - {file: "/etc/security/limits.d/[a-z]*.conf", not_matches: *dumps}
+      failure: a later setting raises the hard core limit above 0
     - {session: core, where: {domain: {not_equals: "*"}}, equals: 0, if_missing: pass}
     - {setting: pam_limits.so, in: pam/sshd, exists: true}
     - {setting: pam_limits.so, in: pam/login, exists: true}
@@ -439,6 +442,7 @@
     - any:
         - {file: /run/motd.dynamic, not_matches: *details, if_missing: pass}
         - {file: "/etc/update-motd.d/*", where: *script, min_mode: "0100", if_missing: skip}
+      failure: /run/motd.dynamic names the system, and an executable script in /etc/update-motd.d writes it
   warning: &replaced a banner fix replaces the entire text of its file with vars.cis_banner; --diff shows what it removes
   advice: remove the details from the file; /run/motd.dynamic is the output of the scripts in /etc/update-motd.d
   fix:

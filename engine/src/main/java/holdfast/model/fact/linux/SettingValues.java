@@ -102,7 +102,7 @@ record SettingValues(SettingSource source, String name, SettingKey key, List<Set
         return key.preset()
                 .filter(value -> !isUnused)
                 .flatMap(key.form()::parse)
-                .map(value -> observation(Reading.known(value), false, GLOBAL).from("the default"));
+                .map(value -> observation(Reading.known(value), false, GLOBAL).from(Observation.DEFAULT));
     }
 
     private Observation section(SettingRow header) {
