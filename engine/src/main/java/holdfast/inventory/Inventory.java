@@ -471,7 +471,12 @@ public final class Inventory {
 
     /** Returns the output that Ansible expects from a dynamic inventory's {@code --list}, without secrets. */
     public String toAnsibleJson() {
-        return InventoryView.json(this);
+        return toAnsibleJson(hosts());
+    }
+
+    /** Like {@link #toAnsibleJson()}, with all groups but only these hosts. */
+    public String toAnsibleJson(List<Host> listed) {
+        return InventoryView.json(this, listed);
     }
 
     /** The names of the variables whose values {@link #toAnsibleJson} leaves out. */

@@ -36,17 +36,19 @@ final class InventoryView {
         this.inventory = inventory;
     }
 
-    static String json(Inventory inventory) {
+    static String json(Inventory inventory, List<Host> listed) {
         Map<String, Object> hostvars = new LinkedHashMap<>();
         InventoryView view = new InventoryView(inventory);
-        inventory.hosts().forEach(host -> hostvars.put(host.name(), view.plain(host.vars())));
+        listed.forEach(host -> hostvars.put(host.name(), view.plain(host.vars())));
         Map<String, Object> root = new LinkedHashMap<>();
         root.put("_meta", Map.of("hostvars", hostvars));
         inventory.groups().forEach((name, group) -> {
             Map<String, Object> parts = new LinkedHashMap<>();
             // A group without any of these keys would be treated as a host (ansible, plugins/inventory/script.py).
-            if (!group.hosts().isEmpty() || group.children().isEmpty()) {
-                parts.put("hosts", group.hosts());
+            List<String> hosts =
+                    group.hosts().stream().filter(hostvars::containsKey).toList();
+            if (!hosts.isEmpty() || group.children().isEmpty()) {
+                parts.put("hosts", hosts);
             }
             if (!group.children().isEmpty()) {
                 parts.put("children", group.children());

@@ -1,5 +1,6 @@
 package holdfast.cli.fix;
 
+import java.util.Optional;
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
@@ -71,6 +72,7 @@ public final class ChangeOperation {
     private boolean logsTargets;
     private List<String> customTemplates = List.of();
     private List<String> resumeWith = List.of();
+    private Optional<String> warning = Optional.empty();
 
     public ChangeOperation(
             JournaledRun run, Confirmation confirmation, Rollout.Settings settings, InventoryLogins inventory) {
@@ -84,6 +86,12 @@ public final class ChangeOperation {
     /** Without a terminal, prints a line for each finished target, so that a log shows how far a killed job came. */
     ChangeOperation loggingTargets() {
         logsTargets = true;
+        return this;
+    }
+
+    /** Starts the prompt with this sentence. */
+    ChangeOperation warning(Optional<String> sentence) {
+        warning = sentence;
         return this;
     }
 
@@ -139,8 +147,9 @@ public final class ChangeOperation {
             if (plan.changing().isEmpty()) {
                 return new Result(plan, List.of(), false);
             }
-            if (!confirmation.confirms(
-                    fleet.screen(), "Apply these changes to %s?".formatted(PlanView.count(plan.changing())))) {
+            String question = warning.map(sentence -> sentence + "\n").orElse("")
+                    + "Apply these changes to %s?".formatted(PlanView.count(plan.changing()));
+            if (!confirmation.confirms(fleet.screen(), question)) {
                 rollout.record(plan);
                 for (TargetPlan target : plan.changing()) {
                     finished(target.target(), State.NOT_TOUCHED, "declined by the operator");

@@ -1,5 +1,7 @@
 package holdfast.cli.fix;
 
+import holdfast.cli.scan.HostArguments;
+import java.util.ArrayList;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
@@ -32,6 +34,7 @@ final class ChangeReport {
     private TypedCommand typed;
     private DifferenceView differences = DifferenceView.NONE;
     private Optional<PlanDocument> document = Optional.empty();
+    private final List<String> warnings = new ArrayList<>();
 
     ChangeReport(JournaledRun journaled, RunOptions options, FixOptions fixing, CheckRegistry registry) {
         this.journaled = journaled;
@@ -50,7 +53,7 @@ final class ChangeReport {
         }
         if (isConsole
                 || (fixing.confirmation().needsPrompt() && !plan.changing().isEmpty())) {
-            planView().show(plan, unreachable, unknown, advice);
+            planView().warning(warnings).show(plan, unreachable, unknown, advice);
         }
     }
 
@@ -62,6 +65,19 @@ final class ChangeReport {
                 options.verbose(),
                 fixing.timer(journaled.fleet().sessions().factor()),
                 typed);
+    }
+
+    /** Starts the plan's summary with this sentence, or logs it if a report takes standard output. */
+    void warn(String sentence) {
+        warnings.add(sentence);
+        if (options.printed().isPresent()) {
+            journaled.fleet().notices().accept(sentence);
+        }
+    }
+
+    /** Lets the suggested commands select the hosts that were given as arguments. */
+    void select(HostArguments hosts) {
+        typed = hosts.asOption(typed, journaled.fleet().spec());
     }
 
     /** Lets advice name the overrides of this fleet. */

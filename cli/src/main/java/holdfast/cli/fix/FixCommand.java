@@ -1,5 +1,6 @@
 package holdfast.cli.fix;
 
+import holdfast.cli.scan.HostArguments;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.ClusterResult;
@@ -87,6 +88,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  holdfast fix --check --diff",
+            "  holdfast fix root@pve1.example.com",
             "  holdfast fix --check --out plan.json --report markdown=plan.md",
             "  holdfast fix --plan plan.json --yes --detailed-exitcode",
             "  holdfast fix --reconcile",
@@ -94,6 +96,9 @@ import picocli.CommandLine.Spec;
             "  holdfast fix --yes --serial 1,5,20%% --max-fail 2"
         })
 public final class FixCommand implements Callable<Integer> {
+
+    @Mixin
+    private HostArguments named = new HostArguments("fix");
 
     @Mixin
     private InventoryOptions inventory;
@@ -169,11 +174,14 @@ public final class FixCommand implements Callable<Integer> {
             }
         }
         List<RunOptions.ReportFile> files = options.files();
+        if (resume != null && !named.words().isEmpty()) {
+            throw new UsageError("--resume uses the hosts of its run; omit HOST, or select some of them with -l");
+        }
         recorded = resume == null ? RecordedOptions.NONE : resume(resume);
         ssh.validate();
         Notices notices = new Notices(environment, options.screen.quiet);
         CheckRegistry available = sources.load();
-        Inventory loaded = inventory.load();
+        Inventory loaded = named.load(inventory, available);
         List<Host> hosts = inventory.select(loaded);
         reconcile.validate(loaded, hosts);
         review.load(
@@ -277,6 +285,7 @@ public final class FixCommand implements Callable<Integer> {
         DifferenceView unchanged =
                 new DifferenceView(reconcile.isEnabled() ? List.of() : differences.all(), differences.unknown());
         ChangeReport report = new ChangeReport(run, options, fixing, in.registry());
+        report.select(named);
         report.place(PolicyBlocks.of(in.inventory(), before));
         report.name(unchanged);
         Inventory shared = inventory.withoutExtraVars(in.inventory());

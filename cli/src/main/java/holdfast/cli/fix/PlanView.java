@@ -1,5 +1,7 @@
 package holdfast.cli.fix;
 
+import holdfast.operation.fix.Stage;
+import java.util.Optional;
 import holdfast.audit.result.Causes;
 import holdfast.audit.scan.Alias;
 import holdfast.base.text.Advice;
@@ -52,6 +54,7 @@ public final class PlanView {
     private final TypedCommand typed;
 
     private final LongPlan longPlan = new LongPlan();
+    private List<String> warnings = List.of();
     /** The nodes on which each policy entry prevents a loss. */
     private final Map<String, Set<String>> nodesByEntry = new HashMap<>();
 
@@ -74,6 +77,12 @@ public final class PlanView {
         this.diffs = diffs;
         this.exact = diffs || verbose;
         this.confirm = confirm;
+    }
+
+    /** Starts the summary with these sentences. */
+    PlanView warning(List<String> sentences) {
+        warnings = List.copyOf(sentences);
+        return this;
     }
 
     /**
@@ -106,6 +115,7 @@ public final class PlanView {
                 .distinct()
                 .toList());
         boolean isOne = isOne(plan.changing());
+        boolean listsAccessOnce = listsAccessOnce(plan.changing());
         boolean hasClusters = plan.targets().stream()
                         .filter(target -> target.cluster().isPresent())
                         .count()
@@ -115,7 +125,7 @@ public final class PlanView {
             PlanGroups groups = parts.computeIfAbsent(isOne && !exact ? "" : part(target), unused -> new PlanGroups());
             List<PlanLine> lines =
                     new ArrayList<>(exact ? PlanSteps.exact(target, diffs, confirm) : PlanSteps.brief(target));
-            lines.removeIf(line -> isOne && List.of("grants", "ends", "keeps").contains(line.label()));
+            lines.removeIf(line -> listsAccessOnce && List.of("grants", "ends", "keeps").contains(line.label()));
             if (exact) {
                 groups.add(heading(target), lines);
             } else if (hasClusters && target.cluster().isPresent()) {
@@ -137,7 +147,19 @@ public final class PlanView {
         }
     }
 
-    /** For one node or cluster, only the summary lists the changes of access. */
+    /** For one node, one cluster with its members, or an undo, only the summary lists the changes of access. */
+    private static boolean listsAccessOnce(List<TargetPlan> targets) {
+        // The edit of an inventory entry names no cluster, and changes no access.
+        Set<Optional<String>> clusters = targets.stream()
+                .filter(target -> target.stage() != Stage.INVENTORY)
+                .map(TargetPlan::inCluster)
+                .collect(Collectors.toSet());
+        boolean isOneCluster = clusters.size() == 1 && !clusters.contains(Optional.<String>empty());
+        // A journal does not record the cluster of a node.
+        boolean isUndo = !targets.isEmpty() && targets.stream().allMatch(TargetPlan::isUndo);
+        return isOne(targets) || isOneCluster || isUndo;
+    }
+
     private static boolean isOne(List<TargetPlan> targets) {
         return targets.stream().map(PlanView::heading).distinct().count() == 1;
     }
@@ -212,7 +234,11 @@ public final class PlanView {
         byLabel.forEach((label, texts) -> {
             String separator = isLong && label.equals("run") ? null : JOINED.get(label);
             List<String> separate =
-                    List.of("ends", "grants", "keeps", "note").contains(label) ? members.joined(texts) : texts;
+                    switch (label) {
+                        case "ends", "grants", "keeps", "effect", "run" -> members.joined(texts);
+                        case "note" -> AddressLines.joined(members.joined(texts));
+                        default -> texts;
+                    };
             (separator == null ? separate : List.of(String.join(separator, texts)))
                     .forEach(text -> joined.add(new PlanLine(label, text)));
         });
@@ -335,6 +361,7 @@ public final class PlanView {
                 .count();
         out.println(terminal.bold("Summary: "
                 + (checks == 0 ? "changes to " : Plural.count(checks, "check") + " to fix on ") + count(targets)));
+        warnings.forEach(sentence -> line("warning", sentence));
         line("risk", PlanSteps.risk(targets, confirm));
         ends(targets, members);
         located(members.joined(access(targets, AccessSummary::grants)), targets, node -> node.grants().stream())
@@ -342,7 +369,7 @@ public final class PlanView {
         List<String> keeps = members.joined(access(targets, AccessSummary::keeps));
         shortened(
                 "keeps",
-                keeps.stream().limit(isOne(targets) ? keeps.size() : ENDS_SHOWN).toList(),
+                keeps.stream().limit(listsAccessOnce(targets) ? keeps.size() : ENDS_SHOWN).toList(),
                 keeps.size());
         if (targets.stream().anyMatch(target -> target.access().isUnknown())) {
             line(
@@ -426,7 +453,7 @@ public final class PlanView {
             lines.stream()
                     .limit(same.stream()
                             .mapToInt(List::size)
-                            .reduce(isOne(targets) ? lines.size() : ENDS_SHOWN, Math::max))
+                            .reduce(listsAccessOnce(targets) ? lines.size() : ENDS_SHOWN, Math::max))
                     .forEach(shown::add);
         }
         shortened(
@@ -452,12 +479,24 @@ public final class PlanView {
                         .filter(text -> !MemberLines.word(node.node(), text).find())
                         .forEach(text -> byLine.computeIfAbsent(text, first -> new LinkedHashSet<>())
                                 .add(node.node())));
+        boolean isOnlyList = listsAccessOnce(targets);
+        if (isOnlyList) {
+            // No heading above shows the node of these lines.
+            for (TargetPlan target : targets) {
+                String node = target.executor().target().name();
+                Stream.concat(PlanSteps.ends(target).stream(), target.access().grants().stream())
+                        .filter(text -> target.cluster().isEmpty()
+                                && !MemberLines.word(node, text).find())
+                        .forEach(text -> byLine.computeIfAbsent(text, first -> new LinkedHashSet<>())
+                                .add(node));
+            }
+        }
         return texts.stream()
                 .map(text -> {
                     Set<String> names = byLine.getOrDefault(text, Set.of());
                     return names.isEmpty() || names.size() >= total
                             ? text
-                            : "on %s: %s".formatted(Plural.list(names, 5), text);
+                            : "on %s: %s".formatted(Plural.list(names, isOnlyList ? names.size() : 5), text);
                 })
                 .toList();
     }

@@ -1,5 +1,8 @@
 package holdfast.cli.fix;
 
+import holdfast.operation.fix.Stage;
+import holdfast.cli.history.ProjectRuns;
+import holdfast.base.text.Clean;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.poll.RecordsPoll;
 import holdfast.audit.result.NodeResult;
@@ -213,7 +216,9 @@ public final class UndoCommand implements Callable<Integer> {
         // The journal has everything that an undo needs, so no check file is read.
         CheckRegistry registry = environment.builtInChecks().get();
         ChangeReport report = new ChangeReport(run, options, fixing, registry);
-        report.plan(plan, List.of(), List.of(), List.of());
+        Optional<String> warning = in.recorded().flatMap(earlier -> ofOtherProject(earlier.started(), archive));
+        warning.ifPresent(report::warn);
+        report.plan(plan, List.of(), List.of(), passwordLogin(plan).stream().toList());
         boolean restartsNothing = in.recorded()
                 .map(earlier -> earlier.started().command())
                 .filter(command -> command.startsWith("access ") || command.equals(ObservationPlan.COMMAND))
@@ -222,6 +227,7 @@ public final class UndoCommand implements Callable<Integer> {
                 run, options.forks.changes(), in.quorumOverrides(), /* clustersFirst= */ true, restartsNothing);
         ChangeOperation.Result done = new ChangeOperation(run, fixing.confirmation(), settings, editor)
                 .loggingTargets()
+                .warning(warning)
                 .execute(
                         plan,
                         new JournaledRun.Scope(
@@ -238,6 +244,30 @@ public final class UndoCommand implements Callable<Integer> {
                 !unread.isEmpty() ? ExitCode.INCOMPLETE : plan.refusals().isEmpty() ? ExitCode.OK : ExitCode.NEGATIVE));
         return report.finish(
                 done, result, code, archive, in.files(), () -> report.afterUndo(done, result, undone, ssh.askPassword));
+    }
+
+    /** Two projects can have the same host names, so a plan alone does not show whose nodes it changes. */
+    private Optional<String> ofOtherProject(Entry.Started run, Archive archive) {
+        String series = archive.runs().seriesOf(run);
+        return ProjectRuns.here(environment)
+                .filter(project -> !project.includes(series, run.inventory()))
+                .map(project -> "This run belongs to another project, %s%s."
+                        .formatted(
+                                Clean.line(ProjectRuns.nameOf(series), 200),
+                                run.directory()
+                                        .map(directory -> " in " + Clean.line(directory, 200))
+                                        .orElse("")));
+    }
+
+    /** Warns if the undo returns the inventory to a login that needed {@code -k}. */
+    private Optional<PlanLine> passwordLogin(Plan plan) {
+        boolean restoresLogin = plan.changing().stream().anyMatch(target -> target.stage() == Stage.INVENTORY);
+        if (!restoresLogin || !ssh.askPassword) {
+            return Optional.empty();
+        }
+        return Optional.of(new PlanLine(
+                "note",
+                "afterward, the login needs its password again (-k), which a scheduled scan cannot enter; to restore the key login: holdfast fix -k"));
     }
 
     /** Adds the nodes whose records could not be read to {@code unread}. */

@@ -1,5 +1,7 @@
 package holdfast.cli.history;
 
+import holdfast.output.store.StoredRun;
+import holdfast.output.store.RunFilter;
 import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Counts;
@@ -50,7 +52,9 @@ public final class ApproveCommand implements Callable<Integer> {
 
     private static final int SHOWN_ROUTINE = 5;
 
-    @Parameters(paramLabel = "RUN", description = "Run ID, a unique prefix of one, or 'last'")
+    @Parameters(
+            paramLabel = "RUN",
+            description = "Run ID, a unique prefix of one, or 'last' for the latest scan (in a project: of that project)")
     private String wanted = "";
 
     @Option(names = "--why", required = true, paramLabel = "TEXT", description = "Reason for the approval")
@@ -98,7 +102,7 @@ public final class ApproveCommand implements Callable<Integer> {
             throw new UsageError("only a stored run can be approved: specify 'last' or an ID from 'holdfast history'");
         }
         try (Archive archive = Archive.existing(options, new Notices(environment, false))) {
-            Run run = archive.runs().run(wanted);
+            Run run = wanted.equals(RunLookup.LAST) ? lastScan(archive) : archive.runs().run(wanted);
             if (!run.command().equals("scan")) {
                 throw new UsageError(
                         "run %s was created by '%s'; only a scan can be approved, because only a scan records the state of all selected nodes"
@@ -111,6 +115,25 @@ public final class ApproveCommand implements Callable<Integer> {
         } catch (StoreException e) {
             throw new UsageError(e.why());
         }
+    }
+
+    private Run lastScan(Archive archive) throws StoreException {
+        Optional<ProjectRuns> project = ProjectRuns.here(environment);
+        if (project.isEmpty()) {
+            return archive.runs().run(RunLookup.LAST);
+        }
+        Run own = project.get()
+                .lastScan(archive.store())
+                .orElseThrow(() -> new UsageError(
+                        "this project has no stored scan; run 'holdfast scan', or specify an ID from 'holdfast history'"));
+        StoredRun latest =
+                archive.store().list(RunFilter.ALL.ofCommand("scan").newest(1)).getLast();
+        if (!latest.id().equals(own.id())) {
+            archive.notices()
+                    .accept("using this project's latest scan; the later scan %s belongs to %s"
+                            .formatted(latest.id(), Clean.line(ProjectRuns.nameOf(latest.series()), 200)));
+        }
+        return own;
     }
 
     private void show(Run run, String name, Optional<Instant> until) {

@@ -199,7 +199,7 @@ public final class HistoryCommand implements Callable<Integer> {
             if (opened.isPresent()) {
                 view.trends(trends(opened.get(), shown));
             }
-            view.list(shown);
+            view.list(shown, ProjectRuns.here(environment).map(ProjectRuns::series));
         }
     }
 

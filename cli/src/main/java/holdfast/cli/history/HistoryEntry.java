@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.cli.options.RunOptions;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.operation.maintenance.RecordedMaintenance;
 import holdfast.output.store.StoredRun;
@@ -69,6 +70,15 @@ record HistoryEntry(
     String operator() {
         return recorded.map(run -> run.started().operator())
                 .or(() -> stored.map(StoredRun::operator))
+                .orElse("");
+    }
+
+    /** Names the project; empty for a stored run without a series. */
+    String project() {
+        return stored.map(StoredRun::series)
+                .filter(series -> !series.isEmpty())
+                .or(() -> recorded.map(run -> RunOptions.seriesOf(run.started().inventory())))
+                .map(ProjectRuns::nameOf)
                 .orElse("");
     }
 

@@ -46,12 +46,19 @@ final class HistoryView {
         this.terminal = terminal;
     }
 
-    /** Prints one line per run, in the given order. */
-    void list(List<HistoryEntry> runs) {
+    /**
+     * Prints one line per run, in the given order. It names each run's project, unless all belong to the expected one.
+     *
+     * @param ownProject the name of the project in the working directory
+     */
+    void list(List<HistoryEntry> runs, Optional<String> ownProject) {
+        String expected = ownProject.orElseGet(runs.getLast()::project);
+        boolean namesProjects = runs.stream().anyMatch(run -> !run.project().equals(expected));
         List<List<String>> rows = runs.stream()
                 .map(run -> List.of(
                         clean(run.id()),
                         time(run.startedAt()),
+                        namesProjects ? clean(run.project()) : "",
                         clean(run.command()) + (run.check() ? " --check" : ""),
                         run.recorded()
                                 .map(recorded -> outcome(recorded, run.maintenance()))

@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.operation.journal.Entry;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
@@ -135,6 +136,21 @@ public final class RunLookup {
                 && run.id().matches("[0-9A-Za-z][0-9A-Za-z-]{0,63}")
                 && store.get().findByPrefix(run.id()).stream()
                         .anyMatch(stored -> stored.id().equals(run.id()));
+    }
+
+    /** Returns the series of a journaled run. For one that is not stored, it is derived from the inventory. */
+    public String seriesOf(Entry.Started started) {
+        try {
+            List<StoredRun> stored = store.isEmpty() ? List.of() : store.get().findByPrefix(started.run());
+            return stored.stream()
+                    .map(StoredRun::series)
+                    .filter(series -> !series.isEmpty())
+                    .findFirst()
+                    .orElseGet(() -> RunOptions.seriesOf(started.inventory()));
+        } catch (StoreException e) {
+            notices.error(e.why());
+            return RunOptions.seriesOf(started.inventory());
+        }
     }
 
     /** Returns the approval of a series, or else that of the complete scans of the same inventory. */

@@ -79,9 +79,6 @@ public final class InventoryCommand implements Runnable {
 
         @Override
         public Integer call() {
-            if (json && inventory.limit != null) {
-                throw new UsageError("--list always prints the entire inventory and cannot be combined with -l");
-            }
             if (json && showPolicy) {
                 throw new UsageError("--list and --show-policy cannot be combined");
             }
@@ -90,7 +87,8 @@ public final class InventoryCommand implements Runnable {
             Stream.concat(inventory.chosen().stream(), loaded.notices(hosts).stream())
                     .forEach(notice -> terminal.err().println("note: " + Clean.line(notice)));
             if (json) {
-                terminal.out().println(loaded.toAnsibleJson().stripTrailing());
+                List<Host> listed = inventory.limit == null ? loaded.hosts() : hosts;
+                terminal.out().println(loaded.toAnsibleJson(listed).stripTrailing());
                 if (!loaded.withheld().isEmpty()) {
                     terminal.err()
                             .println("note: omitted the values of variables that %slook like secrets: "

@@ -183,9 +183,19 @@ public final class InventoryOptions {
 
     /** Whether the command line, the settings or Ansible's configuration name an inventory. */
     public boolean hasInventory() {
-        return !sources.isEmpty()
-                || inventory(Settings.ofProcess()).isPresent()
-                || !ansible.inventoryContext(true).ansible().inventory().isEmpty();
+        return !sources.isEmpty() || !configuredSources().isEmpty();
+    }
+
+    /** Returns the inventory of the settings, or else that of Ansible's configuration, without loading it. */
+    public List<String> configuredSources() {
+        return inventory(Settings.ofProcess())
+                .map(Setting::sources)
+                .orElseGet(() -> ansible.inventoryContext(true).ansible().inventory());
+    }
+
+    /** Adds a variable, as {@code -e} does. */
+    public void addVariable(String assignment) {
+        extraVars = Stream.concat(extraVars.stream(), Stream.of(assignment)).toList();
     }
 
     /**
@@ -291,7 +301,12 @@ public final class InventoryOptions {
      * @param notices receives the skipped hosts and the inventory in use
      */
     public List<Host> selectMembers(Notices notices) {
-        List<Host> selected = select(load());
+        return selectMembers(load(), notices);
+    }
+
+    /** Like {@link #selectMembers(Notices)}, for an inventory that these options have loaded. */
+    public List<Host> selectMembers(Inventory loaded, Notices notices) {
+        List<Host> selected = select(loaded);
         chosen.forEach(notices.once(false));
         List<Host> possible =
                 selected.stream().filter(host -> !host.access().foreign()).toList();

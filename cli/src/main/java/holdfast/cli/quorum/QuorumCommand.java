@@ -1,5 +1,12 @@
 package holdfast.cli.quorum;
 
+import java.util.Set;
+import java.util.stream.Collectors;
+import holdfast.inventory.Inventory;
+import holdfast.cli.scan.HostArguments;
+import holdfast.base.text.Clean;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 import holdfast.audit.poll.CephPoll;
 import holdfast.audit.poll.QuorumPoll;
 import holdfast.audit.poll.QuorumRun;
@@ -54,6 +61,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  holdfast quorum",
+            "  holdfast quorum root@pve1.example.com",
             "  holdfast quorum -l prod --without pve2 --all-present && ssh root@pve2 reboot",
             "  holdfast quorum --without pve3 --all-present --wait 10m",
             "  holdfast quorum --plan"
@@ -61,9 +69,12 @@ import picocli.CommandLine.Option;
 public final class QuorumCommand implements Callable<Integer> {
 
     @Mixin
+    private HostArguments named = new HostArguments("quorum");
+
+    @Mixin
     private InventoryOptions inventory;
 
-    /** The hosts outside the project's limit, which are queried if they are members. */
+    /** The hosts that are not selected, but are queried if they are members. */
     private List<Assignment> outside = List.of();
 
     @Option(
@@ -110,6 +121,10 @@ public final class QuorumCommand implements Callable<Integer> {
     @Mixin
     private SshOptionGroup ssh;
 
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
     private final Environment environment;
     private final Terminal terminal;
 
@@ -127,10 +142,13 @@ public final class QuorumCommand implements Callable<Integer> {
         validate();
         ssh.validate();
         Notices notices = new Notices(environment, view.quiet);
-        List<Host> hosts = inventory.selectMembers(notices);
+        Inventory loaded = named.words().isEmpty()
+                ? inventory.load()
+                : named.load(inventory, environment.builtInChecks().get());
+        List<Host> hosts = inventory.selectMembers(loaded, notices);
         QuorumRun run = ssh.urgentlyOn(hosts, notices, (sessions, nodes, progress) -> {
             QuorumPoll poll = new QuorumPoll(sessions, forks.reads(), ssh.askPassword, progress, RejoinObstacles.PROBE);
-            outside = inventory.limit == null ? inventory.outside(ssh.login()) : List.of();
+            outside = possibleMembers(loaded, hosts);
             List<Assignment> all =
                     Stream.concat(nodes.stream(), outside.stream()).toList();
             CephPoll ceph = new CephPoll(sessions, all);
@@ -149,11 +167,28 @@ public final class QuorumCommand implements Callable<Integer> {
         } else {
             new QuorumView(screen).show(run);
         }
+        boolean hasOnlyArguments = !named.words().isEmpty() && outside.isEmpty();
+        if (hasOnlyArguments && run.exitCode() == ExitCode.INCOMPLETE) {
+            notices.accept("only the named hosts were queried; for a cluster, name every member");
+        }
         // A consumer must not interpret empty output as GO.
         if (screen.checkWriteError()) {
             return ExitCode.INCOMPLETE;
         }
         return run.exitCode();
+    }
+
+    /** A HOST stands for its cluster, while {@code --limit} leaves the other members out. */
+    private List<Assignment> possibleMembers(Inventory loaded, List<Host> selected) {
+        if (named.words().isEmpty()) {
+            return inventory.limit == null ? inventory.outside(ssh.login()) : List.of();
+        }
+        Set<String> names = selected.stream().map(Host::name).collect(Collectors.toSet());
+        return loaded.hosts().stream()
+                .filter(host -> !names.contains(host.name()) && !host.access().foreign())
+                .filter(host -> host.errors().isEmpty() && host.unusable().isEmpty())
+                .map(host -> host.assignment(ssh.login()))
+                .toList();
     }
 
     private QuorumRun query(QuorumPoll poll, CephPoll ceph, List<Assignment> nodes) throws InterruptedException {
@@ -195,9 +230,28 @@ public final class QuorumCommand implements Callable<Integer> {
         if (guests && without.isEmpty()) {
             throw new UsageError("--guests requires --without");
         }
+        refuseHostAfterWithout();
         for (String name : without) {
             if (!Names.isHost(name)) {
                 throw new UsageError("--without: '%s' is not a valid node name".formatted(name));
+            }
+        }
+    }
+
+    /** In {@code --without pve2 pve3}, taking pve3 as HOST would report GO for the loss of only one member. */
+    private void refuseHostAfterWithout() {
+        List<String> arguments = spec.root().commandLine().getParseResult().expandedArgs();
+        for (int i = 0; i < arguments.size(); i++) {
+            String option = arguments.get(i);
+            int next = option.equals("--without") ? i + 2 : i + 1;
+            if (!option.matches("--without(=.*)?") || next >= arguments.size()) {
+                continue;
+            }
+            String word = arguments.get(next);
+            if (named.words().contains(word) && !word.contains("@")) {
+                throw new UsageError(
+                        "'%s' after --without is ambiguous; separate the nodes with commas, or put HOST before --without"
+                                .formatted(Clean.line(word, 80)));
             }
         }
     }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Parameters;
 
-/** The hosts in {@code scan HOST...}, which stand for {@code -l} or {@code -i}. */
+/** The hosts in {@code scan HOST...}, {@code fix HOST...} and {@code quorum HOST...}, which stand for {@code -l} or {@code -i}. */
 public final class HostArguments {
 
     private static final Pattern FILE_NAME = Pattern.compile(".*/.*|.*\\.(ya?ml|ini|json|toml|html)");
@@ -37,9 +37,20 @@ public final class HostArguments {
 
     private String label = "HOST";
 
+    /** The command that messages suggest. */
+    private final String command;
+
+    public HostArguments(String command) {
+        this.command = command;
+    }
+
+    public List<String> words() {
+        return List.copyOf(words);
+    }
+
     /** Returns the hosts that an option names. */
     public static HostArguments of(String option, List<String> hosts) {
-        HostArguments arguments = new HostArguments();
+        HostArguments arguments = new HostArguments("scan");
         arguments.label = option;
         arguments.words = List.copyOf(hosts);
         return arguments;
@@ -59,7 +70,7 @@ public final class HostArguments {
                 .distinct()
                 .toList();
         if (hosts.isEmpty()) {
-            throw new UsageError("HOST is empty; name a host, or omit it to scan the entire inventory");
+            throw new UsageError("HOST is empty; name a host, or omit it to select the entire inventory");
         }
         boolean explicit = !options.sources.isEmpty();
         Optional<Inventory> configured = options.hasInventory() ? Optional.of(options.load()) : Optional.empty();
@@ -67,13 +78,21 @@ public final class HostArguments {
                 .flatMap(inventory ->
                         Stream.concat(inventory.hosts().stream().map(Host::name), inventory.groups().keySet().stream()))
                 .toList();
+        ListedAddresses listed = ListedAddresses.in(
+                configured.map(Inventory::hosts).orElse(List.of()),
+                hosts.stream().filter(host -> !known.contains(host)).toList(),
+                /* mayChangeUser= */ hosts.stream().noneMatch(known::contains));
+        hosts = hosts.stream().map(listed::nameOf).distinct().toList();
         List<String> others =
                 hosts.stream().filter(host -> !known.contains(host)).toList();
         others.forEach(host -> validate(host, known, explicit, registry));
         if (others.isEmpty()) {
             options.limit = String.join(",", hosts);
-            equivalent = Optional.of(" -l " + Shell.word(options.limit));
-            return configured.orElseThrow();
+            Optional<String> login = listed.otherUser().map("ansible_user="::concat);
+            login.ifPresent(options::addVariable);
+            equivalent = Optional.of(" -l " + Shell.word(options.limit)
+                    + login.map(variable -> " -e " + Shell.word(variable)).orElse(""));
+            return login.isPresent() ? options.load() : configured.orElseThrow();
         }
         String list = String.join(",", others) + ",";
         if (others.size() == hosts.size()) {
@@ -92,30 +111,32 @@ public final class HostArguments {
         return host.substring(host.lastIndexOf('@') + 1).replaceFirst("^([^:]+):\\d+$", "$1");
     }
 
-    private static void validate(String host, List<String> known, boolean explicit, CheckRegistry registry) {
+    private void validate(String host, List<String> known, boolean explicit, CheckRegistry registry) {
         String shown = Clean.line(host, 200);
         if (FILE_NAME.matcher(host).matches() || new File(host).isFile()) {
-            throw new UsageError("'%s' looks like a file, not a host; to use it as the inventory: holdfast scan -i %s"
-                    .formatted(shown, Shell.word(shown)));
+            throw new UsageError("'%s' looks like a file, not a host; to use it as the inventory: holdfast %s -i %s"
+                    .formatted(shown, command, Shell.word(shown)));
         }
         if (registry.find(host).isPresent()) {
-            throw new UsageError("'%s' is a check, not a host; to run only this check: holdfast scan --checks %s"
-                    .formatted(shown, shown));
+            throw new UsageError("'%s' is a check, not a host; to run only this check: holdfast %s --checks %s"
+                    .formatted(shown, command.equals("fix") ? "fix" : "scan", shown));
         }
         Optional<String> similar =
                 ADDRESS.matcher(host).matches() ? Optional.empty() : Problems.didYouMean(host, known);
         if (explicit || similar.isPresent()) {
-            throw new UsageError("'%s' is not in the inventory%s To scan it without the inventory: holdfast scan -i %s"
+            throw new UsageError("'%s' is not in the inventory%s To %s it without the inventory: holdfast %s -i %s"
                     .formatted(
                             shown,
                             similar.map(name -> "; did you mean %s?".formatted(Clean.line(name, 80)))
                                     .orElse("."),
+                            command.equals("quorum") ? "query" : command,
+                            command,
                             Shell.word(shown + ",")));
         }
     }
 
-    /** Replaces the hosts with an option, because the suggested commands take no HOST. */
-    TypedCommand asOption(TypedCommand typed, CommandSpec spec) {
+    /** Replaces the hosts with an option, because most suggested commands take no HOST. */
+    public TypedCommand asOption(TypedCommand typed, CommandSpec spec) {
         if (words.isEmpty()) {
             return typed;
         }

@@ -88,7 +88,7 @@ import picocli.CommandLine.Spec;
 public final class ScanCommand implements Callable<Integer>, UsageErrorListener {
 
     @Mixin
-    private HostArguments named = new HostArguments();
+    private HostArguments named = new HostArguments("scan");
 
     @Mixin
     private InventoryOptions inventory;

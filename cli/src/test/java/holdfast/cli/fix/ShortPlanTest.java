@@ -101,6 +101,16 @@ final class ShortPlanTest {
     }
 
     @Test
+    void planOfOneClusterPrintsEachLineOnce() throws IOException {
+        try (SimulatedCluster cluster = fresh()) {
+            assertThat(run(cluster, 400, "fix", "--check").out())
+                    .containsOnlyOnce("standard services on")
+                    .containsOnlyOnce("root access for the account admin")
+                    .contains("  local    edit ");
+        }
+    }
+
+    @Test
     void summaryNamesTheNodesOfALossThatOthersLack() throws IOException {
         try (SimulatedCluster cluster = fresh()) {
             cluster.node(3).file("/etc/ssh/sshd_config.d/00-a.conf", "PasswordAuthentication no\n");

@@ -61,4 +61,30 @@ final class ScanHostsTest {
         assertThat(scan.err().replaceAll("\\s+", " ")).contains(advice);
         assertThat(replay.logins()).isZero();
     }
+
+    @Test
+    void fixAndQuorumTakeHostsToo(@TempDir Path directory) {
+        Replay replay = Replay.of(Replay.PVE8, directory);
+        Invocation fix = replay.program().run("fix", "root@pve1", "--check", "--checks", "time.skew");
+        assertThat(fix.code()).as(fix.err()).isZero();
+        Invocation quorum = replay.program().run("quorum", "root@pve1", "root@pve2", "root@pve3");
+        assertThat(quorum.out()).as(quorum.err()).contains("pve3");
+        assertThat(replay.run("fix", "--check", "elsewhere").err()).contains("fix -i elsewhere,");
+    }
+
+    @Test
+    void secondNodeAfterWithoutIsNotTakenForAHost(@TempDir Path directory) {
+        Replay replay = Replay.of(Replay.PVE8, directory);
+        assertThat(replay.run("quorum", "--without", "pve2", "pve3").code()).isEqualTo(2);
+        assertThat(replay.run("quorum", "--without=pve2", "pve3").code()).isEqualTo(2);
+        assertThat(replay.logins()).isZero();
+    }
+
+    @Test
+    void jsonListTakesALimit(@TempDir Path directory) {
+        Replay replay = Replay.of(Replay.PVE8, directory);
+        Invocation list = replay.program()
+                .run("inventory", "list", "--list", "-l", "pve1", "-i", replay.inventory().toString());
+        assertThat(list.out()).contains("pve1").doesNotContain("pve2");
+    }
 }

@@ -1,0 +1,70 @@
+package holdfast.cli.history;
+
+import holdfast.output.store.StoredRun;
+import holdfast.output.store.StoreException;
+import holdfast.output.store.Store;
+import java.util.Set;
+import holdfast.cli.options.RunOptions;
+import holdfast.output.store.RunFilter;
+import java.util.Optional;
+import java.util.List;
+import holdfast.cli.options.InventoryOptions;
+import java.util.HashSet;
+import holdfast.cli.console.Environment;
+import holdfast.audit.result.Run;
+import holdfast.cli.settings.Settings;
+
+/**
+ * Recognizes the runs of the project in the working directory, in a history that several projects share.
+ *
+ * @param series the series of the project's complete scans
+ * @param inventory its sources; empty if a limit makes the project only a part of them
+ */
+public record ProjectRuns(String series, List<String> inventory) {
+
+    /** Returns empty outside a project, and in one that names no inventory. */
+    public static Optional<ProjectRuns> here(Environment environment) {
+        if (Settings.ofProcess().project().isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> sources = new InventoryOptions(environment).configuredSources();
+        if (sources.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean isPart = Settings.limitOf(sources).isPresent();
+        return Optional.of(new ProjectRuns(RunOptions.seriesOf(sources), isPart ? List.of() : sources));
+    }
+
+    /** Names the project of a run: its series, without the selection of hosts, frameworks and checks. */
+    public static String nameOf(String series) {
+        return RunOptions.fullSeriesOf(series).replaceFirst(" --framework .*", "");
+    }
+
+    /**
+     * Whether a run belongs to this project. One with its own {@code --series} is recognized by its inventory.
+     *
+     * @param sources the run's inventory; a relative path can be that of any project
+     */
+    public boolean includes(String runSeries, List<String> sources) {
+        boolean hasSameInventory = !inventory.isEmpty()
+                && sources.stream().allMatch(source -> source.startsWith("/"))
+                && Settings.real(sources).equals(Settings.real(inventory));
+        return nameOf(runSeries).equals(series) || hasSameInventory;
+    }
+
+    /** Returns the project's latest scan, whatever hosts and checks it selected. */
+    Optional<Run> lastScan(Store store) throws StoreException {
+        Set<String> otherProjects = new HashSet<>();
+        for (StoredRun scan : store.list(RunFilter.ALL.ofCommand("scan")).reversed()) {
+            if (otherProjects.contains(nameOf(scan.series()))) {
+                continue;
+            }
+            Run run = store.read(scan.id());
+            if (includes(scan.series(), run.context().inventory())) {
+                return Optional.of(run);
+            }
+            otherProjects.add(nameOf(scan.series()));
+        }
+        return Optional.empty();
+    }
+}
