@@ -1,5 +1,8 @@
 package holdfast.cli.options;
 
+import java.nio.file.Path;
+import java.util.function.Function;
+import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.checks.sshd.RootLogin;
@@ -31,11 +34,19 @@ final class RootLoginHint implements Connector {
     private final Connector connector;
     private final Supplier<JournalDirectory> history;
     private final Predicate<Target> usesUserSetting;
+    private final Function<Target, Optional<Path>> inventoryFile;
 
     /** The run that disabled root's login, by node; read at the first refusal. */
     private @Nullable Map<String, String> runs;
 
-    RootLoginHint(Connector connector, Supplier<JournalDirectory> history, Predicate<Target> usesUserSetting) {
+    private @Nullable List<RecordedRun.Summary> summaries;
+
+    RootLoginHint(
+            Connector connector,
+            Supplier<JournalDirectory> history,
+            Predicate<Target> usesUserSetting,
+            Function<Target, Optional<Path>> inventoryFile) {
+        this.inventoryFile = inventoryFile;
         this.usesUserSetting = usesUserSetting;
         this.history = history;
         this.connector = connector;
@@ -86,6 +97,15 @@ final class RootLoginHint implements Connector {
                             refused.advice())
                     : e;
         }
+        Optional<String> undo = refused.triedPassword() ? Optional.empty() : undoToPassword(target);
+        if (undo.isPresent()) {
+            return new NodeException(
+                    e,
+                    e.phase(),
+                    "%s: run %s undid the fix that replaced root's password with a key login. Use -k, which a scheduled scan cannot do, or restore the key login: holdfast fix -k",
+                    refused.problem(),
+                    undo.get());
+        }
         String run = runs().get(target.name());
         return run == null
                 ? e
@@ -97,12 +117,42 @@ final class RootLoginHint implements Connector {
                         run);
     }
 
+    /** Returns the latest run that changed the node, if it is an undo that needed the password. */
+    private Optional<String> undoToPassword(Target target) {
+        return summaries().reversed().stream()
+                .filter(run -> run.changedNodes().contains(target.name()))
+                .filter(run -> isInInventory(target, run.started().inventory()))
+                .findFirst()
+                .filter(run -> run.started().undoes().isPresent())
+                .filter(run -> run.started().options().orElse(List.of()).contains("-k"))
+                .map(RecordedRun.Summary::id);
+    }
+
+    /** Another project can have a host of the same name. */
+    private boolean isInInventory(Target target, List<String> sources) {
+        return inventoryFile
+                .apply(target)
+                .filter(file -> sources.stream().anyMatch(file::startsWith))
+                .isPresent();
+    }
+
+    private synchronized List<RecordedRun.Summary> summaries() {
+        if (summaries == null) {
+            try {
+                summaries = history.get().all(unreadable -> {});
+            } catch (JournalException e) {
+                summaries = List.of();
+            }
+        }
+        return summaries;
+    }
+
     private synchronized Map<String, String> runs() {
         if (runs == null) {
             Map<String, String> found = new HashMap<>();
             try {
                 JournalDirectory journals = history.get();
-                for (RecordedRun.Summary summary : journals.all(unreadable -> {})) {
+                for (RecordedRun.Summary summary : summaries()) {
                     note(journals.read(summary.id()), found);
                 }
             } catch (JournalException e) {

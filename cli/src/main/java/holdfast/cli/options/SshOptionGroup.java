@@ -1,5 +1,6 @@
 package holdfast.cli.options;
 
+import java.util.concurrent.ConcurrentHashMap;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
@@ -101,6 +102,9 @@ public final class SshOptionGroup {
     /** The login name of each host that takes it from the user setting. */
     private Map<String, String> personalLogins = Map.of();
 
+    /** The file that lists each host. */
+    private final Map<String, String> inventoryFiles = new ConcurrentHashMap<>();
+
     /** Whether recorded options were applied. They take precedence over the current settings. */
     private boolean recorded;
 
@@ -174,6 +178,7 @@ public final class SshOptionGroup {
      */
     public List<Assignment> assignments(List<Host> hosts, Consumer<String> notices, Consumer<String> facts) {
         Login login = login(hosts);
+        hosts.forEach(host -> inventoryFiles.put(host.name(), host.where().file()));
         personalLogins = hosts.stream()
                 .filter(host -> user == null
                         && login.user().isPresent()
@@ -456,7 +461,9 @@ public final class SshOptionGroup {
                         environment::runs,
                         target -> target.user()
                                 .filter(name -> name.equals(personalLogins.get(target.name())))
-                                .isPresent()),
+                                .isPresent(),
+                        target -> Optional.ofNullable(inventoryFiles.get(target.name()))
+                                .map(file -> Path.of(file).toAbsolutePath().normalize())),
                 sudoPassword,
                 environment.clock(),
                 timeFactor());

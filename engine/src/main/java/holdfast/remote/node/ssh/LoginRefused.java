@@ -8,6 +8,7 @@ public final class LoginRefused extends Exception {
     /** Whether the server accepted one credential, and requires another. */
     final boolean needsSecondFactor;
 
+    private final boolean triedPassword;
     private final String user;
     private final String problem;
     private final String details;
@@ -20,10 +21,15 @@ public final class LoginRefused extends Exception {
     LoginRefused(Exception cause, ConnectionContext context, String problem, String details, String advice) {
         super(cause);
         this.needsSecondFactor = context.needsSecondFactor();
+        this.triedPassword = context.password.isPresent();
         this.user = context.host.user();
         this.problem = problem;
         this.details = details;
         this.advice = advice;
+    }
+
+    public boolean triedPassword() {
+        return triedPassword;
     }
 
     public String user() {
