@@ -1,5 +1,7 @@
 package holdfast.cli.scan;
 
+import java.util.Set;
+import holdfast.cli.options.RunOptions;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
@@ -27,6 +29,8 @@ record NextSteps(TypedCommand typed, boolean verbose) {
     private static final Pattern SCAN_ONLY = Pattern.compile(
             " (--discover|--deep|--(vulnerability-)?download|--notify-summary|--fail-on-drift(=\\S+| (worse|any)(?= |$))?"
                     + "|--((vulnerability-)?data|download-url|since|shard|round|report|notify|notify-[a-z]+)[= ]('([^']|'\\\\'')*'|\\S)+)(?= |$)");
+
+    private static final Set<String> OUTAGES = Set.of("pveproxy.listening", "cluster.quorum");
 
     private static final Pattern REPORT_AND_NOTIFY_OPTIONS =
             Pattern.compile(" --(notify-summary|(report|notify|notify-[a-z]+)[= ]('([^']|'\\\\'')*'|\\S)+)(?= |$)");
@@ -60,12 +64,17 @@ record NextSteps(TypedCommand typed, boolean verbose) {
                 .anyMatch(finding -> finding.refusal().isPresent()
                         && finding.advice().stream().anyMatch(Advice::isSync))) {
             lines.add("next: " + typed.completed(Advice.SYNC));
+        } else if (outage(run).isPresent()) {
+            lines.add(restore(outage(run).get()));
         } else if (!isShard && canWaive(run)) {
             // The result of a fix has no advice for the checks that it did not attempt.
             if (typed.line().matches("\\S+ fix\\b.*")) {
                 lines.add("how to resolve each failure: " + typed.completed("holdfast scan"));
             }
             lines.add(waive());
+        } else if (!isShard && canApprove(run)) {
+            lines.add("next: if the changes are intended: %s approve %s --why 'changes reviewed'"
+                    .formatted(typed.program(), Shell.word(run.id())));
         } else if (worst(run).isEmpty()
                 && !typed.lacksProject()
                 && !isShard
@@ -87,6 +96,34 @@ record NextSteps(TypedCommand typed, boolean verbose) {
                             lines.add("next: %s checks %s%s".formatted(typed.program(), check, typed.checkOptions())));
         }
         return lines;
+    }
+
+    /** Returns the failed check of a service whose outage also makes other results fail or unknown. */
+    private static Optional<String> outage(Run run) {
+        return run.findings()
+                .filter(finding -> finding.status() == Finding.Status.FAIL)
+                .map(Finding::check)
+                .filter(OUTAGES::contains)
+                .findFirst();
+    }
+
+    private String restore(String check) {
+        return "next: resolve this failure first: %s checks %s".formatted(typed.program(), check);
+    }
+
+    /** Whether only changes are open, in a scan that can become the baseline of all later ones. */
+    private boolean canApprove(Run run) {
+        List<Finding> failures = run.findings()
+                .filter(finding -> finding.status() == Finding.Status.FAIL)
+                .toList();
+        String series = run.context().series();
+        boolean isComplete = run.unread().isEmpty() && series.equals(RunOptions.fullSeriesOf(series));
+        boolean usesUsualHistory = !typed.line().contains("--store");
+        return typed.line().matches("\\S+ scan\\b.*")
+                && isComplete
+                && usesUsualHistory
+                && !failures.isEmpty()
+                && failures.stream().allMatch(DriftApproval::isDrift);
     }
 
     /** A waiver needs a policy file, and comes after everything that a fix can do. */
@@ -137,6 +174,8 @@ record NextSteps(TypedCommand typed, boolean verbose) {
             lines.add("next: " + typed.completed(Advice.INIT));
         } else if (fixable && run.findings().anyMatch(Finding::fixable)) {
             fix().ifPresent(fix -> lines.add((isShard ? "next (covers all shards): " : "next: ") + fix));
+        } else if (outage(run).isPresent()) {
+            lines.add(restore(outage(run).get()));
         } else if (canWaive(run)) {
             lines.add(waive());
         }

@@ -1,5 +1,10 @@
 package holdfast.cli.scan;
 
+import holdfast.cli.history.StoredScanCache;
+import java.util.Optional;
+import java.time.Instant;
+import holdfast.cli.history.ApproveCommand;
+import holdfast.audit.result.Run;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.ClusterResult;
@@ -65,7 +70,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Without CHECK, lists the open failures and prompts for those to accept. Critical, unknown and fixable results, drift, and checks whose faults change by themselves must be named.",
+            "Without CHECK, lists the open failures and prompts for those to accept, and offers to approve drift. Critical, unknown and fixable results, and checks whose faults change by themselves must be named.",
             "",
             "Runs the checks, and records their faults in the policy file; any other fault still fails. A renewal keeps the nodes and subjects. Changes nothing on the nodes and preserves comments in the policy file.",
             "",
@@ -266,26 +271,61 @@ public final class WaiveCommand implements Callable<Integer> {
 
     private void waiveChosen(CheckRegistry registry, Inventory loaded, List<Host> hosts, Prompts prompts)
             throws InterruptedException {
-        Scan.Result result = scan(new CheckSelection().checks(registry), loaded, hosts);
-        requireTargets("the checks", result);
-        OpenFailures failures =
-                new OpenFailures(Found.in(result).stream().filter(Found::isOpen).toList(), registry, prompts);
+        try (Archive archive = Archive.open(store, false, new Notices(environment, false))) {
+            Instant started = environment.now();
+            List<Check<?>> checks = new CheckSelection().checks(registry);
+            StoredScanCache past = past(archive);
+            Scan.Result result = scan(checks, loaded, hosts, past);
+            requireTargets("the checks", result);
+            List<Found> open = Found.in(result).stream().filter(Found::isOpen).toList();
+            Run run = new Run(
+                            RunOptions.runId(started),
+                            "scan",
+                            started,
+                            environment.now(),
+                            new RunOptions().context(inventory, hosts, registry, ""),
+                            checks.stream().map(Check::id).toList(),
+                            result.nodes(),
+                            result.clusters())
+                    .withGroups(Inventory.groupsOf(hosts));
+
+            chooseAndWrite(new OpenFailures(open, registry, prompts), hosts);
+            boolean isComplete = inventory.limit == null && run.unread().isEmpty();
+            if (isComplete && DriftApproval.among(open, prompts).confirm()) {
+                String reason = why != null ? why.strip() : prompts.value("Reason", "", WaiveCommand::reason);
+                // The scan that was shown is stored, so that no later change is approved unseen.
+                past.finish();
+                archive.save(run, hosts, Optional.empty());
+                ApproveCommand.of(environment, store, run, reason).call();
+                open = open.stream().filter(one -> !DriftApproval.isDrift(one.finding())).toList();
+            }
+            showRest(new OpenFailures(open, registry, prompts));
+        }
+    }
+
+    private void chooseAndWrite(OpenFailures failures, List<Host> hosts) {
         Map<String, List<Place>> chosen = failures.choose();
         if (chosen.isEmpty()) {
             println(failures.open().isEmpty() ? "no open failure was found" : "nothing was waived");
         } else {
-            Function<String, WaiverRequest> terms = terms(prompts);
+            Function<String, WaiverRequest> terms = terms(failures.prompts());
             List<Waiver> inFile = WaiverEditor.waivers(policyFile().text());
             write(
                     chosen.entrySet().stream()
                             .map(one ->
                                     WaiverChanges.ofOpen(terms.apply(one.getKey()), inFile, one.getValue(), today()))
                             .toList(),
-                    registry,
+                    failures.registry(),
                     hosts);
         }
+    }
+
+    private void showRest(OpenFailures failures) {
         TypedCommand typed = new RunOptions().typed(spec);
-        List<String> others = failures.showOthers();
+        List<String> others = new ArrayList<>(failures.showOthers());
+        if (failures.open().stream().anyMatch(one -> DriftApproval.isDrift(one.finding()))) {
+            others.remove("config.drift");
+        }
         if (!others.isEmpty()) {
             println("to accept by name: "
                     + typed.completed(
@@ -394,17 +434,27 @@ public final class WaiveCommand implements Callable<Integer> {
                 .orElse(files.getFirst());
     }
 
+    private StoredScanCache past(Archive archive) {
+        return archive.past(/* deep= */ true).approvedIn(RunOptions.seriesOf(inventory.sources));
+    }
+
     private Scan.Result scan(List<Check<?>> checks, Inventory loaded, List<Host> hosts) throws InterruptedException {
+        try (Archive archive = Archive.open(store, false, new Notices(environment, false))) {
+            return scan(checks, loaded, hosts, past(archive));
+        }
+    }
+
+    private Scan.Result scan(List<Check<?>> checks, Inventory loaded, List<Host> hosts, StoredScanCache past)
+            throws InterruptedException {
         Notices notices = new Notices(environment, false);
-        try (Sessions sessions = ssh.sessions(notices);
-                Archive archive = Archive.open(store, false, notices)) {
+        try (Sessions sessions = ssh.sessions(notices)) {
             Scan.Result result = new Scan(
                             sessions,
                             checks,
                             forks.reads(),
                             notices.progress(),
                             new Templates(TemplatesIndex.class.getClassLoader()))
-                    .remembering(archive.past(/* deep= */ true).approvedIn(RunOptions.seriesOf(inventory.sources)))
+                    .remembering(past)
                     .against(loaded, inventory.sources)
                     .run(ssh.assignments(hosts, notices, notices.once(false)));
             result.nodes()

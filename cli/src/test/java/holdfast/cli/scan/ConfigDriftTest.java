@@ -1,5 +1,7 @@
 package holdfast.cli.scan;
 
+import java.util.function.Function;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
@@ -111,6 +113,25 @@ final class ConfigDriftTest {
         // An older run can be approved again.
         approve(first.json().at("/run/id").asString());
         assertThat(drift().get("status").asString()).isEqualTo("fail");
+    }
+
+    @Test
+    void waiveShowsTheChangesAndApprovesThem() throws IOException {
+        Path policy = Files.writeString(directory.resolve("policy.yml"), "profile: baseline\n");
+        List<String> options = new ArrayList<>(TokenNodes.with(cluster));
+        options.addAll(List.of("--policy", policy.toString()));
+        Function<String, String[]> words =
+                command -> Stream.concat(Stream.of(command), options.stream()).toArray(String[]::new);
+        run(words.apply("scan"));
+        approve("last");
+        cluster.node(2).file("/etc/cron.d/new", "* * * * * root true\n");
+        String scan = run(words.apply("scan")).out();
+        boolean hasOtherFailures = !scan.contains("next: if the changes are intended");
+
+        List<String> answers = hasOtherFailures ? List.of("none", "y", "ticket") : List.of("y", "ticket");
+        Invocation waive = Program.in(directory).answering(answers, words.apply("waive"));
+        assertThat(waive.out()).contains("/etc/cron.d/new added", "approved run").doesNotContain("waive config.drift");
+        assertThat(drift().get("status").asString()).isEqualTo("pass");
     }
 
     /** Fixes a check that writes a cron job, and then runs a command that stands for a colleague at work. */
