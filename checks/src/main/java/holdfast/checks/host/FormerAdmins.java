@@ -1,5 +1,7 @@
 package holdfast.checks.host;
 
+import holdfast.model.record.NodeRecord;
+import holdfast.base.text.Clean;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.pass;
@@ -31,14 +33,15 @@ import java.util.stream.Stream;
         id = "host.former-admins",
         since = 3,
         title = "Administrators that were removed from the policy have no active account",
-        problem = "A former administrator still has an account",
+        problem = "An administrator account is no longer in the policy",
         severity = Severity.HIGH,
         proxmoxOnly = false,
         tags = {"access"},
         references = {"chage(1)", "holdfast access offboard"})
 public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Facts>> {
 
-    record Facts(Accounts accounts, ManagedAccounts managed, Reading<Set<String>> activeUsers) {}
+    record Facts(
+            Accounts accounts, ManagedAccounts managed, Reading<Set<String>> activeUsers, List<NodeRecord> runs) {}
 
     /** The Proxmox VE users that are enabled and have not expired. */
     private static final Probe<Set<String>> ACTIVE_USERS = Probe.both(
@@ -60,8 +63,13 @@ public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Fa
                 ? Probe.constant(Optional.empty())
                 : Probe.both(
                         Probe.both(Accounts.probe(policy), ManagedAccounts.PROBE, Map::entry),
-                        ACTIVE_USERS_IF_PROXMOX,
-                        (both, users) -> Optional.of(new Facts(both.getKey(), both.getValue(), users)));
+                        Probe.both(ACTIVE_USERS_IF_PROXMOX, Probe.attempt(NodeRecord.RECENT), Map::entry),
+                        (linux, more) -> Optional.of(new Facts(
+                                linux.getKey(),
+                                linux.getValue(),
+                                more.getKey(),
+                                // The records only name the author of an account.
+                                more.getValue().orElse(List.of()))));
     }
 
     @Override
@@ -99,7 +107,8 @@ public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Fa
                         "active, but no longer in host.admins: %s",
                         Plural.list(
                                 former.stream()
-                                        .map(name -> active.contains(name) ? name : name + "@pam")
+                                        .map(name -> (active.contains(name) ? name : name + "@pam")
+                                                + origin(name, facts.runs()))
                                         .toList(),
                                 8))
                 .comparedOn("former-admin", former)
@@ -108,11 +117,26 @@ public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Fa
                 .advice(advice(former));
     }
 
+    /** Names the run that wrote the account's sudo rule, if the node has a record of it. */
+    private static String origin(String name, List<NodeRecord> runs) {
+        return runs.stream()
+                .filter(run -> run.state() == NodeRecord.State.CONFIRMED)
+                .filter(run -> run.lastChanged().contains("/etc/sudoers.d/holdfast-" + name))
+                .findFirst()
+                .map(run -> " (added in run %s by %s on %s)".formatted(run.run(), run.operator(), run.controller()))
+                .orElse("");
+    }
+
+    /** An outdated clone lacks a new colleague, just as a current one lacks a former administrator. */
     static String[] advice(List<String> former) {
-        return former.stream()
+        Stream<String> offboarding = former.stream()
                 .map(name ->
-                        "end the access, with the person's Proxmox VE user if it differs: holdfast access offboard %s --linux-user %s"
-                                .formatted(Shell.word(name + "@pam"), Shell.word(name)))
+                        "if %s has left, end the access, with the person's Proxmox VE user if it differs: holdfast access offboard %s --linux-user %s"
+                                .formatted(Clean.line(name, 40), Shell.word(name + "@pam"), Shell.word(name)));
+        return Stream.concat(
+                        Stream.of(
+                                "if a team shares this project, first update your clone (git pull) and scan again, because a colleague may have added the account"),
+                        offboarding)
                 .toArray(String[]::new);
     }
 }

@@ -1,5 +1,8 @@
 package holdfast.checks.host;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.Optional;
+import java.util.List;
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.section;
 
@@ -20,10 +23,18 @@ final class FormerAdminsTest {
     }
 
     private static CheckBench node(String listed, int isExpired, String created, String rules, FakeSource access) {
+        return node(listed, isExpired, created, rules, access, Optional.empty());
+    }
+
+    private static CheckBench node(
+            String listed, int isExpired, String created, String rules, FakeSource access, Optional<String> runs) {
         FakeSource source = AdminAccountTest.source(0, isExpired, "")
                 .unavailable("node.facts", "timeout")
                 .unavailable("access.files", "timeout")
                 .outputs("host.managed-accounts", section("created", created) + section("rules", rules));
+        runs.ifPresentOrElse(
+                records -> source.outputs("config.runs", section("runs", records)),
+                () -> source.unavailable("config.runs", "timeout"));
         AccessFiles.PROBE
                 .commands()
                 .forEach(command -> access.output(command).ifKnown(output -> source.gives("access.files", output)));
@@ -54,5 +65,15 @@ final class FormerAdminsTest {
                 .fails("no longer in host.admins: rescue")
                 .advising("holdfast access offboard rescue@pam --linux-user rescue");
         node("ann", 0, "", "rescue").fails("rescue");
+    }
+
+    @Test
+    void namesTheRunThatAddedTheAccountAndAdvisesUpdatingTheClone() {
+        String record =
+                "20270102T214304Z-f843d3-account\t1\t2\tconfirmed\tfix\tben\tlaptop\t\tlogins\t\t/etc/sudoers.d/holdfast-rescue";
+        node("ann", 0, "rescue", "rescue", new FakeSource().unavailable("access.files", "timeout"), Optional.of(record))
+                .fails("rescue (added in run 20270102T214304Z-f843d3 by ben on laptop)")
+                .advising("update your clone");
+        assertThat(FormerAdmins.advice(List.of("rescue"))[0]).contains("git pull");
     }
 }

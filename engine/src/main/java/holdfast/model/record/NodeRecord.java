@@ -59,6 +59,15 @@ public record NodeRecord(
     /** The latest 2,000 records, without files. */
     public static final Probe<List<NodeRecord>> PROBE = probe("holdfast.runs", 2000, List.of());
 
+    /** The latest 100 records, with the configuration files that each of these runs changed last. */
+    public static final Probe<List<NodeRecord>> RECENT = probe(
+            "config.runs",
+            100,
+            List.of(
+                    ("/etc/pve/user.cfg /etc/pve/storage.cfg /etc/pve/firewall /etc/pve/local/host.fw /etc/network/interfaces /etc/network/interfaces.d"
+                                    + " /etc/sudoers /etc/sudoers.d /etc/crontab /etc/cron.d /etc/cron.hourly /etc/cron.daily /etc/cron.weekly /etc/cron.monthly")
+                            .split(" ")));
+
     public boolean changesLogins() {
         return changes.contains("logins") || part.equals("-account");
     }
