@@ -87,7 +87,14 @@ record NodeTraffic(
                 .forEach(one -> protocol(one, members, services, tunnels));
         protocols.forEach(one -> ports.putIfAbsent(
                 one.service(), new Listener(one.name(), PrivateService.hasPorts(one.name()) ? one.port() : 0, "")));
-        services.forEach((service, losses) -> (usual.contains(service) ? standard : text).add(service, losses));
+        PossibleClients clients = PossibleClients.of(sections, filter, access.administrators());
+        services.forEach((service, losses) -> {
+            if (usual.contains(service)) {
+                standard.add(service, losses);
+            } else if (!clients.keepAccess(Objects.requireNonNull(ports.get(service)), losses)) {
+                text.add(service, losses);
+            }
+        });
         standard.add("ICMP timestamps", paths.toNode(PacketKind.TIMESTAMP_REQUEST, false, 0));
         standard.add(
                 "IPv6 multicast listener queries",

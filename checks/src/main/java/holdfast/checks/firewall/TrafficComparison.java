@@ -47,6 +47,8 @@ record TrafficComparison(
                                 .map(query -> "section %s sh -c %s\n"
                                         .formatted(Shell.quote(query.why()), Shell.quote(query.command())))
                                 .collect(Collectors.joining())
+                        + "section %s sh -c %s\n"
+                                .formatted(Shell.quote(PossibleClients.SECTION), Shell.quote(KnownClient.QUERY))
                         + "(%s) && %s".formatted(Tunnels.QUERY, FirewallPreview.query(cluster, host)),
                 "the firewall may block traffic of " + access.node(),
                 MANUALLY,

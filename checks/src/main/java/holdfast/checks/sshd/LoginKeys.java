@@ -205,11 +205,18 @@ record LoginKeys(
                 .filter(key -> !key.marks().contains("expired") && !key.marks().contains("invalid"));
     }
 
-    /** Returns the usable keys that do not belong to a node of the cluster. */
+    /**
+     * Returns the usable keys that do not belong to a node of the cluster. Any key that was generated on a node has that
+     * node's comment, but the cluster authorizes its members' keys only for root.
+     */
     Stream<LoginKey> personal(String user) {
         return usable(user)
-                .filter(key -> !(key.marks().contains("member") && key.type().equals("RSA")))
+                .filter(key -> !(key.marks().contains("member") && key.type().equals("RSA") && opensRoot(key)))
                 .filter(key -> usable(OWN).noneMatch(own -> own.fingerprint().equals(key.fingerprint())));
+    }
+
+    private boolean opensRoot(LoginKey key) {
+        return usable("root").anyMatch(listed -> listed.fingerprint().equals(key.fingerprint()));
     }
 
     /** Returns the credentials of each user for a plan, without the keys of nodes. */

@@ -174,6 +174,7 @@ final class PlannedNode {
                 + section("protocols", protocols)
                 + section("tunnels", tunnels)
                 + section("units", units)
+                + section(PossibleClients.SECTION, String.join("\n", clients))
                 + observations
                 + kernel();
         Remedy remedy =

@@ -321,4 +321,30 @@ final class TrafficComparisonTest {
         node.bridges = "zzqx";
         assertThat(node.refusal()).contains("could not be determined", "zzqx");
     }
+
+    @Test
+    void serviceThatKeepsEveryClientThatItAcceptsIsNoLoss() {
+        node.sockets = listening("udp", "0.0.0.0:161", "snmpd");
+        node.clients = List.of("allowed udp 161 203.0.113.0/24 snmpd");
+        node.compiled = List.of("-s 203.0.113.0/24 -p udp -m udp --dport 161 -j RETURN");
+        assertThat(node.ends()).noneMatch(line -> line.contains("udp 161"));
+        node.compiled = List.of("-s 203.0.113.0/25 -p udp -m udp --dport 161 -j RETURN");
+        assertThat(node.ends()).anyMatch(line -> line.contains("udp 161"));
+    }
+
+    @Test
+    void rangeOfAVpnThatTheNodeDoesNotRouteIsNoLoss() {
+        node.sockets = listening("udp", "0.0.0.0:41641", "tailscaled");
+        node.others = """
+                *filter
+                :INPUT ACCEPT
+                :ts-input -
+                -A INPUT -j ts-input
+                -A ts-input -s 100.115.92.0/23 ! -i tailscale0 -j RETURN
+                -A ts-input -s 100.64.0.0/10 ! -i tailscale0 -j DROP
+                -A ts-input -p udp -m udp --dport 41641 -j ACCEPT""";
+        assertThat(node.ends()).noneMatch(line -> line.contains("41641"));
+        node.routes = "\n100.115.92.0/24 dev vmbr1 scope link";
+        assertThat(node.ends()).anyMatch(line -> line.contains("41641"));
+    }
 }

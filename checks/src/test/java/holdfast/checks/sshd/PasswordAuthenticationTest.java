@@ -1,5 +1,6 @@
 package holdfast.checks.sshd;
 
+import java.util.List;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -235,5 +236,22 @@ final class PasswordAuthenticationTest {
                 .fixedBy(steps -> assertThat(Queries.run(
                                 Queries.query(steps, "SSH password logins").command(), root))
                         .containsExactly("bob (has a password and no key)"));
+    }
+
+    @Test
+    void keyThatWasGeneratedOnANodeCountsUnlessItIsAMembersKey() {
+        String key = SshdNode.key("RSA", 4096, "SHA256:made", "member", "root@pve1");
+        for (boolean isCopyOfRoots : List.of(false, true)) {
+            SshdNode node = node().setting("passwordauthentication", "yes")
+                    .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
+                    .end(MAIN)
+                    .user("anna")
+                    .keys("anna", "/home/anna/.ssh/authorized_keys", "read\t-", key);
+            on(isCopyOfRoots ? node.keys("root", "/root/.ssh/authorized_keys2", "read\t-", key) : node)
+                    .fixedBy(steps -> assertThat(Queries.query(steps, "SSH password logins")
+                                    .command()
+                                    .contains("anna"))
+                            .isEqualTo(!isCopyOfRoots));
+        }
     }
 }
