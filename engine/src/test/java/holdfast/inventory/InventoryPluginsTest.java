@@ -207,4 +207,12 @@ final class InventoryPluginsTest {
         write("inventory/lab.proxmox.yml", "$ANSIBLE_VAULT;1.1;AES256\n00");
         assertThatThrownBy(() -> load(context())).hasMessageContainingAll("lab.proxmox.yml", "--vault-password-file");
     }
+
+    @Test
+    void diagnosticCommandHasTheVaultOptions() throws IOException {
+        replaceAnsible("exit 1");
+        InventoryContext context = context(PASSWORD);
+        context.vault().namedBy(List.of("--vault-password-file", "/my vault"));
+        assertThatThrownBy(() -> load(context)).hasMessageContaining(" --vault-password-file '/my vault'");
+    }
 }

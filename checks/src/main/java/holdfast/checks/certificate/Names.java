@@ -228,7 +228,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
             }
             return Remedy.refused(
                     "the certificate that Proxmox VE generates can contain only the node's name, domain and address",
-                    "order a certificate through ACME: pvenode config set --acme domains=NAME; pvenode acme cert order",
+                    "order a certificate through ACME: pvenode config set --acme domains=NAME && pvenode acme cert order",
                     "or " + UPLOAD);
         }
         return facts.files().acme()

@@ -205,7 +205,8 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .evidence(List.of("served: " + describe(served)))
                         .remedy(Remedy.refused(
                                 "a certificate from an external CA requires a host name, account or file that holdfast does not have",
-                                "order one through ACME: pvenode acme account register ACCOUNT MAIL; pvenode config set --acme domains=NAME; pvenode acme cert order",
+                                "register an ACME account, unless the cluster has one: pvenode acme account register default MAIL",
+                                "then order a certificate: pvenode config set --acme domains=NAME && pvenode acme cert order",
                                 "or upload your own: pvenode cert set CERT.pem KEY.pem --force 1 --restart 1"));
             case Reading.Known<Certificate>(var disk) ->
                 pass("port %d serves %s, issued by %s", port, file, disk.issuer())

@@ -133,8 +133,9 @@ public final class LocalSubnet {
         if (isNamed()) {
             advice.add("review the rules that use the alias: grep -rnwi local_network /etc/pve --include='*.fw'");
         }
-        advice.add("then restrict the alias: pvesh %s --cidr %s"
+        advice.add("%srestrict the alias: pvesh %s --cidr %s"
                 .formatted(
+                        advice.isEmpty() ? "" : "then ",
                         exists
                                 ? "set /cluster/firewall/aliases/" + ALIAS
                                 : "create /cluster/firewall/aliases --name " + ALIAS,

@@ -48,6 +48,7 @@ final class Obstacles {
         private final List<String> sharedRules = new ArrayList<>();
         private final List<Integer> publicPorts = new ArrayList<>();
         private final List<String> steps = new ArrayList<>();
+        private final List<String> lastSteps = new ArrayList<>();
         private final List<String> drops = new ArrayList<>();
         private String subject = "";
         private boolean removes;
@@ -104,6 +105,13 @@ final class Obstacles {
         Reason removing(String... advice) {
             removes = true;
             return advising(advice);
+        }
+
+        /** Like {@link #removing}, for steps that must follow all others, if there are any. */
+        Reason removingLast(List<String> advice) {
+            removes = true;
+            advice.forEach(step -> lastSteps.add(Clean.line(step, MAX_LINE)));
+            return this;
         }
 
         Reason advising(String... advice) {
@@ -186,6 +194,8 @@ final class Obstacles {
                         Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
         commands.forEach((where, lines) -> advice.add(Advice.block("add these rules, as root on " + where, lines)));
         advice.addAll(all(reason -> reason.steps));
+        String order = advice.isEmpty() ? "" : "then ";
+        all(reason -> reason.lastSteps).forEach(step -> advice.add(order + step));
         if (reasons.stream().anyMatch(reason -> reason.removes)) {
             advice.add(
                     "keep your session open, and test a new login to each node; with a VPN, connect a second client");

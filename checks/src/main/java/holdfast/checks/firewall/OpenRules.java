@@ -226,12 +226,13 @@ final class OpenRules {
                                 port.port(),
                                 sources(rule, port).networks(64));
             }
-            removals.add((isPublic || isOwn ? "then remove " : "then, unless the policy now approves it, remove ")
-                    + rule.where());
+            String path = rule.file().equals(Kind.CLUSTER.file) ? EnableFirewall.CLUSTER_FILE : "/etc/pve/local/host.fw";
+            removals.add("remove %s from %s%s"
+                    .formatted(rule.where(), path, isPublic || isOwn ? "" : ", unless the policy now approves it"));
         }
         for (FirewallFile.Entry entry : entries) {
             reasons.add(obstacles.add(Harm.EXPOSURE, where(entry) + " opens SSH and the API to unapproved addresses"));
-            removals.add("then add %s to firewall.admin_networks, or remove it if it is unused: %s"
+            removals.add("add %s to firewall.admin_networks, or remove it if it is unused: %s"
                     .formatted(name(entry), deletion(entry)));
         }
         if (reasons.isEmpty()) {
@@ -246,7 +247,7 @@ final class OpenRules {
         if (rules.stream().anyMatch(rule -> rule.group().isPresent())) {
             first.advising("if guests need the present rules of a security group, first give them a copy of the group");
         }
-        first.removing(removals.toArray(String[]::new));
+        first.removingLast(removals);
     }
 
     /** Allows the approved clients whatever they would lose with these lines, also ports that are no finding. */

@@ -97,6 +97,7 @@ final class SyncCommand implements Callable<Integer> {
     private boolean isIncomplete;
     private boolean usesRoot;
     private boolean isEdited;
+    private boolean hasReplacedKey;
 
     SyncCommand(Environment environment) {
         this.environment = environment;
@@ -108,7 +109,8 @@ final class SyncCommand implements Callable<Integer> {
         ssh.validate();
         addresses.byNode();
         int code = sync(new Notices(environment, false), List.of());
-        if (isEdited) {
+        // A node with a new host key was reinstalled, so it has none of the fixes.
+        if (isEdited || hasReplacedKey) {
             new SyncView(terminal).next(usesRoot);
         }
         return code;
@@ -158,6 +160,7 @@ final class SyncCommand implements Callable<Integer> {
                     .filter(change -> replace(change, keys, view))
                     .toList();
             if (!done.isEmpty()) {
+                hasReplacedKey = true;
                 return sync(notices, done);
             }
         }

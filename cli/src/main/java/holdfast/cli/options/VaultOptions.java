@@ -76,7 +76,7 @@ public final class VaultOptions {
                 .sorted(Comparator.comparing(VaultId::isPrompt))
                 .forEach(id -> sources.add(
                         () -> List.of(read(id, ansible.vaultIds().contains(id) ? ansible.source() : "--vault-id"))));
-        return new Vault(sources.toArray(Vault.Passwords[]::new));
+        return new Vault(sources.toArray(Vault.Passwords[]::new)).namedBy(arguments());
     }
 
     /** Prompts now if a sudo password needs it. Otherwise the prompt would appear during the parallel logins. */

@@ -60,12 +60,13 @@ public record AnsibleInventory(
     }
 
     /** Returns a command that shows the user Ansible's own errors, and no variables. */
-    public String diagnosticCommand() {
+    public String diagnosticCommand(List<String> vaultOptions) {
         return config.map(file -> "ANSIBLE_CONFIG=" + Shell.word(file.toString()) + " ")
                         .map("env "::concat)
                         .orElse("")
                 + NAME + " --graph"
-                + sources.stream().map(source -> " -i " + Shell.word(source)).collect(Collectors.joining());
+                + sources.stream().map(source -> " -i " + Shell.word(source)).collect(Collectors.joining())
+                + vaultOptions.stream().map(word -> " " + Shell.word(word)).collect(Collectors.joining());
     }
 
     /** Runs the program. Both outputs can contain decrypted secrets. */

@@ -49,6 +49,7 @@ public final class Vault {
     }
 
     private final Deque<Passwords> unread;
+    private List<String> options = List.of();
     private final List<Secret> passwords = new ArrayList<>();
 
     /** Why the first unusable source gave no password. */
@@ -75,6 +76,17 @@ public final class Vault {
      */
     public Vault(Passwords... sources) {
         this.unread = new ArrayDeque<>(List.of(sources));
+    }
+
+    /** Records the options that name the same passwords to Ansible's programs. */
+    public Vault namedBy(List<String> arguments) {
+        options = List.copyOf(arguments);
+        return this;
+    }
+
+    /** Returns those options, which contain no password. */
+    public List<String> options() {
+        return options;
     }
 
     /** Returns why the last value or file that could not be decrypted was skipped. */

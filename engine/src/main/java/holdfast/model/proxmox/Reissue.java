@@ -221,7 +221,7 @@ public final class Reissue {
         if (certificates.custom().orElse(certificates.node()) instanceof Reading.Unknown<Certificate>(var why)) {
             return Optional.of(Remedy.refused(
                     "ACME renewal requires a readable certificate: " + why,
-                    "remove the certificate and order a new one: pvenode cert delete; pvenode acme cert order"));
+                    "remove the certificate and order a new one: pvenode cert delete && pvenode acme cert order"));
         }
         return Optional.empty();
     }
