@@ -10,6 +10,7 @@ public final class LoginRefused extends Exception {
 
     private final boolean acceptsPassword;
     private final String login;
+    private final boolean triedPassword;
     private final String user;
     private final String problem;
     private final String details;
@@ -26,6 +27,7 @@ public final class LoginRefused extends Exception {
         this.acceptsPassword =
                 methods != null && (methods.contains("password") || methods.contains("keyboard-interactive"));
         this.login = context.host.login();
+        this.triedPassword = context.password.isPresent();
         this.user = context.host.user();
         this.problem = problem;
         this.details = details;
@@ -40,6 +42,10 @@ public final class LoginRefused extends Exception {
     /** Returns {@code USER@HOST}. */
     public String login() {
         return login;
+    }
+
+    public boolean triedPassword() {
+        return triedPassword;
     }
 
     public String user() {
