@@ -87,7 +87,8 @@ final class LibraryCasesTest {
                 "no alternative is satisfied|the (?:output|exit code) of '|\\(where: |the check's pattern|state that is not allowed");
         List<String> shown = new ArrayList<>();
         RESULTS.forEach((id, results) -> results.stream()
-                .filter(result -> result.actual().equals("fail") && mechanics.matcher(result.message()).find())
+                .filter(result -> result.actual().equals("fail")
+                        && mechanics.matcher(result.message()).find())
                 .forEach(result -> shown.add(id + ": " + result.message())));
         assertThat(shown).isEmpty();
     }

@@ -1,6 +1,5 @@
 package holdfast.checks;
 
-import holdfast.testkit.AdvisedCommands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.accounts.AccessComparison;
@@ -14,6 +13,7 @@ import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Change.Precondition;
 import holdfast.remote.remedy.Remedy;
+import holdfast.testkit.AdvisedCommands;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
 import java.time.Duration;

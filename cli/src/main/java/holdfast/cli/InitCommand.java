@@ -1,7 +1,5 @@
 package holdfast.cli;
 
-import holdfast.cli.init.BackupTrial;
-import holdfast.cli.init.LoginQuestions;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Clean;
@@ -17,10 +15,12 @@ import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Baseline;
+import holdfast.cli.init.BackupTrial;
 import holdfast.cli.init.ClusterDiscovery;
 import holdfast.cli.init.FirstScan;
 import holdfast.cli.init.Fleet;
 import holdfast.cli.init.InventoryChoice;
+import holdfast.cli.init.LoginQuestions;
 import holdfast.cli.init.MailOptions;
 import holdfast.cli.init.NextCommands;
 import holdfast.cli.init.PolicyOptions;
@@ -619,7 +619,8 @@ final class InitCommand implements Callable<Integer> {
         Optional.ofNullable(ssh.user)
                 .filter(user -> !existing.stored(SettingKey.USER).contains(user))
                 .ifPresent(user -> personal.put(SettingKey.USER, user));
-        if (needsSudoSetting() && Settings.in(project.directory()).get(SettingKey.BECOME).isEmpty()) {
+        if (needsSudoSetting()
+                && Settings.in(project.directory()).get(SettingKey.BECOME).isEmpty()) {
             personal.put(SettingKey.BECOME, "true");
         }
         if (!personal.isEmpty()) {

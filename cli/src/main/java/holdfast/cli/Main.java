@@ -1,6 +1,5 @@
 package holdfast.cli;
 
-import holdfast.cli.policy.PolicyCommand;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Clean;
@@ -21,6 +20,7 @@ import holdfast.cli.history.HistoryCommand;
 import holdfast.cli.inventory.InventoryCommand;
 import holdfast.cli.maintain.MaintainCommand;
 import holdfast.cli.notify.NotifyCommand;
+import holdfast.cli.policy.PolicyCommand;
 import holdfast.cli.quorum.QuorumCommand;
 import holdfast.cli.report.ReportCommand;
 import holdfast.cli.scan.ScanCommand;

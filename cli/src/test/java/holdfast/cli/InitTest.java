@@ -245,15 +245,18 @@ class InitTest extends OwnState {
             Files.writeString(directory.resolve("hosts.ini"), hosts);
             String ssh = cluster.sshConfig().toString();
 
-            Launched made = Launched.in(
-                    directory, "", "init", "-i", "hosts.ini", "-l", "proxmox", "-F", ssh, "-b", "--trust");
+            Launched made =
+                    Launched.in(directory, "", "init", "-i", "hosts.ini", "-l", "proxmox", "-F", ssh, "-b", "--trust");
 
             assertThat(made.code()).as(made.output()).isZero();
             assertThat(made.output()).doesNotContain(" -b");
             assertThat(directory.resolve("hosts.ini")).hasContent(hosts);
-            assertThat(Launched.in(directory, "", "scan", "--checks", "sshd.crypto").code())
+            assertThat(Launched.in(directory, "", "scan", "--checks", "sshd.crypto")
+                            .code())
                     .isLessThan(2);
-            assertThat(Launched.in(directory, "", "schedule", "print", "--program", "/bin/true").output()).contains(" -b");
+            assertThat(Launched.in(directory, "", "schedule", "print", "--program", "/bin/true")
+                            .output())
+                    .contains(" -b");
         }
     }
 

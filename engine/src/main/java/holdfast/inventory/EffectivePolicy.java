@@ -1,9 +1,9 @@
 package holdfast.inventory;
 
-import holdfast.base.yaml.YamlEditor;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
 import holdfast.base.yaml.Value;
+import holdfast.base.yaml.YamlEditor;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PolicyOverride;

@@ -268,7 +268,9 @@ public final class Inventory {
             Problems now = new Problems();
             own.merge(holdfast, now);
             List<String> known = earlier.list().stream().map(Problem::message).toList();
-            now.list().stream().filter(problem -> !known.contains(problem.message())).forEach(problems::add);
+            now.list().stream()
+                    .filter(problem -> !known.contains(problem.message()))
+                    .forEach(problems::add);
         }
     }
 

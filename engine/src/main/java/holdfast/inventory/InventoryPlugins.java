@@ -112,7 +112,10 @@ public final class InventoryPlugins {
                         why -> draft.problems.add(
                                 PROGRAM,
                                 "%s. Ansible's messages are hidden, because they can contain secrets; to see them: %s"
-                                        .formatted(why, call.diagnosticCommand(context.vault().options()))),
+                                        .formatted(
+                                                why,
+                                                call.diagnosticCommand(
+                                                        context.vault().options()))),
                         () -> addHosts(where));
     }
 

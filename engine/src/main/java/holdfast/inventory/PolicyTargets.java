@@ -1,10 +1,10 @@
 package holdfast.inventory;
 
+import holdfast.model.policy.PolicyOverride;
+import holdfast.model.policy.PolicyTarget;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import holdfast.model.policy.PolicyTarget;
-import holdfast.model.policy.PolicyOverride;
-import java.util.List;
 
 /** Chooses the name under which a policy has the entries of a cluster. */
 public final class PolicyTargets {
@@ -28,7 +28,12 @@ public final class PolicyTargets {
     private static boolean isGroupOf(Inventory inventory, String group, List<String> hosts) {
         Predicate<Host> isInGroup = host -> host.groups().contains(group);
         return inventory.groups().containsKey(group)
-                && hosts.stream().allMatch(host -> inventory.host(host).filter(isInGroup).isPresent())
-                && inventory.hosts().stream().filter(isInGroup).limit(hosts.size() + 1L).count() == hosts.size();
+                && hosts.stream()
+                        .allMatch(host -> inventory.host(host).filter(isInGroup).isPresent())
+                && inventory.hosts().stream()
+                                .filter(isInGroup)
+                                .limit(hosts.size() + 1L)
+                                .count()
+                        == hosts.size();
     }
 }

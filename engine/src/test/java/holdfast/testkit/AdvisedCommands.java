@@ -1,23 +1,24 @@
 package holdfast.testkit;
 
-import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Set;
+
 import holdfast.base.problem.Problems;
-import holdfast.model.policy.PolicyTarget;
-import holdfast.model.policy.PolicyKeys;
-import holdfast.model.policy.PolicyFiles;
-import holdfast.model.policy.PolicyEntry;
-import holdfast.model.policy.PolicyEditor;
 import holdfast.model.policy.Policy;
-import java.util.Optional;
-import java.util.List;
+import holdfast.model.policy.PolicyEditor;
+import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyFiles;
+import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.PolicyTarget;
 import java.io.IOException;
-import java.util.Collection;
-import java.util.ArrayList;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 
 /** Follows the {@code holdfast policy} commands in advice: each goes through a shell, and is applied for one group. */
 public final class AdvisedCommands {
@@ -46,7 +47,9 @@ public final class AdvisedCommands {
         for (String line : step.lines().toList()) {
             if (line.contains("holdfast policy ") && VERIFIED.add(line)) {
                 Optional<PolicyEntry> advised = PolicyEntry.ofCommand(withCompleteFingerprints(line));
-                assertThat(advised).as("an entry has a line of its own: " + line).isPresent();
+                assertThat(advised)
+                        .as("an entry has a line of its own: " + line)
+                        .isPresent();
                 follow(advised.orElseThrow().on(PolicyTarget.group("lab")));
             }
         }
@@ -56,7 +59,9 @@ public final class AdvisedCommands {
     public static String applied(String policy, String advice) {
         verify(advice);
         PolicyFiles files = new PolicyFiles(List.of("policy.yml"), List.of(policy));
-        for (PolicyEntry entry : advice.lines().flatMap(line -> PolicyEntry.ofCommand(line).stream()).toList()) {
+        for (PolicyEntry entry : advice.lines()
+                .flatMap(line -> PolicyEntry.ofCommand(line).stream())
+                .toList()) {
             files = new PolicyEditor(List.of()).apply(files, entry).orElseThrow();
         }
         return files.texts().getFirst();
@@ -71,9 +76,12 @@ public final class AdvisedCommands {
 
     private static void follow(PolicyEntry advised) {
         List<String> words = new ArrayList<>(throughShell(advised.command()));
-        assertThat(words).startsWith("policy", advised.operation().word(), advised.key()).contains("--group=lab");
+        assertThat(words)
+                .startsWith("policy", advised.operation().word(), advised.key())
+                .contains("--group=lab");
         words.removeAll(List.of("--group=lab", "--"));
-        PolicyEntry typed = new PolicyEntry(advised.operation(), advised.key(), words.subList(3, words.size()), advised.target());
+        PolicyEntry typed =
+                new PolicyEntry(advised.operation(), advised.key(), words.subList(3, words.size()), advised.target());
         assertThat(typed).isEqualTo(advised);
         assertThat(typed.definition()).as(typed.command()).isPresent();
         if (typed.placeholder().isPresent()) {
@@ -85,7 +93,9 @@ public final class AdvisedCommands {
         assertThat(problems.list()).as(typed.command()).isEmpty();
         PolicyEditor editor = new PolicyEditor(List.of(MEMBER, OTHER));
         PolicyFiles after = editor.apply(before, typed).orElseThrow();
-        assertThat(editor.apply(after, typed)).as("the second run of " + typed.command()).contains(after);
+        assertThat(editor.apply(after, typed))
+                .as("the second run of " + typed.command())
+                .contains(after);
         assertThat(effective(after, OTHER)).as(typed.command()).isEqualTo(effective(before, OTHER));
         PolicyKeys.Key key = typed.definition().orElseThrow();
         Object value = key.get().apply(effective(after, MEMBER));
@@ -111,7 +121,8 @@ public final class AdvisedCommands {
         try {
             Process shell = new ProcessBuilder("sh").start();
             try (var input = shell.getOutputStream()) {
-                input.write(("holdfast() { printf '%s\\0' \"$@\"; }\n" + command + "\n").getBytes(StandardCharsets.UTF_8));
+                input.write(
+                        ("holdfast() { printf '%s\\0' \"$@\"; }\n" + command + "\n").getBytes(StandardCharsets.UTF_8));
             }
             String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return List.of(output.substring(0, output.length() - 1).split("\0", -1));

@@ -1,6 +1,5 @@
 package holdfast.checks.access;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.failFor;
@@ -21,6 +20,7 @@ import holdfast.model.access.UserConfig.Group;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -141,7 +141,10 @@ public final class Administrators implements AccessCheck {
                     .ifPresent(why -> blockers.addUndefined(
                             subject,
                             why,
-                            PolicyEntry.add("access.administrators", subject).step("define its permissions in the policy's access.lists, as in acl: [{ path: PATH, subject: '%s', role: ROLE }], or approve it in the policy".formatted(Clean.line(subject.toString())))));
+                            PolicyEntry.add("access.administrators", subject)
+                                    .step(
+                                            "define its permissions in the policy's access.lists, as in acl: [{ path: PATH, subject: '%s', role: ROLE }], or approve it in the policy"
+                                                    .formatted(Clean.line(subject.toString())))));
         }
         if (!blockers.isEmpty()) {
             return blockers.refused();
@@ -158,7 +161,9 @@ public final class Administrators implements AccessCheck {
                                             .collect(Collectors.joining("; "))),
                     left.kind() == Principal.Kind.USER
                             ? leaveAdministratorGroups(after, left)
-                            : PolicyEntry.add("access.administrators", left).step("remove the entry that makes the account an administrator, or approve it in the policy"));
+                            : PolicyEntry.add("access.administrators", left)
+                                    .step(
+                                            "remove the entry that makes the account an administrator, or approve it in the policy"));
         }
         subjects(access)
                 .filter(subject -> access.isListed(subject, policy)
@@ -356,8 +361,8 @@ public final class Administrators implements AccessCheck {
                         "remove the user from the administrator groups: " + leaveAdministratorGroups(access, subject));
             }
         }
-        advice.add(
-                PolicyEntry.add("access.administrators", subject).step("or, if this is intended, approve the account with 'holdfast init' or in the policy"));
+        advice.add(PolicyEntry.add("access.administrators", subject)
+                .step("or, if this is intended, approve the account with 'holdfast init' or in the policy"));
         return new Violation(
                 fault(access, subject, administratorRoles),
                 subject + members + remark + decisivePrivileges(access, administratorRoles),

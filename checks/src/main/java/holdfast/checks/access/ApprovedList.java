@@ -1,6 +1,5 @@
 package holdfast.checks.access;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -24,6 +23,7 @@ import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Grant;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -103,8 +103,8 @@ public final class ApprovedList implements AccessCheck {
                 return blockers.refused();
             }
         } else if (accounts.areMissing()) {
-            blockers.advise(
-                    PolicyEntry.set("access.create_listed", true).step("to let the fix create the missing groups and pve users, add to the policy"));
+            blockers.advise(PolicyEntry.set("access.create_listed", true)
+                    .step("to let the fix create the missing groups and pve users, add to the policy"));
         }
         accounts.manualMemberships().forEach(blockers::advise);
         AccessDiff.of(list, simulation.after()).stream()

@@ -1,6 +1,5 @@
 package holdfast.checks.access;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -25,6 +24,7 @@ import holdfast.model.access.UserConfig.Grant;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.Guest;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -488,6 +488,7 @@ public final class DestructiveReach implements AccessCheck {
         return users.isEmpty()
                 ? "or, if this is intended, set the token's scope in the policy's access.lists: tokens: [{ id: %s, scope: [PATH] }]"
                         .formatted(PveumAdvice.quote(excess.subjects().get(0).toString()))
-                : PolicyEntry.addAll("access.administrators", users).step("or, if this is intended, approve the account in the policy");
+                : PolicyEntry.addAll("access.administrators", users)
+                        .step("or, if this is intended, approve the account in the policy");
     }
 }

@@ -1,6 +1,5 @@
 package holdfast.checks.access;
 
-import holdfast.model.policy.PolicyEntry;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
@@ -9,6 +8,7 @@ import holdfast.model.access.Principal;
 import holdfast.model.access.TemporaryRole;
 import holdfast.model.access.UserConfig;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import java.util.List;
 
 /** Checks that a person with an account of their own can administer the cluster. */
@@ -50,7 +50,8 @@ public final class NamedAdministrators implements AccessCheck {
                                     ADD_GROUP,
                                     ADD_USER,
                                     APPROVE,
-                                    PolicyEntry.set("access.single_administrator", true).step("or, if one person runs the cluster, record that in the policy"))
+                                    PolicyEntry.set("access.single_administrator", true)
+                                            .step("or, if one person runs the cluster, record that in the policy"))
                     : Verdict.pass("named administrators: %s", Access.names(named));
         });
     }

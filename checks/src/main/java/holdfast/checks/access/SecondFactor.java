@@ -1,6 +1,5 @@
 package holdfast.checks.access;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -14,7 +13,6 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.Principal;
@@ -23,6 +21,7 @@ import holdfast.model.access.SecondFactors;
 import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.SecondFactorRule;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -177,11 +176,15 @@ public final class SecondFactor implements AccessCheck {
         if (user.id().equals(UserConfig.ROOT)) {
             return List.of(
                     setUp,
-                    PolicyEntry.add("access.without_second_factor", UserConfig.ROOT).step("if root@pam is reserved for emergencies, exempt it in the policy"));
+                    PolicyEntry.add("access.without_second_factor", UserConfig.ROOT)
+                            .step("if root@pam is reserved for emergencies, exempt it in the policy"));
         }
         return List.of(
                 setUp,
-                PolicyEntry.add("access.without_second_factor", user.id()).step("if a tool uses %s, give the tool an API token first ('holdfast token create'), or add this exemption to the policy".formatted(user.id())),
+                PolicyEntry.add("access.without_second_factor", user.id())
+                        .step(
+                                "if a tool uses %s, give the tool an API token first ('holdfast token create'), or add this exemption to the policy"
+                                        .formatted(user.id())),
                 "if the account is not used for logins%s, disable it: %s"
                         .formatted(access.tokenCondition(user), PveumAdvice.modifyUser(user.id(), "--enable 0")));
     }

@@ -1,6 +1,5 @@
 package holdfast.checks.access;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
 
@@ -11,6 +10,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.Principal;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,7 +92,8 @@ public final class SelfElevation implements AccessCheck {
             advice.add(
                     "delegate user management only for a group whose members have no more permissions than the users who manage it: pveum acl modify /access/groups/GROUP --groups HELPDESK --roles PVEUserAdmin");
         }
-        advice.add(PolicyEntry.add("access.administrators", subject).step("or, if this is intended, approve the account in the policy"));
+        advice.add(PolicyEntry.add("access.administrators", subject)
+                .step("or, if this is intended, approve the account in the policy"));
         List<String> methods = escalations.stream()
                 .map(method -> method.target().key() + ":"
                         + method.target()

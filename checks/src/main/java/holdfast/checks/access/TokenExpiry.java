@@ -1,6 +1,5 @@
 package holdfast.checks.access;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.day;
@@ -18,6 +17,7 @@ import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.TokenPolicy;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Change.Precondition.Identity;
 import holdfast.remote.remedy.Remedy;
@@ -97,7 +97,8 @@ public final class TokenExpiry implements AccessCheck {
         if (limit < 1) {
             return Remedy.refused(
                     "access.token_max_days is 0, so every token would expire immediately",
-                    PolicyEntry.set("access.token_max_days", PolicyEntry.Placeholder.DAYS).step("set the allowed token lifetime in the policy"),
+                    PolicyEntry.set("access.token_max_days", PolicyEntry.Placeholder.DAYS)
+                            .step("set the allowed token lifetime in the policy"),
                     "or remove the tokens manually");
         }
         TokenPolicy tokenPolicy = access.files().knownTokenPolicy();

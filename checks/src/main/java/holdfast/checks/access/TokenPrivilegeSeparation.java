@@ -1,6 +1,5 @@
 package holdfast.checks.access;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.failFor;
@@ -22,6 +21,7 @@ import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Grant;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
@@ -210,8 +210,10 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         }
         FixBlockers blockers = new FixBlockers();
         undecided.forEach(token -> blockers.add(whyUndecided(token), PveumAdvice.separate(token)));
-        blockers.advise(
-                PolicyEntry.addAll("access.administrators", undecided.stream().map(Token::id).toList()).step("or, if the token must be an administrator, approve it in the policy"));
+        blockers.advise(PolicyEntry.addAll(
+                        "access.administrators",
+                        undecided.stream().map(Token::id).toList())
+                .step("or, if the token must be an administrator, approve it in the policy"));
         return blockers.refused();
     }
 

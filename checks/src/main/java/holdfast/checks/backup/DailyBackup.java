@@ -4,6 +4,7 @@ import holdfast.audit.check.PresentFiles;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Recipient;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
@@ -88,9 +89,10 @@ public final class DailyBackup {
             return Remedy.refused(
                     "the policy sets no backup destination",
                     BackupTarget.parse(previousTarget).isPresent()
-                            ? "to keep the current destination, add it to the policy: backup: { to: '%s' }"
-                                    .formatted(previousTarget)
-                            : "set a destination on another disk or machine in the policy: backup: { to: 'root@backup.example.com:/srv/pve' }",
+                            ? PolicyEntry.set("backup.to", previousTarget)
+                                    .step("to keep the current destination, add it to the policy")
+                            : DestinationAccess.OTHER.step(
+                                    "set a destination on another disk or machine in the policy"),
                     "then set up the backup: holdfast fix --checks backup.cluster-config");
         }
         if (backup.recipients().stream().map(Recipient::isAgeKey).distinct().count() > 1) {

@@ -1,20 +1,24 @@
 package holdfast.checks.backup;
 
-import holdfast.base.text.Shell;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.remedy.Remedy;
-import java.util.Optional;
-import java.util.List;
-import java.util.function.Function;
-import holdfast.base.text.Clean;
-import holdfast.remote.remedy.Change;
 import holdfast.base.text.BackupTarget;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.model.policy.PolicyEntry;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Tests whether root on a node can write to the backup destination. A scan does not run this test, because it logs in to
  * another machine.
  */
 public record DestinationAccess(BackupTarget target) {
+
+    /** The entry for another destination. */
+    static final PolicyEntry OTHER = PolicyEntry.set("backup.to", "USER@HOST:/DIRECTORY");
 
     private static final String SCRIPT = ScriptFile.beside(DestinationAccess.class, "destination-access.sh");
 
@@ -30,13 +34,15 @@ public record DestinationAccess(BackupTarget target) {
         }
         String error = Clean.line(output.getLast().strip(), 300);
         String login = Shell.word(login());
-        String failedLogin = "root on the node cannot log in to the backup destination %s: %s".formatted(login(), error);
+        String failedLogin =
+                "root on the node cannot log in to the backup destination %s: %s".formatted(login(), error);
         return Optional.of(
                 switch (output.getFirst()) {
                     case "login" ->
                         Remedy.refused(
                                 failedLogin,
-                                "as root on each node, accept the host key and install root's key: ssh-copy-id " + login);
+                                "as root on each node, accept the host key and install root's key: ssh-copy-id "
+                                        + login);
                     case "changed-key" ->
                         Remedy.refused(
                                 "the host key of the backup destination %s has changed".formatted(login()),
@@ -60,11 +66,11 @@ public record DestinationAccess(BackupTarget target) {
                     case "same-machine" ->
                         Remedy.refused(
                                 "the backup destination %s is the node itself".formatted(login()),
-                                "set backup.to in the policy to another machine");
+                                OTHER.step("set a destination on another machine in the policy"));
                     default ->
                         Remedy.refused(
                                 "the backup destination %s could not be tested: %s".formatted(target.text(), error),
-                                "set backup.to in the policy to a directory, or to an account with a POSIX shell");
+                                OTHER.step("set a directory, or an account with a POSIX shell, in the policy"));
                 });
     }
 

@@ -1,6 +1,5 @@
 package holdfast.checks.backup;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
@@ -16,6 +15,7 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.checks.backup.StoredBackups.Storage;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -199,7 +199,8 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                                             .formatted(name))
                             : List.of(
                                     printKeyAdvice(name),
-                                    PolicyEntry.add("backup.kept_keys", storage.key()).step("then record the copy in the policy"))));
+                                    PolicyEntry.add("backup.kept_keys", storage.key())
+                                            .step("then record the copy in the policy"))));
         }
         return hasUnencrypted
                 ? Optional.of(

@@ -1,6 +1,5 @@
 package holdfast.checks.backup;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
@@ -16,6 +15,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.access.GuestPools;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Guest;
 import holdfast.model.proxmox.Membership;
@@ -247,7 +247,13 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                     "set backup=1 on these disks, or backup=0 on a mount point that needs no backup, and back up the guests again");
         }
         advice.add("then refresh the list of backups: holdfast scan --deep");
-        advice.add(PolicyEntry.add("backup.guests_without", (without.isEmpty() ? partial : without).getFirst().guest().id()).step("or exempt guests that need no backup in the policy"));
+        advice.add(PolicyEntry.add(
+                        "backup.guests_without",
+                        (without.isEmpty() ? partial : without)
+                                .getFirst()
+                                .guest()
+                                .id())
+                .step("or exempt guests that need no backup in the policy"));
         return FaultId.addTo(
                         fail("%s", String.join("; ", messages)),
                         Stream.concat(

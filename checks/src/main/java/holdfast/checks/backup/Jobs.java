@@ -1,6 +1,5 @@
 package holdfast.checks.backup;
 
-import holdfast.model.policy.PolicyEntry;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
@@ -11,6 +10,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.access.GuestPools;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Guest;
 import holdfast.model.proxmox.Membership;
@@ -101,7 +101,9 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                 faults.add(
                         FaultId.of("no-job", guest.serviceId()),
                         guest.serviceId() + " is in no backup job",
-                        PolicyEntry.add("backup.guests_without", guest.id()).step("add %s to a job under Datacenter > Backup, or exempt it in the policy".formatted(guest.serviceId())));
+                        PolicyEntry.add("backup.guests_without", guest.id())
+                                .step("add %s to a job under Datacenter > Backup, or exempt it in the policy"
+                                        .formatted(guest.serviceId())));
             }
         }
         boolean onServer = jobs.stream().anyMatch(job -> !first.prunes(job));

@@ -1,6 +1,5 @@
 package holdfast.checks.certificate;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -12,6 +11,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
@@ -131,7 +131,8 @@ public final class Names implements Check.OfNode<Names.Facts> {
                         .evidence(evidence(facts))
                         .remedy(Remedy.refused(
                                 "holdfast cannot determine which host names clients use for this node",
-                                PolicyEntry.add("certificates.names", PolicyEntry.Placeholder.HOST).step("list the host names that clients use in the policy"),
+                                PolicyEntry.add("certificates.names", PolicyEntry.Placeholder.HOST)
+                                        .step("list the host names that clients use in the policy"),
                                 UPLOAD));
             case Reading.Known<NodeNames>(var names) ->
                 pass("port %d serves a certificate for %s", port, list(served.names()))
@@ -219,7 +220,8 @@ public final class Names implements Check.OfNode<Names.Facts> {
             return Remedy.refused(
                     "only the issuing CA can provide the missing intermediate certificate",
                     UPLOAD,
-                    PolicyEntry.set("certificates.ca_file", PolicyEntry.Placeholder.FILE).step("if your clients trust its root CA, add that CA to the policy"));
+                    PolicyEntry.set("certificates.ca_file", PolicyEntry.Placeholder.FILE)
+                            .step("if your clients trust its root CA, add that CA to the policy"));
         }
         if (facts.isIssuedByClusterCa() && facts.files().servedFile().equals("pve-ssl.pem")) {
             if (facts.files()

@@ -1,9 +1,9 @@
 package holdfast.checks.config;
 
-import java.util.ArrayList;
 import holdfast.audit.check.ConfigNotes;
 import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.remote.cached.ConfigSnapshot;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

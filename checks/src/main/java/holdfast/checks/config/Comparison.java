@@ -43,8 +43,7 @@ final class Comparison {
     private final Set<String> inEitherMode = new LinkedHashSet<>();
     private final AcceptedWork work;
 
-    Comparison(
-            ConfigSnapshot.Approved approved, Map<String, String> read, Set<String> presentGuests, Policy policy) {
+    Comparison(ConfigSnapshot.Approved approved, Map<String, String> read, Set<String> presentGuests, Policy policy) {
         this.approved = approved;
         this.acceptsRoutine = policy.acceptsRoutineChanges();
         this.expected = new ExpectedConfig(approved, acceptsRoutine);
@@ -266,8 +265,6 @@ final class Comparison {
 
     /** The state of the work that no earlier scan has accepted. Without the approved CA, it could not be compared later. */
     Optional<ConfigSnapshot.Accepted> workToStore() {
-        return acceptsRoutine && lostBaseline.isEmpty()
-                ? work.since(approved.run())
-                : Optional.empty();
+        return acceptsRoutine && lostBaseline.isEmpty() ? work.since(approved.run()) : Optional.empty();
     }
 }

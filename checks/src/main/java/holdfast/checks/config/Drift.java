@@ -128,8 +128,7 @@ public final class Drift implements Check.OfConfig<Drift.Facts> {
         unapproved(read, approved)
                 .forEach(member -> unapprovedItems.addAll(member.own().keySet()));
         unapprovedItems.removeAll(approved.items().keySet());
-        Comparison comparison = new Comparison(
-                approved, now.items(), guests, policy);
+        Comparison comparison = new Comparison(approved, now.items(), guests, policy);
         comparison.compare(
                 item -> !approved.items().isEmpty()
                         && item.owner().filter(now.unread()::contains).isEmpty()

@@ -26,7 +26,11 @@ final class GuestChanges {
     private final Set<String> replacedIds = new HashSet<>();
     private final Set<List<String>> approvedNetworks = new HashSet<>();
 
-    GuestChanges(ConfigSnapshot.Approved approved, ExpectedConfig expected, Map<String, String> now, Set<String> presentIds) {
+    GuestChanges(
+            ConfigSnapshot.Approved approved,
+            ExpectedConfig expected,
+            Map<String, String> now,
+            Set<String> presentIds) {
         this.approved = approved;
         this.expected = expected;
         this.now = now;
@@ -57,7 +61,9 @@ final class GuestChanges {
 
     /** Returns the key of each node's item with this path. */
     private static List<String> keysOf(Map<String, String> items, String path) {
-        return items.keySet().stream().filter(key -> ConfigItem.of(key).path().equals(path)).toList();
+        return items.keySet().stream()
+                .filter(key -> ConfigItem.of(key).path().equals(path))
+                .toList();
     }
 
     /** An older approval lacks a node's list, so the time of the task decides. */
@@ -114,7 +120,8 @@ final class GuestChanges {
 
     /** Whether a firewall file equals the approved one of an approved template. An older approval does not say which guests those are. */
     boolean isCopyOfTemplate(String rules) {
-        Map<String, String> listed = keysOf(approved.items(), ConfigSnapshot.TEMPLATES).isEmpty() ? now : approved.items();
+        Map<String, String> listed =
+                keysOf(approved.items(), ConfigSnapshot.TEMPLATES).isEmpty() ? now : approved.items();
         return keysOf(listed, ConfigSnapshot.TEMPLATES).stream()
                 .flatMap(key -> ItemChange.lines(listed.get(key)).stream())
                 .anyMatch(id -> rules.equals(expected.items().get("/etc/pve/firewall/%s.fw".formatted(id))));
@@ -135,7 +142,8 @@ final class GuestChanges {
                             .map(id -> id + "\n")
                             .collect(Collectors.joining()));
         }
-        lists.entrySet().removeIf(list -> list.getValue().equals(expected.items().get(list.getKey())));
+        lists.entrySet()
+                .removeIf(list -> list.getValue().equals(expected.items().get(list.getKey())));
         return lists;
     }
 

@@ -18,13 +18,7 @@ record OwnRuns(Map<String, List<NodeRecord>> byNode) {
     private static final int SHOWN = 3;
 
     /** Records only name authors, so a node on which they cannot be read has none. */
-    static final Probe<Reading<List<NodeRecord>>> PROBE = Probe.attempt(NodeRecord.probe(
-            "config.runs",
-            100,
-            List.of(
-                    ("/etc/pve/user.cfg /etc/pve/storage.cfg /etc/pve/firewall /etc/pve/local/host.fw /etc/network/interfaces /etc/network/interfaces.d"
-                                    + " /etc/sudoers /etc/sudoers.d /etc/crontab /etc/cron.d /etc/cron.hourly /etc/cron.daily /etc/cron.weekly /etc/cron.monthly")
-                            .split(" "))));
+    static final Probe<Reading<List<NodeRecord>>> PROBE = Probe.attempt(NodeRecord.RECENT);
 
     /** Names the runs that have changed an item of a {@link ConfigSnapshot} since the approval. */
     Optional<String> authorsOf(ConfigItem item, Instant approved, boolean exists) {

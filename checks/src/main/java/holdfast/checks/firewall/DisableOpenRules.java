@@ -1,6 +1,5 @@
 package holdfast.checks.firewall;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.remote.remedy.Remedy.refused;
 
 import holdfast.audit.check.Verdict;
@@ -20,6 +19,7 @@ import holdfast.model.accounts.AccessEffect;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Observation;
 import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
@@ -82,7 +82,8 @@ final class DisableOpenRules {
                         || lines.mayAdmitAdministrators())) {
             return refused(
                     "the policy sets no firewall.admin_networks, so other administrators would be locked out",
-                    PolicyEntry.add("firewall.admin_networks", PolicyEntry.Placeholder.NETWORK).step("before you scan again, list the administrators' networks in the policy"));
+                    PolicyEntry.add("firewall.admin_networks", PolicyEntry.Placeholder.NETWORK)
+                            .step("before you scan again, list the administrators' networks in the policy"));
         }
         Obstacles obstacles = new Obstacles(present);
         try {

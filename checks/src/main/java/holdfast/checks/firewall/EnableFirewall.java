@@ -1,6 +1,5 @@
 package holdfast.checks.firewall;
 
-import holdfast.model.policy.ApprovedAccess;
 import static holdfast.remote.remedy.Remedy.refused;
 
 import holdfast.base.text.Cidr;
@@ -15,8 +14,10 @@ import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.netfilter.FirewallPreview;
 import holdfast.model.netfilter.Nat;
 import holdfast.model.netfilter.ProxmoxChains;
+import holdfast.model.policy.ApprovedAccess;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Perl;
@@ -244,7 +245,8 @@ final class EnableFirewall {
                         "your access if this machine's address %s changes: you are then locked out, because the policy lists no firewall.admin_networks"
                                 .formatted(environment.client().orElseThrow().shortest()),
                         "")
-                .keptBy(List.of(ApprovedAccess.NETWORKS + ": NETWORK"))
+                .keptBy(List.of(PolicyEntry.add(ApprovedAccess.NETWORKS, PolicyEntry.Placeholder.NETWORK)
+                        .command()))
                 .identifiedBy(Change.Precondition.Identity.NONE);
     }
 

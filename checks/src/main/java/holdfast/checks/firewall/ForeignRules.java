@@ -1,12 +1,12 @@
 package holdfast.checks.firewall;
 
-import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Shell;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.netfilter.ProxmoxChains;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -121,7 +121,9 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
         clients().forEach(client -> clients.put(client, String.join(",", ports)));
         if (access.administrators().isEmpty()) {
             reason.advising(
-                    PolicyEntry.add("firewall.admin_networks", PolicyEntry.Placeholder.NETWORK).step("to get the steps that keep the administrators' access from the next scan, list their networks in the policy"));
+                    PolicyEntry.add("firewall.admin_networks", PolicyEntry.Placeholder.NETWORK)
+                            .step(
+                                    "to get the steps that keep the administrators' access from the next scan, list their networks in the policy"));
         } else if (rules.stream().allMatch(rule -> rule.matches("-A ufw6?-user-.*"))) {
             reason.removing(ufw(clients, rules), "delete a rule that remains by its number: ufw status numbered");
         } else {

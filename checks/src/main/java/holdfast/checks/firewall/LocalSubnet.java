@@ -1,9 +1,9 @@
 package holdfast.checks.firewall;
 
-import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Cidr;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -110,7 +110,9 @@ public final class LocalSubnet {
         }
         boolean exists = access.cluster().aliases().containsKey(ALIAS);
         List<String> advice = new ArrayList<>();
-        advice.add(PolicyEntry.add("firewall.admin_networks", subnet.shortest()).step("if you trust every host in %s, add it to the policy, and skip the other steps".formatted(subnet.shortest())));
+        advice.add(PolicyEntry.add("firewall.admin_networks", subnet.shortest())
+                .step("if you trust every host in %s, add it to the policy, and skip the other steps"
+                        .formatted(subnet.shortest())));
         Set<Cidr> required = new LinkedHashSet<>(
                 access.membership().clustered() ? access.memberAddresses().keySet() : Set.of());
         // All members give the same advice.

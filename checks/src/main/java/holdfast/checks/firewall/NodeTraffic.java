@@ -4,8 +4,8 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
-import holdfast.model.accounts.Origins;
 import holdfast.model.accounts.KeptAccess;
+import holdfast.model.accounts.Origins;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Connection;
 import holdfast.model.netfilter.IncomingPaths;
@@ -151,8 +151,8 @@ record NodeTraffic(
                         .filter(network ->
                                 !lost.and(Origins.of(List.of(network))).isEmpty())
                         .toList();
-        return Optional.of(
-                KeptAccess.service(service.protocol(), service.port(), from.size() > 20 ? List.of() : from).command());
+        return Optional.of(KeptAccess.service(service.protocol(), service.port(), from.size() > 20 ? List.of() : from)
+                .command());
     }
 
     private void otherFirewall(Sections sections) {

@@ -146,9 +146,10 @@ final class ObservedTraffic {
                 .distinct()
                 .toList();
         return List.of(KeptAccess.service(
-                isPing ? "icmp" : first.protocol(),
-                first.connection().port(),
-                hosts.size() > SHOWN ? List.of() : hosts).command());
+                        isPing ? "icmp" : first.protocol(),
+                        first.connection().port(),
+                        hosts.size() > SHOWN ? List.of() : hosts)
+                .command());
     }
 
     private Optional<String> service(Flow flow, Predicate<Flow> inFamily) {

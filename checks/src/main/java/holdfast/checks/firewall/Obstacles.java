@@ -1,7 +1,5 @@
 package holdfast.checks.firewall;
 
-import holdfast.model.policy.PolicyEntry;
-import holdfast.model.accounts.KeptAccess;
 import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
@@ -9,8 +7,9 @@ import holdfast.base.text.Shell;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.ReachModel.Decision;
+import holdfast.model.accounts.KeptAccess;
 import holdfast.model.policy.Policy;
-import holdfast.model.policy.PrivateService;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -71,8 +70,8 @@ final class Obstacles {
             sources.forEach(source -> approvals.add(new Opening(protocol, port, source)));
             return !sources.isEmpty()
                     ? this
-                    : advising(
-                            KeptAccess.service(protocol, port, List.of()).step("add this to the policy, with the clients' network"));
+                    : advising(KeptAccess.service(protocol, port, List.of())
+                            .step("add this to the policy, with the clients' network"));
         }
 
         /** Proposes an ACCEPT rule that no policy entry can express, or that must take effect before the steps. */
@@ -171,7 +170,9 @@ final class Obstacles {
 
             advice.add(PolicyEntry.step("review these sources, and add them to the policy", entries(approvals)));
         }
-        List<Integer> ports = all(reason -> reason.publicPorts).stream().filter(port -> !policy.publicPorts().contains(port)).toList();
+        List<Integer> ports = all(reason -> reason.publicPorts).stream()
+                .filter(port -> !policy.publicPorts().contains(port))
+                .toList();
         if (!ports.isEmpty()) {
             advice.add(PolicyEntry.addAll("firewall.public_ports", ports).step("list the public ports in the policy"));
         }
@@ -219,12 +220,16 @@ final class Obstacles {
                     .filter(other -> other.isFor(one.protocol(), one.first()))
                     .map(Opening::source)
                     .toList());
-            List<Cidr> from = sources.stream().sorted(Comparator.comparing(Cidr::text)).toList();
+            List<Cidr> from =
+                    sources.stream().sorted(Comparator.comparing(Cidr::text)).toList();
             ports.computeIfAbsent(Map.entry(one.protocol(), from), key -> new TreeSet<>())
                     .add(one.first());
         }
         return ports.entrySet().stream()
-                .map(entry -> KeptAccess.service(entry.getKey().getKey(), entry.getValue().contains(0) ? List.of() : entry.getValue(), entry.getKey().getValue()))
+                .map(entry -> KeptAccess.service(
+                        entry.getKey().getKey(),
+                        entry.getValue().contains(0) ? List.of() : entry.getValue(),
+                        entry.getKey().getValue()))
                 .toList();
     }
 

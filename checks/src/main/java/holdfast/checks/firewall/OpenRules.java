@@ -226,7 +226,8 @@ final class OpenRules {
                                 port.port(),
                                 sources(rule, port).networks(64));
             }
-            String path = rule.file().equals(Kind.CLUSTER.file) ? EnableFirewall.CLUSTER_FILE : "/etc/pve/local/host.fw";
+            String path =
+                    rule.file().equals(Kind.CLUSTER.file) ? EnableFirewall.CLUSTER_FILE : "/etc/pve/local/host.fw";
             removals.add("remove %s from %s%s"
                     .formatted(rule.where(), path, isPublic || isOwn ? "" : ", unless the policy now approves it"));
         }

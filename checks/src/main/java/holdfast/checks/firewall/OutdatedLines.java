@@ -1,12 +1,12 @@
 package holdfast.checks.firewall;
 
-import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.model.accounts.AccessEffect;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -152,7 +152,8 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
                     source,
                     "this machine connects from %s, which is not in firewall.admin_networks, so %s keeps its access"
                             .formatted(client.shortest(), source.shortest()),
-                    PolicyEntry.add("firewall.admin_networks", client.shortest()).step("run holdfast from an admin network, or add this address to the policy")));
+                    PolicyEntry.add("firewall.admin_networks", client.shortest())
+                            .step("run holdfast from an admin network, or add this address to the policy")));
         }
         List<String> unseen = unseenNames(access.membership(), access.environment());
         return unseen.isEmpty() || isAddress(source)

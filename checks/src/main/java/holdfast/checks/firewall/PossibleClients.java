@@ -1,14 +1,14 @@
 package holdfast.checks.firewall;
 
-import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import java.util.Set;
-import holdfast.remote.probe.Sections;
-import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.netfilter.Loss;
-import java.util.List;
 import holdfast.base.text.Cidr;
-import java.util.ArrayList;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.Loss;
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.remote.probe.Sections;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 
 /**
  * Determines whether a service loses only addresses that could not have used it, so that a plan need not name it.
@@ -39,7 +39,9 @@ record PossibleClients(List<KnownClient> known, PacketFilter filter, List<Cidr> 
     boolean keepAccess(Listener service, List<Loss> losses) {
         return losses.stream()
                 .allMatch(loss -> isOnlyUnrouted(loss)
-                        || loss.lost().and(accepted(service, loss.ends().isIpv6())).isEmpty());
+                        || loss.lost()
+                                .and(accepted(service, loss.ends().isIpv6()))
+                                .isEmpty());
     }
 
     private AddressSet accepted(Listener service, boolean ipv6) {

@@ -1,6 +1,5 @@
 package holdfast.checks.firewall;
 
-import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.checks.firewall.FirewallEdit.Entry;
@@ -8,6 +7,7 @@ import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -404,8 +404,12 @@ record RequiredAccess(
         if (firewall.requiresAdminNetworks() && firewall.adminNetworks().isEmpty()) {
             throw new Refusal(
                     "the policy lists no admin network, so SSH would be limited to this machine's present address%s, and a new address would be locked out"
-                            .formatted(environment.client().map(client -> " " + client.shortest()).orElse("")),
-                    "list a network that you always connect from, such as a VPN, in the policy: firewall: { admin_networks: [NETWORK] }",
+                            .formatted(environment
+                                    .client()
+                                    .map(client -> " " + client.shortest())
+                                    .orElse("")),
+                    PolicyEntry.add("firewall.admin_networks", PolicyEntry.Placeholder.NETWORK)
+                            .step("list a network that you always connect from, such as a VPN, in the policy"),
                     "without one, leave SSH open to any address, and accept this failure: holdfast waive");
         }
     }
@@ -417,8 +421,8 @@ record RequiredAccess(
                 .add(
                         Harm.LOCKOUT,
                         "this machine connects from %s, which is not in firewall.admin_networks".formatted(address))
-                .advising(
-                        PolicyEntry.add("firewall.admin_networks", address).step("run holdfast from an admin network, or add this address to the policy"));
+                .advising(PolicyEntry.add("firewall.admin_networks", address)
+                        .step("run holdfast from an admin network, or add this address to the policy"));
     }
 
     static String rule(Cidr source, int port) {

@@ -1,12 +1,12 @@
 package holdfast.checks.firewall;
 
-import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PrivateService;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -93,7 +93,8 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
                                 "the firewall would close %s on %s, which firewall.public_ports lists"
                                         .formatted(service(protocol, port), callers.node()))
                         .publishing(protocol, port)
-                        .advising(PolicyEntry.remove("firewall.public_ports", port).step("or remove the port from the policy"));
+                        .advising(PolicyEntry.remove("firewall.public_ports", port)
+                                .step("or remove the port from the policy"));
             }
         }
         return closed;

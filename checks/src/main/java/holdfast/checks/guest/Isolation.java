@@ -1,6 +1,5 @@
 package holdfast.checks.guest;
 
-import holdfast.model.policy.PolicyEntry;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
@@ -10,6 +9,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.access.GuestPools;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.GuestSettings;
 import holdfast.remote.probe.Probe;
 import java.util.ArrayList;
@@ -60,10 +60,13 @@ public final class Isolation implements Check.OfNode<Isolation.Facts> {
                         FaultId.of("host-access", guest.name(), access.option())
                                 .qualified(access.checksum().isEmpty() ? "" : "#" + access.checksum()),
                         guest.name() + " " + describe(access),
-PolicyEntry.add("guests.unconfined", guest.id()).step(
- access.kind() == GuestSettings.HostAccess.Kind.PRIVILEGED
- ? "back up %s and restore it with pct restore --unprivileged 1, or exempt it in the policy".formatted(guest.name())
- : "remove %s from %s and restart the guest, or exempt it in the policy".formatted(option(access), guest.name())));
+                        PolicyEntry.add("guests.unconfined", guest.id())
+                                .step(
+                                        access.kind() == GuestSettings.HostAccess.Kind.PRIVILEGED
+                                                ? "back up %s and restore it with pct restore --unprivileged 1, or exempt it in the policy"
+                                                        .formatted(guest.name())
+                                                : "remove %s from %s and restart the guest, or exempt it in the policy"
+                                                        .formatted(option(access), guest.name())));
             }
         }
         return faults.failure("unprivileged, confined guests without host directories, devices or raw arguments")

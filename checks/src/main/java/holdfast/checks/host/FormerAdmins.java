@@ -1,7 +1,5 @@
 package holdfast.checks.host;
 
-import holdfast.model.record.NodeRecord;
-import holdfast.base.text.Clean;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.pass;
@@ -11,6 +9,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.access.AccessFiles;
@@ -19,6 +18,7 @@ import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Accounts;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.NodeFacts;
+import holdfast.model.record.NodeRecord;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.util.List;
@@ -40,8 +40,7 @@ import java.util.stream.Stream;
         references = {"chage(1)", "holdfast access offboard"})
 public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Facts>> {
 
-    record Facts(
-            Accounts accounts, ManagedAccounts managed, Reading<Set<String>> activeUsers, List<NodeRecord> runs) {}
+    record Facts(Accounts accounts, ManagedAccounts managed, Reading<Set<String>> activeUsers, List<NodeRecord> runs) {}
 
     /** The Proxmox VE users that are enabled and have not expired. */
     private static final Probe<Set<String>> ACTIVE_USERS = Probe.both(

@@ -1,6 +1,5 @@
 package holdfast.checks.host;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.remote.remedy.Remedy.refused;
@@ -20,6 +19,7 @@ import holdfast.model.accounts.Account.Password;
 import holdfast.model.accounts.Accounts;
 import holdfast.model.accounts.SudoRules.Rule;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -304,14 +304,19 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
 
     private static Remedy manual(String why, List<Violation> violations, Accounts accounts) {
         List<String> advice = new ArrayList<>();
-        advice.add(
-                PolicyEntry.addAll("host.root_users", violations.stream().map(violation -> violation.account().name()).toList()).step("approve the accounts that need root access"));
+        advice.add(PolicyEntry.addAll(
+                        "host.root_users",
+                        violations.stream()
+                                .map(violation -> violation.account().name())
+                                .toList())
+                .step("approve the accounts that need root access"));
         advice.add("remove the sudo rules or groups of the other accounts; to list the rules: sudo -l -U "
                 + Shell.quote(violations.getFirst().account().name()));
         if (violations.stream()
                 .flatMap(violation -> accounts.sudo().of(violation.account().name()).stream())
                 .anyMatch(rule -> rule.givesControl() && !rule.program().equals("ALL"))) {
-            advice.add(PolicyEntry.add("host.accepted_sudo_commands", PolicyEntry.Placeholder.COMMAND).step("if a command cannot give root access, accept it in the policy"));
+            advice.add(PolicyEntry.add("host.accepted_sudo_commands", PolicyEntry.Placeholder.COMMAND)
+                    .step("if a command cannot give root access, accept it in the policy"));
         }
         return refused(why, advice.toArray(String[]::new));
     }

@@ -1,6 +1,5 @@
 package holdfast.checks.logging;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.pass;
@@ -17,6 +16,7 @@ import holdfast.model.access.LogPath;
 import holdfast.model.access.LogPath.Gap;
 import holdfast.model.policy.LogTransport;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
@@ -158,8 +158,13 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
                         ? removal
                         : Remedy.refused(
                                         "the policy requires log forwarding, but names no collector",
-                                        PolicyEntry.set("logging.collector", "HOST:PORT").step("name a syslog server in the policy"),
-                                        PolicyEntry.step("or do not require forwarding", List.of(PolicyEntry.set("logging.require_forwarding", false), PolicyEntry.set("logging.verify_command", ""))))
+                                        PolicyEntry.set("logging.collector", "HOST:PORT")
+                                                .step("name a syslog server in the policy"),
+                                        PolicyEntry.step(
+                                                "or do not require forwarding",
+                                                List.of(
+                                                        PolicyEntry.set("logging.require_forwarding", false),
+                                                        PolicyEntry.set("logging.verify_command", ""))))
                                 .then(removal));
     }
 

@@ -1,6 +1,5 @@
 package holdfast.checks.logging;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.pass;
 
 import holdfast.audit.check.Check;
@@ -16,6 +15,7 @@ import holdfast.base.text.Plural;
 import holdfast.model.access.LogPath;
 import holdfast.model.access.LogPath.Gap;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
@@ -235,7 +235,8 @@ public final class Retention implements Check.WithFiles<Retention.Facts> {
                         : Remedy.refused(
                                         "a shorter retention deletes logs, and its %s come only from the profile"
                                                 .formatted(Plural.count(days, "day")),
-                                        PolicyEntry.set("logging.days", PolicyEntry.Placeholder.DAYS).step("set the number of days that you want to keep in the policy"))
+                                        PolicyEntry.set("logging.days", PolicyEntry.Placeholder.DAYS)
+                                                .step("set the number of days that you want to keep in the policy"))
                                 .then(steps));
     }
 }

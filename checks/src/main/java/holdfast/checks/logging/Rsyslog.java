@@ -1,6 +1,5 @@
 package holdfast.checks.logging;
 
-import holdfast.model.policy.PolicyEntry;
 import holdfast.audit.check.PresentFiles;
 import holdfast.base.text.HostName;
 import holdfast.base.text.Names;
@@ -8,6 +7,7 @@ import holdfast.base.text.Pem;
 import holdfast.model.fact.linux.PackageFact;
 import holdfast.model.policy.LogTransport;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.RemoveFile;

@@ -1,6 +1,5 @@
 package holdfast.checks.pveproxy;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -13,6 +12,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.ApiDaemon;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.Membership;
@@ -235,7 +235,8 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     private static Remedy listenAddressRefused(Facts facts) {
         return Remedy.refused(
                 "an administrator must choose the API's listen address: changing it requires a restart, and clients and members may depend on it",
-                PolicyEntry.add("pveproxy.addresses", PolicyEntry.Placeholder.ADDRESS).step("if the address is intended, as behind a reverse proxy, list it in the policy"),
+                PolicyEntry.add("pveproxy.addresses", PolicyEntry.Placeholder.ADDRESS)
+                        .step("if the address is intended, as behind a reverse proxy, list it in the policy"),
                 "otherwise, set or remove LISTEN_IP in /etc/default/pveproxy, over SSH; the administrators and all members must be able to reach that address",
                 "make sure that the user www-data can read that file",
                 facts.certificateFault().isPresent()

@@ -1,6 +1,5 @@
 package holdfast.checks.sshd;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.remote.remedy.Remedy.refused;
@@ -25,6 +24,7 @@ import holdfast.model.accounts.AccessRule;
 import holdfast.model.accounts.Accounts;
 import holdfast.model.accounts.Origins;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
@@ -549,7 +549,11 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         "remove the weak key once a login with the new one works")
                 : refused(
                         "holdfast cannot determine which of these keys are legitimate",
-                        PolicyEntry.addAll("sshd.authorized_keys", Stream.concat(listed.stream(), needDecision.stream()).toList()).step("list the legitimate keys in the policy"),
+                        PolicyEntry.addAll(
+                                        "sshd.authorized_keys",
+                                        Stream.concat(listed.stream(), needDecision.stream())
+                                                .toList())
+                                .step("list the legitimate keys in the policy"),
                         "then remove the other keys from "
                                 + Clean.line(
                                         String.join(

@@ -1,6 +1,5 @@
 package holdfast.checks.sshd;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.notConfigured;
 import static holdfast.audit.check.Verdict.pass;
@@ -17,6 +16,7 @@ import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Accounts;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.LoginTest;
 import holdfast.remote.probe.LoginTest.Outcome;
 import holdfast.remote.probe.LoginTest.Result;
@@ -189,7 +189,8 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                     .actual("keys under /etc/pve only")
                     .advice(
                             "add a key to a local file listed in AuthorizedKeysFile, by default /root/.ssh/authorized_keys2",
-                            PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER).step("or add another break-glass user to the policy"));
+                            PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER)
+                                    .step("or add another break-glass user to the policy"));
         }
         String unverified = names(all.stream().filter(one -> !one.isVerified()));
         return pass(

@@ -1,6 +1,5 @@
 package holdfast.checks.sshd;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.checks.sshd.PasswordAuthentication.DROP_IN;
 
 import holdfast.base.text.MatchCriteria;
@@ -8,6 +7,7 @@ import holdfast.base.text.Shell;
 import holdfast.base.text.UserName;
 import holdfast.model.accounts.AccessRule;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Lockout;
@@ -99,11 +99,14 @@ record PasswordFix(PasswordSources sources, Policy policy) {
         }
         boolean hasDropIn = sources.sshd().written().lines().stream()
                 .anyMatch(line -> line.file().equals(DROP_IN));
-        return Optional.of(Remedy.refused(
-                "the fix admits only the listed logins, but the policy also allows all others",
-                PolicyEntry.set("sshd.password_authentication", false).step(hasDropIn
- ? "allow all password logins again with 'holdfast fix --reconcile', or end the others in the policy"
- : "remove the entries of sshd.password_logins, or end the other password logins in the policy")));
+        return Optional.of(
+                Remedy.refused(
+                        "the fix admits only the listed logins, but the policy also allows all others",
+                        PolicyEntry.set("sshd.password_authentication", false)
+                                .step(
+                                        hasDropIn
+                                                ? "allow all password logins again with 'holdfast fix --reconcile', or end the others in the policy"
+                                                : "remove the entries of sshd.password_logins, or end the other password logins in the policy")));
     }
 
     private Optional<ConfigLines.Line> overridden(String keyword) {

@@ -1,6 +1,5 @@
 package holdfast.checks.sshd;
 
-import holdfast.model.policy.PolicyEntry;
 import static holdfast.checks.sshd.RootLogin.DROP_IN;
 import static holdfast.model.policy.RootLogin.NO;
 import static holdfast.model.policy.RootLogin.PROHIBIT_PASSWORD;
@@ -13,6 +12,7 @@ import holdfast.model.accounts.AccessEffect;
 import holdfast.model.accounts.AccessRule;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Lockout;
 import holdfast.remote.remedy.Remedy;
@@ -24,7 +24,9 @@ import java.util.stream.Stream;
 /** The fix of {@link RootLogin}: one drop-in for all of its faults. */
 final class RootLoginFix {
 
-    private static final String KEYS_BETWEEN_MEMBERS = PolicyEntry.set("sshd.root_login_from_peers", "prohibit-password").step("allow root's key login between the members in the policy");
+    private static final String KEYS_BETWEEN_MEMBERS = PolicyEntry.set(
+                    "sshd.root_login_from_peers", "prohibit-password")
+            .step("allow root's key login between the members in the policy");
 
     static final String TUNNEL_ADVICE =
             "run the tunnel on each node with the destination 127.0.0.1, or on a machine that is not a member";
@@ -249,9 +251,15 @@ final class RootLoginFix {
                                     .orElse("")),
                     Lockout.ADD_ACCOUNT,
                     "or run the fix as an existing user who can become root: -e ansible_user=USER -b",
-                    PolicyEntry.step("or keep root's key login for this machine in the policy, and add a break-glass user", List.of(
- PolicyEntry.add(LoginExceptions.ROOT_KEY, facts.client().map(Sshd.Caller::address).orElse(PolicyEntry.Placeholder.ADDRESS.name())),
- PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER)))));
+                    PolicyEntry.step(
+                            "or keep root's key login for this machine in the policy, and add a break-glass user",
+                            List.of(
+                                    PolicyEntry.add(
+                                            LoginExceptions.ROOT_KEY,
+                                            facts.client()
+                                                    .map(Sshd.Caller::address)
+                                                    .orElse(PolicyEntry.Placeholder.ADDRESS.name())),
+                                    PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER)))));
         }
         return left == PROHIBIT_PASSWORD && !facts.login().byKey()
                 ? Optional.of(Remedy.refused(

@@ -1,11 +1,11 @@
 package holdfast.checks.time;
 
-import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.checks.time.TimeState.ConfiguredSource;
 import holdfast.checks.time.TimeState.PolledSource;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +26,7 @@ record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, Li
     private static final PolicyEntry SERVER = PolicyEntry.add("time.servers", PolicyEntry.Placeholder.SERVER);
     private static final PolicyEntry ADDRESS = PolicyEntry.add("time.servers", PolicyEntry.Placeholder.ADDRESS);
 
-    static final String LIST_SERVERS =
-            SERVER.step("list NTP servers in the policy");
+    static final String LIST_SERVERS = SERVER.step("list NTP servers in the policy");
 
     static final String WITHOUT_STEP = " && chronyc makestep 1 0";
 
@@ -65,9 +64,11 @@ record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, Li
         return switch (obstacle) {
             case "unconfigured" -> List.of(LIST_SERVERS);
             case "no-response" ->
-                List.of(SERVER.step("allow UDP port 123 from the node to a working server, and list that in the policy"));
+                List.of(SERVER.step(
+                        "allow UDP port 123 from the node to a working server, and list that in the policy"));
             case "unresolved" ->
-                List.of(ADDRESS.step("correct the names or the node's DNS servers, or list IP addresses in the policy"));
+                List.of(ADDRESS.step(
+                        "correct the names or the node's DNS servers, or list IP addresses in the policy"));
             case "authenticated" -> afterEdit("repair that source, or remove it from its file in /etc/chrony");
             case "condition" ->
                 afterEdit("provide the sources that this setting needs, or remove it from its file in /etc/chrony");

@@ -59,8 +59,10 @@ public final class Running implements Check.OfNode<Running.Facts> {
             Map.entry("init.scope", "systemctl daemon-reexec"),
             Map.entry("pve-firewall.service", "systemctl reload pve-firewall"),
             Map.entry("pvescheduler.service", "systemctl reload pvescheduler"),
-            Map.entry("pve-ha-lrm.service", "on one node at a time, and only with quorum: systemctl restart pve-ha-lrm"),
-            Map.entry("pve-ha-crm.service", "on one node at a time, and only with quorum: systemctl restart pve-ha-crm"));
+            Map.entry(
+                    "pve-ha-lrm.service", "on one node at a time, and only with quorum: systemctl restart pve-ha-lrm"),
+            Map.entry(
+                    "pve-ha-crm.service", "on one node at a time, and only with quorum: systemctl restart pve-ha-crm"));
 
     /** A restart changes none of the inputs, so only an empty list is cached. */
     static final Probe<List<Stale>> PROCESSES = Probe.recalling(

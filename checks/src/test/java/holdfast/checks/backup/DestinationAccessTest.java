@@ -1,17 +1,18 @@
 package holdfast.checks.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.base.text.BackupTarget;
+import holdfast.checks.Queries;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import holdfast.testkit.ScriptNode;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import holdfast.testkit.ScriptNode;
-import holdfast.remote.remedy.Remedy;
-import holdfast.checks.Queries;
-import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
 import org.junit.jupiter.params.provider.CsvSource;
-import holdfast.remote.remedy.Change;
-import holdfast.base.text.BackupTarget;
 
 final class DestinationAccessTest {
 
@@ -20,9 +21,7 @@ final class DestinationAccessTest {
 
     /** Returns the fix as a plan has it, if ssh runs this script. */
     private Remedy planned(String destination, String ssh) {
-        new ScriptNode(root)
-                .file("/etc/machine-id", "0123abcd\n")
-                .program("ssh", "[ \"$1\" != -G ] || exit 0\n" + ssh);
+        new ScriptNode(root).file("/etc/machine-id", "0123abcd\n").program("ssh", "[ \"$1\" != -G ] || exit 0\n" + ssh);
         Remedy.Steps fix = (Remedy.Steps)
                 DailyBackup.installation(new DailyBackup.Script(new BackupTarget(destination), 3, List.of()));
         Change.Precondition query = Queries.query(fix, "backup destination");

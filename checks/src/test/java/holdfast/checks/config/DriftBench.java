@@ -16,7 +16,6 @@ import holdfast.remote.probe.Reading;
 import holdfast.testkit.FakeSource;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -37,11 +37,7 @@ final class DriftTest {
         Map<String, String> own = new HashMap<>(guests);
         own.put(node + ":/", "");
         return new ConfigFiles(
-                node,
-                true,
-                Map.of(),
-                own,
-                guests.containsKey("vm:100") ? Set.of("100") : Set.of(), Set.of(all));
+                node, true, Map.of(), own, guests.containsKey("vm:100") ? Set.of("100") : Set.of(), Set.of(all));
     }
 
     private Verdict evaluate(List<ApiChange> calls, ConfigFiles... members) {

@@ -32,11 +32,8 @@ final class OwnChangesTest {
 
     private Comparison compare(boolean accept) {
         var baseline = new ConfigSnapshot.Approved("first", Instant.EPOCH, approved, changes);
-        Comparison comparison = new Comparison(
-                baseline,
-                now,
-                Set.of(),
-                DriftBench.policy(accept ? "accept" : "report"));
+        Comparison comparison =
+                new Comparison(baseline, now, Set.of(), DriftBench.policy(accept ? "accept" : "report"));
         comparison.compare(item -> true, new OwnRuns(Map.of()));
         return comparison;
     }

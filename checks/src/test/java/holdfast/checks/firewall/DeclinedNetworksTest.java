@@ -1,8 +1,9 @@
 package holdfast.checks.firewall;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
+
 import holdfast.remote.remedy.EditException;
+import org.junit.jupiter.api.Test;
 
 /** The firewall fix under a policy without admin networks. */
 final class DeclinedNetworksTest {

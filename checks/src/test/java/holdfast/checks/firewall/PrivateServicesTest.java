@@ -1,6 +1,5 @@
 package holdfast.checks.firewall;
 
-import holdfast.testkit.AdvisedCommands;
 import static holdfast.checks.firewall.PlannedNode.listening;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,12 +12,12 @@ import holdfast.model.netfilter.Reachability;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
+import holdfast.testkit.AdvisedCommands;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,10 +44,10 @@ final class PrivateServicesTest {
         node.protocols = "4 51 0 vmbr0 keepalived\n4 17 4789 10.20.0.7 tunnel vx0";
         String refusal = node.refusal();
         assertThat(refusal)
-                .containsSubsequence("NFS exports", "keepalived", "tunnel vx0", "tcp 9100", "policy add firewall.private_services");
+                .containsSubsequence(
+                        "NFS exports", "keepalived", "tunnel vx0", "tcp 9100", "policy add firewall.private_services");
 
-        node.policy =
-                AdvisedCommands.applied(POLICY, refusal);
+        node.policy = AdvisedCommands.applied(POLICY, refusal);
         node.compiled = List.of(
                 COMPILED,
                 "-s 10.20.0.0/24 -p tcp -m tcp --dport 2049 -j RETURN",

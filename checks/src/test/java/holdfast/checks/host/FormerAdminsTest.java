@@ -1,15 +1,15 @@
 package holdfast.checks.host;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Optional;
-import java.util.List;
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.section;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.checks.access.AccessFixture;
 import holdfast.model.access.AccessFiles;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class FormerAdminsTest {

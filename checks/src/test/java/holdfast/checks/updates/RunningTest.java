@@ -1,6 +1,5 @@
 package holdfast.checks.updates;
 
-import java.util.stream.Collectors;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.audit.check.Severity;
@@ -10,6 +9,7 @@ import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,10 +87,18 @@ final class RunningTest {
 
     @Test
     void updatedOpensslNeedsNoReboot(@TempDir Path root) {
-        String rows = Stream.of("init.scope", "pve-firewall.service", "pve-ha-crm.service", "pve-ha-lrm.service", "systemd-logind.service")
+        String rows = Stream.of(
+                        "init.scope",
+                        "pve-firewall.service",
+                        "pve-ha-crm.service",
+                        "pve-ha-lrm.service",
+                        "systemd-logind.service")
                 .map(unit -> "service " + unit + " libssl.so.3")
                 .collect(Collectors.joining("\n"));
-        bench(new Running(), read(node(root)).outputs("updates.processes", "#: stale\n" + rows + "\n#= 0\n#: finished\n\n#= 0\n"))
+        bench(
+                        new Running(),
+                        read(node(root))
+                                .outputs("updates.processes", "#: stale\n" + rows + "\n#= 0\n#: finished\n\n#= 0\n"))
                 .fails("5 services use deleted")
                 .advising("systemctl daemon-reexec")
                 .advising("systemctl reload pve-firewall")

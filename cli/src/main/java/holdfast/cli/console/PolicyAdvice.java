@@ -1,28 +1,28 @@
 package holdfast.cli.console;
 
-import java.util.function.Supplier;
-import java.util.Set;
-import holdfast.audit.scan.Scan;
-import holdfast.inventory.PolicyTargets;
-import holdfast.model.policy.PolicyTarget;
-import holdfast.model.policy.PolicyEntry;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import holdfast.audit.result.NodeResult;
-import java.util.Map;
-import java.util.List;
-import holdfast.inventory.Inventory;
-import holdfast.inventory.Host;
-import java.util.HashSet;
-import java.util.HashMap;
-import holdfast.audit.result.Finding;
-import java.util.Comparator;
-import java.util.Collection;
 import holdfast.audit.result.ClusterResult;
-import holdfast.inventory.ClusterHosts;
-import java.util.ArrayList;
-import holdfast.base.text.Advice;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.scan.Scan;
+import holdfast.base.text.Advice;
+import holdfast.inventory.ClusterHosts;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.inventory.PolicyTargets;
+import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyTarget;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renders the policy entries in advice for the console, plans and reports: as commands in a project, and otherwise as YAML.
@@ -61,18 +61,26 @@ public final class PolicyAdvice {
      * @param program how the user invokes holdfast, quoted
      * @param commandOptions the options that {@code holdfast policy} needs; empty outside a project
      */
-    public static PolicyAdvice of(Inventory inventory, Scan.Result scan, String program, Optional<String> commandOptions) {
-        List<String> clusters = scan.clusters().stream().map(ClusterResult::name).toList();
+    public static PolicyAdvice of(
+            Inventory inventory, Scan.Result scan, String program, Optional<String> commandOptions) {
+        List<String> clusters =
+                scan.clusters().stream().map(ClusterResult::name).toList();
         List<String> nodes = scan.nodes().stream().map(NodeResult::name).toList();
-        return new PolicyAdvice(() -> targets(inventory, clusters, scan.clusterHosts(inventory), nodes), program, commandOptions);
+        return new PolicyAdvice(
+                () -> targets(inventory, clusters, scan.clusterHosts(inventory), nodes), program, commandOptions);
     }
 
     static PolicyAdvice of(
-            Inventory inventory, List<String> clusters, List<ClusterHosts> members, List<String> nodes, Optional<String> commandOptions) {
+            Inventory inventory,
+            List<String> clusters,
+            List<ClusterHosts> members,
+            List<String> nodes,
+            Optional<String> commandOptions) {
         return new PolicyAdvice(() -> targets(inventory, clusters, members, nodes), "holdfast", commandOptions);
     }
 
-    private static Targets targets(Inventory inventory, List<String> clusters, List<ClusterHosts> members, List<String> nodes) {
+    private static Targets targets(
+            Inventory inventory, List<String> clusters, List<ClusterHosts> members, List<String> nodes) {
         Map<String, PolicyTarget> byPlace = new HashMap<>();
         for (int i = 0; i < members.size(); i++) {
             List<String> hosts = certain(members.get(i));
@@ -105,9 +113,12 @@ public final class PolicyAdvice {
     /** Returns a run whose advice is rendered, for the history and for reports. */
     public Run placed(Run run) {
         return run.with(
-                run.nodes().stream().map(node -> node.withFindings(placed(node.findings(), node.name()))).toList(),
+                run.nodes().stream()
+                        .map(node -> node.withFindings(placed(node.findings(), node.name())))
+                        .toList(),
                 run.clusters().stream()
-                        .map(cluster -> cluster.withFindings(placed(cluster.findings(), cluster.members().getFirst())))
+                        .map(cluster -> cluster.withFindings(
+                                placed(cluster.findings(), cluster.members().getFirst())))
                         .toList());
     }
 
@@ -117,13 +128,17 @@ public final class PolicyAdvice {
         }
         return findings.stream()
                 .map(finding -> hasEntry(finding)
-                        ? finding.withAdvice(finding.advice().stream().map(step -> placed(step, List.of(host))).toList())
+                        ? finding.withAdvice(finding.advice().stream()
+                                .map(step -> placed(step, List.of(host)))
+                                .toList())
                         : finding)
                 .toList();
     }
 
     private static boolean hasEntry(Finding finding) {
-        return finding.advice().stream().flatMap(String::lines).anyMatch(line -> PolicyEntry.ofCommand(line).isPresent());
+        return finding.advice().stream()
+                .flatMap(String::lines)
+                .anyMatch(line -> PolicyEntry.ofCommand(line).isPresent());
     }
 
     /**
@@ -166,7 +181,9 @@ public final class PolicyAdvice {
         }
         List<String> lines = new ArrayList<>(
                 commandOptions.isPresent()
-                        ? all.stream().map(entry -> entry.command(program, commandOptions.get())).toList()
+                        ? all.stream()
+                                .map(entry -> entry.command(program, commandOptions.get()))
+                                .toList()
                         : PolicyEntry.document(all));
         if (wanted.size() > MAX_TARGETS && entries.stream().anyMatch(PolicyEntry::belongsToCluster)) {
             lines.add("# and the same for %d more".formatted(wanted.size() - MAX_TARGETS));
@@ -183,11 +200,14 @@ public final class PolicyAdvice {
         for (String place : places) {
             // The name of a plan's target can end with a member, as in "cluster lab on pve1".
             String member = place.substring(place.lastIndexOf(' ') + 1);
-            Optional.ofNullable(byPlace.getOrDefault(place, byPlace.get(member))).ifPresent(wanted::add);
+            Optional.ofNullable(byPlace.getOrDefault(place, byPlace.get(member)))
+                    .ifPresent(wanted::add);
         }
         boolean isEntireFleet = targets.isUniform() && wanted.containsAll(byPlace.values());
         return wanted.isEmpty() || isEntireFleet
                 ? List.of(PolicyTarget.ALL)
-                : wanted.stream().sorted(Comparator.comparing(PolicyTarget::key)).toList();
+                : wanted.stream()
+                        .sorted(Comparator.comparing(PolicyTarget::key))
+                        .toList();
     }
 }

@@ -1,10 +1,10 @@
 package holdfast.cli.fix;
 
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
 import holdfast.base.text.Cidr;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /** Joins the lines of a plan that differ only in the one address or network that they name. */
 final class AddressLines {

@@ -190,7 +190,8 @@ final class AnsibleAdvice {
 
     private static String withoutEdit(AnsibleLogin login, RecentClient end, Assignment node) {
         String account = account(login, node);
-        boolean isChosenByPlaybook = login.user().isEmpty() && login.passwordSettings().isEmpty();
+        boolean isChosenByPlaybook =
+                login.user().isEmpty() && login.passwordSettings().isEmpty();
         if (end.byPassword() && isChosenByPlaybook) {
             // The variables of a play or a role take precedence over those of a host.
             return "For Ansible to log in as %1$s with your key, set ansible_user=%1$s and ansible_become=true where the playbook, the role or the command selects the user, and remove the password there"

@@ -1,7 +1,5 @@
 package holdfast.cli.fix;
 
-import java.util.Comparator;
-import java.time.LocalDate;
 import holdfast.base.yaml.Value;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -13,6 +11,8 @@ import holdfast.model.accounts.AccessPath;
 import holdfast.model.accounts.RecentClient;
 import holdfast.remote.probe.LoginUsed;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,6 +1,5 @@
 package holdfast.cli.fix;
 
-import java.util.Optional;
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
@@ -20,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Confirms a plan and applies it under rollback timers, for fix, undo and each {@link DirectChange}. */
 public final class ChangeOperation {

@@ -1,7 +1,5 @@
 package holdfast.cli.fix;
 
-import holdfast.cli.scan.HostArguments;
-import java.util.ArrayList;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
@@ -13,10 +11,12 @@ import holdfast.cli.history.ReportData;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.scan.ConsoleView;
+import holdfast.cli.scan.HostArguments;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.journal.Entry.State;
 import holdfast.output.report.ReportFormat;
 import holdfast.output.report.ReportModel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

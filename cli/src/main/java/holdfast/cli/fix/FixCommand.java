@@ -1,6 +1,5 @@
 package holdfast.cli.fix;
 
-import holdfast.cli.scan.HostArguments;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.ClusterResult;
@@ -32,6 +31,7 @@ import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.options.TemplatesOption;
+import holdfast.cli.scan.HostArguments;
 import holdfast.cli.scan.Waivers;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
@@ -286,7 +286,8 @@ public final class FixCommand implements Callable<Integer> {
                 new DifferenceView(reconcile.isEnabled() ? List.of() : differences.all(), differences.unknown());
         ChangeReport report = new ChangeReport(run, options, fixing, in.registry());
         report.select(named);
-        PolicyAdvice entries = PolicyAdvice.of(in.inventory(), before, Shell.word(RunOptions.program()), inventory.policyCommandOptions());
+        PolicyAdvice entries = PolicyAdvice.of(
+                in.inventory(), before, Shell.word(RunOptions.program()), inventory.policyCommandOptions());
         report.place(entries);
         report.name(unchanged);
         Inventory shared = inventory.withoutExtraVars(in.inventory());
@@ -329,7 +330,8 @@ public final class FixCommand implements Callable<Integer> {
         archive.saveConfigChanges(done.configChanges());
         Scan.Result after =
                 done.touched() ? fleet.withProgress(size, () -> scan.run(switched(in.nodes(), done))) : before;
-        if (after.seen().stream().allMatch(seen -> seen.source().matches(source -> source.login().byKey()))) {
+        if (after.seen().stream()
+                .allMatch(seen -> seen.source().matches(source -> source.login().byKey()))) {
             report.omitPasswordOption();
         }
         Run result = run.result(

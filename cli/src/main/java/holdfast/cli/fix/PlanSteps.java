@@ -157,7 +157,8 @@ final class PlanSteps {
     private static boolean addIfStepless(TargetPlan target, List<PlanLine> lines) {
         if (target.stage() == Stage.INVENTORY) {
             PlannedCommand edit = target.commands().getFirst();
-            lines.add(new PlanLine("local", "edit %s: %s".formatted(edit.touches().getFirst(), edit.purpose())));
+            lines.add(
+                    new PlanLine("local", "edit %s: %s".formatted(edit.touches().getFirst(), edit.purpose())));
             return true;
         }
         target.leftBy()

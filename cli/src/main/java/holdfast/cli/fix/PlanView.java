@@ -1,7 +1,5 @@
 package holdfast.cli.fix;
 
-import holdfast.operation.fix.Stage;
-import java.util.Optional;
 import holdfast.audit.result.Causes;
 import holdfast.audit.scan.Alias;
 import holdfast.base.text.Advice;
@@ -13,10 +11,10 @@ import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
 import holdfast.model.accounts.AccessComparison;
 import holdfast.model.accounts.PlannedLoss;
-import holdfast.model.accounts.KeptAccess;
 import holdfast.operation.fix.AccessSummary;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Refusal;
+import holdfast.operation.fix.Stage;
 import holdfast.operation.fix.TargetPlan;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -26,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -125,7 +124,8 @@ public final class PlanView {
             PlanGroups groups = parts.computeIfAbsent(isOne && !exact ? "" : part(target), unused -> new PlanGroups());
             List<PlanLine> lines =
                     new ArrayList<>(exact ? PlanSteps.exact(target, diffs, confirm) : PlanSteps.brief(target));
-            lines.removeIf(line -> listsAccessOnce && List.of("grants", "ends", "keeps").contains(line.label()));
+            lines.removeIf(line ->
+                    listsAccessOnce && List.of("grants", "ends", "keeps").contains(line.label()));
             if (exact) {
                 groups.add(heading(target), lines);
             } else if (hasClusters && target.cluster().isPresent()) {
@@ -233,12 +233,11 @@ public final class PlanView {
         List<PlanLine> joined = new ArrayList<>();
         byLabel.forEach((label, texts) -> {
             String separator = isLong && label.equals("run") ? null : JOINED.get(label);
-            List<String> separate =
-                    switch (label) {
-                        case "ends", "grants", "keeps", "effect", "run" -> members.joined(texts);
-                        case "note" -> AddressLines.joined(members.joined(texts));
-                        default -> texts;
-                    };
+            List<String> separate = switch (label) {
+                case "ends", "grants", "keeps", "effect", "run" -> members.joined(texts);
+                case "note" -> AddressLines.joined(members.joined(texts));
+                default -> texts;
+            };
             (separator == null ? separate : List.of(String.join(separator, texts)))
                     .forEach(text -> joined.add(new PlanLine(label, text)));
         });
@@ -369,7 +368,9 @@ public final class PlanView {
         List<String> keeps = members.joined(access(targets, AccessSummary::keeps));
         shortened(
                 "keeps",
-                keeps.stream().limit(listsAccessOnce(targets) ? keeps.size() : ENDS_SHOWN).toList(),
+                keeps.stream()
+                        .limit(listsAccessOnce(targets) ? keeps.size() : ENDS_SHOWN)
+                        .toList(),
                 keeps.size());
         if (targets.stream().anyMatch(target -> target.access().isUnknown())) {
             line(
@@ -544,10 +545,7 @@ public final class PlanView {
         List<String> lines = new ArrayList<>();
         int width = Math.max(30, terminal.columns() - INDENT);
         boolean canHaveEntry = label.matches("ends|ansible");
-        displayable(
-                        canHaveEntry
-                                ? typed.policy().placed(text, places.isEmpty() ? placesOf(text) : places, "  ")
-                                : text)
+        displayable(canHaveEntry ? typed.policy().placed(text, places.isEmpty() ? placesOf(text) : places, "  ") : text)
                 .lines()
                 .forEach(one ->
                         lines.addAll(canHaveEntry && one.startsWith(" ") ? List.of(one) : Text.wrap(one, width)));

@@ -1,19 +1,18 @@
 package holdfast.cli.fix;
 
-import holdfast.operation.fix.Stage;
-import holdfast.cli.history.ProjectRuns;
-import holdfast.base.text.Clean;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.poll.RecordsPoll;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.ProjectRuns;
 import holdfast.cli.history.RunLookup;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
@@ -29,6 +28,7 @@ import holdfast.operation.fix.KeyRemovals;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Rollout;
+import holdfast.operation.fix.Stage;
 import holdfast.operation.fix.UndoFromNodes;
 import holdfast.operation.fix.Undoer;
 import holdfast.operation.journal.Entry;
@@ -265,9 +265,10 @@ public final class UndoCommand implements Callable<Integer> {
         if (!restoresLogin || !ssh.askPassword) {
             return Optional.empty();
         }
-        return Optional.of(new PlanLine(
-                "note",
-                "afterward, the login needs its password again (-k), which a scheduled scan cannot enter; to restore the key login: holdfast fix -k"));
+        return Optional.of(
+                new PlanLine(
+                        "note",
+                        "afterward, the login needs its password again (-k), which a scheduled scan cannot enter; to restore the key login: holdfast fix -k"));
     }
 
     /** Adds the nodes whose records could not be read to {@code unread}. */

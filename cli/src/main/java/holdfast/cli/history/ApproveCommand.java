@@ -1,7 +1,5 @@
 package holdfast.cli.history;
 
-import holdfast.output.store.StoredRun;
-import holdfast.output.store.RunFilter;
 import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Counts;
@@ -19,7 +17,9 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
+import holdfast.output.store.RunFilter;
 import holdfast.output.store.StoreException;
+import holdfast.output.store.StoredRun;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -54,7 +54,8 @@ public final class ApproveCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "RUN",
-            description = "Run ID, a unique prefix of one, or 'last' for the latest scan (in a project: of that project)")
+            description =
+                    "Run ID, a unique prefix of one, or 'last' for the latest scan (in a project: of that project)")
     private String wanted = "";
 
     @Option(names = "--why", required = true, paramLabel = "TEXT", description = "Reason for the approval")
@@ -102,7 +103,9 @@ public final class ApproveCommand implements Callable<Integer> {
             throw new UsageError("only a stored run can be approved: specify 'last' or an ID from 'holdfast history'");
         }
         try (Archive archive = Archive.existing(options, new Notices(environment, false))) {
-            Run run = wanted.equals(RunLookup.LAST) ? lastScan(archive) : archive.runs().run(wanted);
+            Run run = wanted.equals(RunLookup.LAST)
+                    ? lastScan(archive)
+                    : archive.runs().run(wanted);
             if (!run.command().equals("scan")) {
                 throw new UsageError(
                         "run %s was created by '%s'; only a scan can be approved, because only a scan records the state of all selected nodes"
@@ -124,8 +127,9 @@ public final class ApproveCommand implements Callable<Integer> {
         }
         Run own = project.get()
                 .lastScan(archive.store())
-                .orElseThrow(() -> new UsageError(
-                        "this project has no stored scan; run 'holdfast scan', or specify an ID from 'holdfast history'"));
+                .orElseThrow(
+                        () -> new UsageError(
+                                "this project has no stored scan; run 'holdfast scan', or specify an ID from 'holdfast history'"));
         StoredRun latest =
                 archive.store().list(RunFilter.ALL.ofCommand("scan").newest(1)).getLast();
         if (!latest.id().equals(own.id())) {

@@ -1,18 +1,18 @@
 package holdfast.cli.history;
 
-import holdfast.output.store.StoredRun;
-import holdfast.output.store.StoreException;
-import holdfast.output.store.Store;
-import java.util.Set;
-import holdfast.cli.options.RunOptions;
-import holdfast.output.store.RunFilter;
-import java.util.Optional;
-import java.util.List;
-import holdfast.cli.options.InventoryOptions;
-import java.util.HashSet;
-import holdfast.cli.console.Environment;
 import holdfast.audit.result.Run;
+import holdfast.cli.console.Environment;
+import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.Settings;
+import holdfast.output.store.RunFilter;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreException;
+import holdfast.output.store.StoredRun;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Recognizes the runs of the project in the working directory, in a history that several projects share.

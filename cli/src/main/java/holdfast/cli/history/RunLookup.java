@@ -1,12 +1,12 @@
 package holdfast.cli.history;
 
-import holdfast.operation.journal.Entry;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunOptions;
 import holdfast.inventory.Host;
+import holdfast.operation.journal.Entry;
 import holdfast.output.report.json.JsonReader;
 import holdfast.output.store.Approval;
 import holdfast.output.store.RunFilter;

@@ -1,16 +1,15 @@
 package holdfast.cli.history;
 
-import holdfast.cli.options.RunOptions;
-import holdfast.remote.cached.ConfigIdentity;
 import holdfast.audit.scan.ScanCache;
 import holdfast.cli.console.Notices;
+import holdfast.cli.options.RunOptions;
 import holdfast.model.proxmox.LinkStatistics;
 import holdfast.output.store.Approval;
-import holdfast.output.store.ApprovedConfigs;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.CachedProbeResult;
+import holdfast.remote.cached.ConfigIdentity;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
 import java.util.HashMap;

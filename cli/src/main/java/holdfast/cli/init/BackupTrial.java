@@ -1,30 +1,30 @@
 package holdfast.cli.init;
 
+import holdfast.base.problem.Problems;
+import holdfast.base.text.BackupTarget;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.checks.backup.DestinationAccess;
+import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.options.SshOptionGroup;
-import holdfast.remote.session.Sessions;
-import holdfast.remote.session.RootSession;
-import holdfast.remote.remedy.Remedy;
-import holdfast.model.policy.Policies;
-import holdfast.base.text.Plural;
-import holdfast.remote.session.Parallel;
-import java.util.Optional;
-import java.util.Objects;
-import holdfast.cli.console.Notices;
-import holdfast.remote.node.NodeException;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
 import holdfast.inventory.Host;
-import java.util.HashMap;
-import java.time.Duration;
-import holdfast.checks.backup.DestinationAccess;
-import holdfast.base.text.Clean;
-import holdfast.base.text.BackupTarget;
-import java.util.ArrayList;
-import holdfast.base.problem.Problems;
+import holdfast.model.policy.Policies;
+import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.session.Parallel;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /** Tests the policy's backup destination from the nodes, and prints what is missing. Changes nothing. */
 public record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal) {
@@ -40,7 +40,10 @@ public record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal
             host.policy()
                     .backup()
                     .to()
-                    .or(() -> written.forHost(host.name(), host.groups()).base().backup().to())
+                    .or(() -> written.forHost(host.name(), host.groups())
+                            .base()
+                            .backup()
+                            .to())
                     .ifPresent(target -> targets.put(host.name(), target));
         }
         List<Host> hosts = survey.hosts().stream()
@@ -72,8 +75,10 @@ public record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal
     private static Optional<Remedy.Refused> test(Sessions sessions, Target node, BackupTarget target) {
         DestinationAccess access = new DestinationAccess(target);
         try (RootSession session = sessions.open(node)) {
-            return access.refusal(
-                    session.query(access.query(), LIMIT, 1 << 16).output().lines().toList());
+            return access.refusal(session.query(access.query(), LIMIT, 1 << 16)
+                    .output()
+                    .lines()
+                    .toList());
         } catch (NodeException e) {
             return Optional.of(Remedy.refused("the backup destination could not be tested: " + e.why()));
         }

@@ -1,16 +1,16 @@
 package holdfast.cli.init;
 
-import holdfast.base.text.Names;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
+import holdfast.base.text.Names;
 import holdfast.base.text.Plural;
-import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.access.ApiAccounts;
 import holdfast.checks.sshd.RecentLogins;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Prompts;
 import holdfast.inventory.Host;
+import holdfast.model.accounts.KeptAccess;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.RootLogin;
@@ -44,7 +44,8 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
         List<RecentLogins.Login> open = cluster.nodes().stream()
                 .flatMap(node -> node.clients().logins().orElse(List.of()).stream())
                 .filter(login -> !login.source().isLoopback() && !isKept(login))
-                .filter(login -> login.byPassword() ? needsPasswordEntry(login) : needsRootEntry(login, isOwnKeyDecided))
+                .filter(login ->
+                        login.byPassword() ? needsPasswordEntry(login) : needsRootEntry(login, isOwnKeyDecided))
                 .sorted(Comparator.comparing(RecentLogins.Login::last).reversed())
                 .filter(login -> seen.add(List.of(login.user(), login.source(), login.byPassword())))
                 .toList();
@@ -60,7 +61,12 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
                     .map(key -> "key " + Clean.line(key.comment().isBlank() ? key.fingerprint() : key.comment(), 60))
                     .orElse("password");
             String question = "Keep %s's login from %s%s (%s, last on %s)?"
-                    .formatted(login.user(), isOwn(login) ? "this machine at " : "", from.getFirst(), method, login.last());
+                    .formatted(
+                            login.user(),
+                            isOwn(login) ? "this machine at " : "",
+                            from.getFirst(),
+                            method,
+                            login.last());
             if (!prompts.confirm(question, false)) {
                 continue;
             }
@@ -111,8 +117,8 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
                     + String.join(",", from));
         }
         if (!prompts.enabled()) {
-            println("To keep the password, add to %s in the policy: { user: %s, from: %s }"
-                    .formatted(LoginExceptions.PASSWORD_KEY, YamlWriter.line(user), YamlWriter.line(from)));
+            println("To keep the password, run afterward:");
+            println("  " + KeptAccess.passwordLogin(user, from).command());
         } else if (prompts.confirm(
                 "Keep %s's password login from this machine at %s?".formatted(user, String.join(", ", from)), false)) {
             keepPassword(user, from);

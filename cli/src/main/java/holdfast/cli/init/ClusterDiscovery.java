@@ -1,6 +1,5 @@
 package holdfast.cli.init;
 
-import java.util.List;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
@@ -14,13 +13,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Discovers clusters for a project's own inventory, and saves their host keys. */
 public record ClusterDiscovery(
-        Project project, @Nullable Path knownHosts, ClusterReader reader, LoginQuestions logins, boolean confirmsHostKeys) {
+        Project project,
+        @Nullable Path knownHosts,
+        ClusterReader reader,
+        LoginQuestions logins,
+        boolean confirmsHostKeys) {
 
     /**
      * Returns the cluster of a member; empty if that could not be read.

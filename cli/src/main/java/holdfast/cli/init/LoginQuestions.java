@@ -1,15 +1,15 @@
 package holdfast.cli.init;
 
+import holdfast.base.text.Clean;
+import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.settings.SettingKey;
-import holdfast.cli.console.Prompts;
-import java.util.Optional;
+import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.ssh.LoginRefused;
-import holdfast.remote.node.LoginFailure;
 import java.util.List;
-import holdfast.base.text.Clean;
+import java.util.Optional;
 
 /** Prompts for what a failed login lacks, so that {@code init} can continue without further options. */
 public final class LoginQuestions {
@@ -74,7 +74,8 @@ public final class LoginQuestions {
 
     private boolean mayEnterPassword(Failure failure, boolean hasOtherLogin) {
         boolean hasAttempt = sshPasswords == 0 || (sshPasswords < MAX_PASSWORDS && !hasOtherLogin);
-        return hasAttempt && refusal(failure).filter(LoginRefused::acceptsPassword).isPresent();
+        return hasAttempt
+                && refusal(failure).filter(LoginRefused::acceptsPassword).isPresent();
     }
 
     private boolean prompt(Failure failure, boolean hasOtherLogin) {

@@ -1,12 +1,12 @@
 package holdfast.cli.init;
 
-import holdfast.cli.console.Prompts;
-import java.util.function.Predicate;
-import holdfast.model.policy.Policy;
-import java.util.Optional;
-import java.util.List;
 import holdfast.base.text.Cidr;
+import holdfast.cli.console.Prompts;
 import holdfast.model.policy.ApprovedAccess;
+import holdfast.model.policy.Policy;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Decides the admin networks, or records that the operator declined them.

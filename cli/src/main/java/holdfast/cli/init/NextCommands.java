@@ -1,20 +1,20 @@
 package holdfast.cli.init;
 
-import java.util.stream.Stream;
 import holdfast.base.text.Clean;
-import holdfast.inventory.Access;
-import holdfast.remote.node.Target;
 import holdfast.base.text.Shell;
 import holdfast.cli.options.Credentials;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.settings.Trust;
+import holdfast.inventory.Access;
+import holdfast.remote.node.Target;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The commands that follow {@code init}, with the options that the settings do not supply. */
 public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoice inventory, PrintStream out) {
@@ -32,7 +32,8 @@ public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoi
             fix.add("-K");
         }
         List<Survey.Node> lackingKey = survey.lackingOwnKey();
-        long passwordLogins = survey.nodes().stream().filter(node -> !node.login().byKey()).count();
+        long passwordLogins =
+                survey.nodes().stream().filter(node -> !node.login().byKey()).count();
         if (ssh.askPassword && (survey.isEmpty() || passwordLogins > lackingKey.size())) {
             fix.add("-k");
         }

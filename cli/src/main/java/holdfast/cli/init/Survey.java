@@ -1,7 +1,5 @@
 package holdfast.cli.init;
 
-import java.util.ArrayList;
-import holdfast.remote.node.Target;
 import holdfast.audit.scan.ClusterKey;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Cidr;
@@ -28,12 +26,14 @@ import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
+import holdfast.remote.node.Target;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -129,7 +129,8 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
             }
             Set<String> failed =
                     failures.stream().map(LoginQuestions.Failure::host).collect(Collectors.toSet());
-            remaining = hosts.stream().filter(host -> failed.contains(host.name())).toList();
+            remaining =
+                    hosts.stream().filter(host -> failed.contains(host.name())).toList();
         }
     }
 

@@ -1,6 +1,5 @@
 package holdfast.cli.inventory;
 
-import java.util.function.Predicate;
 import holdfast.audit.scan.Discovery;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -17,6 +16,7 @@ import holdfast.remote.session.Sessions;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Discovers a cluster from one member, and saves its verified host keys. */
 public record ClusterReader(SshOptionGroup ssh, AddressOption addresses, Notices notices, Terminal screen) {
@@ -39,7 +39,10 @@ public record ClusterReader(SshOptionGroup ssh, AddressOption addresses, Notices
                 if (!resolves.test(e)) {
                     screen.err()
                             .println("holdfast: %s: %s: %s"
-                                    .formatted(Clean.line(first.host(), 100), e.phase().label(), Clean.line(e.why(), 1000)));
+                                    .formatted(
+                                            Clean.line(first.host(), 100),
+                                            e.phase().label(),
+                                            Clean.line(e.why(), 1000)));
                     return Optional.empty();
                 }
             }

@@ -1,8 +1,8 @@
 package holdfast.cli.options;
 
-import holdfast.base.text.Shell;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
@@ -171,7 +171,9 @@ public final class InventoryOptions {
 
     /** Returns the quoted options that {@code holdfast policy} needs in this project, after {@link #load}; empty outside one. */
     public Optional<String> policyCommandOptions() {
-        return Optional.of(ansible.given().stream().map(word -> " " + Shell.word(word)).collect(Collectors.joining()))
+        return Optional.of(ansible.given().stream()
+                        .map(word -> " " + Shell.word(word))
+                        .collect(Collectors.joining()))
                 .filter(options -> isProject);
     }
 

@@ -1,8 +1,5 @@
 package holdfast.cli.options;
 
-import java.nio.file.Path;
-import java.util.function.Function;
-import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.checks.sshd.RootLogin;
@@ -19,11 +16,14 @@ import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
 import holdfast.remote.node.ssh.LoginRefused;
 import holdfast.remote.probe.LoginTest;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package holdfast.cli.options;
 
-import java.util.concurrent.ConcurrentHashMap;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
@@ -39,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -171,12 +171,16 @@ public final class SshOptionGroup {
         return become
                 || askBecomePassword
                 || inventoryBecomes
-                || Settings.ofProcess().get(SettingKey.BECOME).filter(Setting::isOn).isPresent();
+                || Settings.ofProcess()
+                        .get(SettingKey.BECOME)
+                        .filter(Setting::isOn)
+                        .isPresent();
     }
 
     /** Returns the login options, with the user setting of the project that these hosts belong to. */
     public Login login(List<Host> hosts) {
-        List<String> sources = hosts.stream().limit(1).map(host -> host.where().file()).toList();
+        List<String> sources =
+                hosts.stream().limit(1).map(host -> host.where().file()).toList();
         inventoryUser = Settings.ofInventory(sources, SettingKey.USER);
         inventoryBecomes = Settings.requestsSudo(sources);
         return login();

@@ -1,35 +1,35 @@
 package holdfast.cli.policy;
 
-import holdfast.cli.console.UsageError;
-import java.util.stream.Stream;
-import holdfast.output.store.StoredRun;
-import holdfast.cli.options.StoreOptions;
-import holdfast.output.store.StoreException;
-import holdfast.output.store.Store;
-import holdfast.cli.options.RunOptions;
-import holdfast.output.store.RunFilter;
-import holdfast.base.problem.Problems;
-import holdfast.base.problem.Problem;
-import java.io.PrintStream;
-import holdfast.model.policy.PolicyTarget;
-import holdfast.model.policy.PolicyKeys;
-import holdfast.model.policy.PolicyFiles;
-import holdfast.model.policy.PolicyEntry;
-import holdfast.model.policy.PolicyEditor;
-import holdfast.model.policy.Policies;
-import holdfast.operation.fix.PlannedFile;
-import java.util.Optional;
-import holdfast.cli.console.Notices;
-import java.util.List;
-import holdfast.cli.options.InventoryOptions;
-import holdfast.inventory.Inventory;
-import holdfast.base.problem.ExitCode;
-import holdfast.cli.console.Environment;
-import holdfast.cli.console.EditedFile;
-import holdfast.base.text.Clean;
-import java.util.ArrayList;
 import holdfast.audit.result.Run;
+import holdfast.base.problem.ExitCode;
+import holdfast.base.problem.Problem;
+import holdfast.base.problem.Problems;
+import holdfast.base.text.Clean;
+import holdfast.cli.console.EditedFile;
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.StoreOptions;
+import holdfast.inventory.Inventory;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.PolicyEditor;
+import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyFiles;
+import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.PolicyTarget;
+import holdfast.operation.fix.PlannedFile;
+import holdfast.output.store.RunFilter;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreException;
+import holdfast.output.store.StoredRun;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
@@ -66,9 +66,11 @@ abstract class EntryCommand implements Callable<Integer> {
             throw new UsageError("policy does not take --limit; name the hosts with --cluster, --group or --host");
         }
         Inventory loaded = inventory.load();
-        List<EditedFile> files = inventory.policyFiles().stream().map(EditedFile::read).toList();
+        List<EditedFile> files =
+                inventory.policyFiles().stream().map(EditedFile::read).toList();
         if (files.isEmpty()) {
-            throw new UsageError("there is no policy file to edit; run 'holdfast init', or create an empty file and specify it with --policy");
+            throw new UsageError(
+                    "there is no policy file to edit; run 'holdfast init', or create an empty file and specify it with --policy");
         }
         PolicyFiles before = new PolicyFiles(
                 files.stream().map(file -> file.path().toString()).toList(),
@@ -77,14 +79,17 @@ abstract class EntryCommand implements Callable<Integer> {
         Problems problems = new Problems();
         PolicyEditor.validate(before, entry, problems);
         refuse(problems);
-        List<List<String>> hosts = loaded.hosts().stream().map(EntryNotes::nameAndGroups).toList();
+        List<List<String>> hosts =
+                loaded.hosts().stream().map(EntryNotes::nameAndGroups).toList();
         PolicyFiles after = new PolicyEditor(hosts).apply(before, entry).orElseThrow(() -> manually(entry));
         Policies policies = after.read(problems);
         loaded.validateWith(policies, problems);
         refuse(problems);
         write(files, after);
         Notices notices = new Notices(environment, false);
-        new EntryNotes(entry, loaded, before.read(new Problems()), policies).all().forEach(notices);
+        new EntryNotes(entry, loaded, before.read(new Problems()), policies)
+                .all()
+                .forEach(notices);
         return ExitCode.OK;
     }
 
@@ -93,8 +98,9 @@ abstract class EntryCommand implements Callable<Integer> {
         PolicyEntry entry = new PolicyEntry(operation, key, values, PolicyTarget.ALL);
         List<String> keys = PolicyKeys.all().stream().map(PolicyKeys.Key::path).toList();
         PolicyKeys.Type type = entry.definition()
-                .orElseThrow(() -> new UsageError("no policy key is named '%s'%s; see holdfast inventory list --show-policy"
-                        .formatted(Clean.line(key, 80), Problems.hint(key, keys))))
+                .orElseThrow(
+                        () -> new UsageError("no policy key is named '%s'%s; see holdfast inventory list --show-policy"
+                                .formatted(Clean.line(key, 80), Problems.hint(key, keys))))
                 .type();
         if (type instanceof PolicyKeys.Type.Waivers) {
             throw new UsageError("policy does not edit waivers; add or renew one with holdfast waive");
@@ -117,7 +123,9 @@ abstract class EntryCommand implements Callable<Integer> {
         try (Store history = store.existing().orElse(null)) {
             List<StoredRun> stored = history == null ? List.of() : history.list(RunFilter.ALL.ofCommand("scan"));
             for (StoredRun run : stored.reversed()) {
-                if (history != null && runs.size() < count && RunOptions.fullSeriesOf(run.series()).equals(series)) {
+                if (history != null
+                        && runs.size() < count
+                        && RunOptions.fullSeriesOf(run.series()).equals(series)) {
                     runs.add(history.read(run.id()));
                 }
             }
@@ -130,13 +138,15 @@ abstract class EntryCommand implements Callable<Integer> {
     /** The places of these errors are in a text that was never written, so only their messages are shown. */
     private static void refuse(Problems problems) {
         if (!problems.isEmpty()) {
-            List<String> messages = problems.list().stream().map(Problem::message).distinct().toList();
+            List<String> messages =
+                    problems.list().stream().map(Problem::message).distinct().toList();
             throw new UsageError("the policy is unchanged, because " + Clean.line(String.join("; ", messages), 2000));
         }
     }
 
     private UsageError manually(PolicyEntry entry) {
-        PolicyEntry.document(List.of(entry)).forEach(line -> environment.terminal().out().println(Clean.line(line)));
+        PolicyEntry.document(List.of(entry))
+                .forEach(line -> environment.terminal().out().println(Clean.line(line)));
         return new UsageError(
                 "cannot edit the policy safely, as with JSON, anchors, or a list that a later file replaces; it is unchanged, so make the change above manually");
     }

@@ -1,21 +1,21 @@
 package holdfast.cli.policy;
 
-import java.util.stream.Stream;
 import holdfast.base.problem.SourceLocation;
-import holdfast.model.policy.PolicyOverride;
-import holdfast.model.policy.PolicyKeys;
-import holdfast.model.policy.PolicyEntry;
-import holdfast.model.policy.PolicyEditor;
-import holdfast.model.policy.Policies;
 import holdfast.base.text.Plural;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
-import holdfast.inventory.Inventory;
 import holdfast.inventory.Host;
-import java.util.stream.Collectors;
+import holdfast.inventory.Inventory;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.PolicyEditor;
+import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.PolicyOverride;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Says where an edit of the policy files does not have the effect that its command suggests. */
 record EntryNotes(PolicyEntry entry, Inventory inventory, Policies before, Policies after) {
@@ -30,13 +30,17 @@ record EntryNotes(PolicyEntry entry, Inventory inventory, Policies before, Polic
         Map<String, List<String>> hostsByCause = new LinkedHashMap<>();
         for (Host host : inventory.hosts()) {
             if (entry.target().includes(nameAndGroups(host))) {
-                hidingLayer(host).ifPresent(cause -> hostsByCause.computeIfAbsent(cause, first -> new ArrayList<>()).add(host.name()));
+                hidingLayer(host)
+                        .ifPresent(cause -> hostsByCause
+                                .computeIfAbsent(cause, first -> new ArrayList<>())
+                                .add(host.name()));
             }
         }
         List<String> notes = new ArrayList<>();
         hostsByCause.forEach((cause, hosts) -> notes.add("for %s, %s".formatted(Plural.list(hosts, SHOWN), cause)));
         if (hasMovedAnItem()) {
-            notes.add("the other hosts keep the item through an override that names them, so a new host will not have it");
+            notes.add(
+                    "the other hosts keep the item through an override that names them, so a new host will not have it");
         }
         return notes;
     }
@@ -45,7 +49,8 @@ record EntryNotes(PolicyEntry entry, Inventory inventory, Policies before, Polic
         PolicyKeys.Key key = entry.definition().orElseThrow();
         Optional<SourceLocation> inInventory = inventory.replacesPolicyAt(host, entry.key());
         if (inInventory.isPresent()) {
-            return Optional.of("this has no effect, because the inventory replaces %s at %s".formatted(entry.key(), inInventory.get()));
+            return Optional.of("this has no effect, because the inventory replaces %s at %s"
+                    .formatted(entry.key(), inInventory.get()));
         }
         if (entry.operation() != PolicyEntry.Operation.SET) {
             return Optional.empty();
@@ -54,15 +59,19 @@ record EntryNotes(PolicyEntry entry, Inventory inventory, Policies before, Polic
         if (PolicyEditor.hasValueOf(own, entry)) {
             return Optional.empty();
         }
-        String places = after.origins(key, host.name(), host.groups()).map(Object::toString).collect(Collectors.joining(", "));
+        String places = after.origins(key, host.name(), host.groups())
+                .map(Object::toString)
+                .collect(Collectors.joining(", "));
         return Optional.of(
                 entry.isList()
                         ? "the effective list is another one, because it is merged from %s".formatted(places)
-                        : "this has no effect, because %s takes precedence".formatted(own.placeOf(entry.key()).orElseThrow()));
+                        : "this has no effect, because %s takes precedence"
+                                .formatted(own.placeOf(entry.key()).orElseThrow()));
     }
 
     private boolean hasMovedAnItem() {
-        List<String> earlier = before.overrides().stream().map(PolicyOverride::key).toList();
+        List<String> earlier =
+                before.overrides().stream().map(PolicyOverride::key).toList();
         return entry.operation() == PolicyEntry.Operation.REMOVE
                 && !entry.target().isAll()
                 && (!before.base().equals(after.base())

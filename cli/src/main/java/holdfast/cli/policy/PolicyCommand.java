@@ -1,15 +1,16 @@
 package holdfast.cli.policy;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.model.policy.PolicyEntry;
-import holdfast.cli.console.Environment;
 import picocli.CommandLine.Command;
 
 /** Edits one key of the policy. */
 @Command(
         name = "policy",
         description = "Change a key of the project's policy.",
-        subcommands = {PolicyCommand.SetCommand.class, PolicyCommand.AddCommand.class, PolicyCommand.RemoveCommand.class},
+        subcommands = {PolicyCommand.SetCommand.class, PolicyCommand.AddCommand.class, PolicyCommand.RemoveCommand.class
+        },
         footer = {
             "",
             "Preserves comments, validates the entire policy, and prints the diff. Changes nothing on the nodes; to apply the policy, run 'holdfast fix'.",
@@ -22,7 +23,8 @@ import picocli.CommandLine.Command;
 public final class PolicyCommand implements Runnable {
 
     private static final String CHANGED = "0:the policy has the entry";
-    private static final String REFUSED = "2:usage, inventory or policy error, or the file cannot be edited safely; the policy is unchanged";
+    private static final String REFUSED =
+            "2:usage, inventory or policy error, or the file cannot be edited safely; the policy is unchanged";
 
     @Override
     public void run() {

@@ -1,26 +1,26 @@
 package holdfast.cli.policy;
 
-import holdfast.cli.console.UsageError;
-import java.util.stream.Stream;
-import java.util.Set;
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.result.Run;
 import holdfast.base.problem.Problems;
+import holdfast.base.text.Clean;
+import holdfast.cli.console.UsageError;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
 import holdfast.inventory.PolicyTargets;
 import holdfast.model.policy.PolicyTarget;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import holdfast.audit.result.NodeResult;
-import java.util.Map;
-import java.util.List;
-import holdfast.inventory.Inventory;
-import holdfast.inventory.Host;
-import java.util.HashSet;
-import java.util.HashMap;
-import java.util.Collection;
-import holdfast.audit.result.ClusterResult;
-import holdfast.base.text.Clean;
 import java.util.ArrayList;
-import holdfast.audit.result.Run;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that limit a policy entry to a cluster, a group or hosts. */
@@ -29,7 +29,10 @@ final class TargetOptions {
     /** How many of the latest scans can show the members of a cluster. */
     private static final int SCANS = 20;
 
-    @Option(names = "--cluster", paramLabel = "NAME", description = "Change it only for the members of this cluster, as the latest scans found them")
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME",
+            description = "Change it only for the members of this cluster, as the latest scans found them")
     @Nullable
     private String cluster;
 
@@ -37,12 +40,19 @@ final class TargetOptions {
     @Nullable
     private String group;
 
-    @Option(names = "--host", split = ",", paramLabel = "NAME", description = "Change it only for these inventory hosts")
+    @Option(
+            names = "--host",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Change it only for these inventory hosts")
     private List<String> hosts = new ArrayList<>();
 
     /** Takes a function that returns the project's latest scans, the newest first. */
     PolicyTarget resolve(Inventory inventory, IntFunction<Stream<Run>> scans) {
-        if (Stream.of(cluster != null, group != null, !hosts.isEmpty()).filter(given -> given).count() > 1) {
+        if (Stream.of(cluster != null, group != null, !hosts.isEmpty())
+                        .filter(given -> given)
+                        .count()
+                > 1) {
             throw new UsageError("--cluster, --group and --host cannot be combined");
         }
         if (cluster != null) {
@@ -68,7 +78,8 @@ final class TargetOptions {
     private static List<String> members(Inventory inventory, String name, Stream<Run> scans) {
         Map<String, Optional<ClusterResult>> homes = new HashMap<>();
         scans.forEach(run -> {
-            run.clusters().forEach(found -> found.members().forEach(host -> homes.putIfAbsent(host, Optional.of(found))));
+            run.clusters()
+                    .forEach(found -> found.members().forEach(host -> homes.putIfAbsent(host, Optional.of(found))));
             run.nodes().stream()
                     .filter(node -> node.state() == NodeResult.State.OK)
                     .forEach(node -> homes.putIfAbsent(node.name(), Optional.empty()));
@@ -76,14 +87,18 @@ final class TargetOptions {
         List<String> members = new ArrayList<>();
         Set<String> authorities = new HashSet<>();
         for (Host host : inventory.hosts()) {
-            homes.getOrDefault(host.name(), Optional.empty()).filter(home -> home.name().equals(name)).ifPresent(home -> {
-                members.add(host.name());
-                home.id().ifPresent(authorities::add);
-            });
+            homes.getOrDefault(host.name(), Optional.empty())
+                    .filter(home -> home.name().equals(name))
+                    .ifPresent(home -> {
+                        members.add(host.name());
+                        home.id().ifPresent(authorities::add);
+                    });
         }
         if (members.isEmpty() || authorities.size() > 1) {
             throw new UsageError("%s cluster named '%s'; run holdfast scan, or name the hosts with --group or --host"
-                    .formatted(members.isEmpty() ? "no recent scan has found a" : "recent scans have found more than one", Clean.line(name, 80)));
+                    .formatted(
+                            members.isEmpty() ? "no recent scan has found a" : "recent scans have found more than one",
+                            Clean.line(name, 80)));
         }
         return members;
     }

@@ -1,16 +1,10 @@
 package holdfast.cli.quorum;
 
-import java.util.Set;
-import java.util.stream.Collectors;
-import holdfast.inventory.Inventory;
-import holdfast.cli.scan.HostArguments;
-import holdfast.base.text.Clean;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 import holdfast.audit.poll.CephPoll;
 import holdfast.audit.poll.QuorumPoll;
 import holdfast.audit.poll.QuorumRun;
 import holdfast.base.problem.ExitCode;
+import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
 import holdfast.checks.host.RejoinObstacles;
 import holdfast.cli.console.Environment;
@@ -23,8 +17,10 @@ import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.scan.HostArguments;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
 import holdfast.model.quorum.QuorumDecision;
 import holdfast.operation.maintenance.TaskWarnings;
 import holdfast.output.report.QuorumReport;
@@ -33,12 +29,16 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * Queries all members in parallel to determine whether a cluster is safe for maintenance and which losses it would

@@ -1,11 +1,11 @@
 package holdfast.cli.scan;
 
-import holdfast.cli.console.Prompts;
-import java.util.List;
-import holdfast.audit.result.Finding;
 import holdfast.audit.result.ConfigFindings;
+import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
+import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Text;
+import java.util.List;
 
 /** Shows the changes that {@code config.drift} reports, which an approval accepts and a waiver would hide. */
 record DriftApproval(List<OpenFailures.Found> drift, Prompts prompts) {
@@ -25,7 +25,10 @@ record DriftApproval(List<OpenFailures.Found> drift, Prompts prompts) {
             return false;
         }
         for (OpenFailures.Found found : drift) {
-            print("", "Changes on %s since the approved scan:".formatted(found.place().name()));
+            print(
+                    "",
+                    "Changes on %s since the approved scan:"
+                            .formatted(found.place().name()));
             List<String> changes = ConfigFindings.notes(found.finding()).open().stream()
                     .map(change -> change.withAuthor())
                     .toList();

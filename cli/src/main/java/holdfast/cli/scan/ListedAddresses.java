@@ -1,15 +1,15 @@
 package holdfast.cli.scan;
 
-import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.Optional;
-import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.Map;
-import java.util.List;
 import holdfast.inventory.Host;
-import java.util.HashSet;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The arguments {@code [USER@]HOST[:PORT]} that are the address of one host of the inventory. Such a host keeps its
@@ -60,7 +60,8 @@ record ListedAddresses(Map<String, String> names, Optional<String> otherUser) {
         String address = Objects.requireNonNullElse(argument.group("name"), argument.group("ipv6"))
                 .replaceAll("[\\[\\]]", "");
         String port = argument.group("port");
-        boolean hasSamePort = host.access().port().orElse(SSH_PORT) == (port == null ? SSH_PORT : Integer.parseInt(port));
+        boolean hasSamePort =
+                host.access().port().orElse(SSH_PORT) == (port == null ? SSH_PORT : Integer.parseInt(port));
         return hasSamePort && host.access().host().orElse(host.name()).equalsIgnoreCase(address);
     }
 

@@ -1,7 +1,5 @@
 package holdfast.cli.scan;
 
-import java.util.Set;
-import holdfast.cli.options.RunOptions;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
@@ -9,10 +7,12 @@ import holdfast.base.text.Advice;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.TypedCommand;
+import holdfast.cli.options.RunOptions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**

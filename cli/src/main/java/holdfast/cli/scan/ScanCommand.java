@@ -255,7 +255,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                                 options.all,
                                 hasPolicy ? typed : typed.withoutProject())
                         // One line of the console can be for several clusters, so it renders the entries itself.
-.show(scanned.run(), drift, scanned.omitted());
+                        .show(scanned.run(), drift, scanned.omitted());
             }
             // The shard that finishes last sends the notifications for the entire run.
             boolean notified = stored.merged().isEmpty()
@@ -288,8 +288,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         // The reader of a notice can be another user, in another directory.
         String history =
                 store.none() ? "" : " --store " + Shell.word(store.address().text());
-        Notifier withOptions =
-                notifier.with(new Notice.CommandOptions(sources.absolute() + (store.named() ? history : ""), history, RunOptions.targetOptions(spec, false)));
+        Notifier withOptions = notifier.with(new Notice.CommandOptions(
+                sources.absolute() + (store.named() ? history : ""), history, RunOptions.targetOptions(spec, false)));
         boolean isSent = withOptions.send(archive, registry, run, earlier.map(RunLookup.ReferenceRun::run));
         return (!summary.isWanted(run.context().series()) || withOptions.summarize(archive, run)) && isSent;
     }
@@ -377,7 +377,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                     run,
                     result.uses(),
                     OmittedMembers.of(result),
-                    PolicyAdvice.of(loaded, result, Shell.word(RunOptions.program()), inventory.policyCommandOptions()));
+                    PolicyAdvice.of(
+                            loaded, result, Shell.word(RunOptions.program()), inventory.policyCommandOptions()));
         }
     }
 }

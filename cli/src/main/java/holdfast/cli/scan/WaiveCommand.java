@@ -1,14 +1,10 @@
 package holdfast.cli.scan;
 
-import holdfast.cli.history.StoredScanCache;
-import java.util.Optional;
-import java.time.Instant;
-import holdfast.cli.history.ApproveCommand;
-import holdfast.audit.result.Run;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.NodeResult;
+import holdfast.audit.result.Run;
 import holdfast.audit.scan.Scan;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problems;
@@ -24,7 +20,9 @@ import holdfast.cli.console.Operator;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.history.ApproveCommand;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.StoredScanCache;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.ForksOption;
@@ -41,12 +39,14 @@ import holdfast.model.policy.WaiverEditor;
 import holdfast.model.policy.WaiverRequest;
 import holdfast.model.policy.WaiverRequest.Place;
 import holdfast.remote.session.Sessions;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -297,7 +297,9 @@ public final class WaiveCommand implements Callable<Integer> {
                 past.finish();
                 archive.save(run, hosts, Optional.empty());
                 ApproveCommand.of(environment, store, run, reason).call();
-                open = open.stream().filter(one -> !DriftApproval.isDrift(one.finding())).toList();
+                open = open.stream()
+                        .filter(one -> !DriftApproval.isDrift(one.finding()))
+                        .toList();
             }
             showRest(new OpenFailures(open, registry, prompts));
         }

@@ -1,11 +1,11 @@
 package holdfast.cli.console;
 
-import holdfast.model.policy.PolicyEntry;
-import holdfast.model.accounts.KeptAccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.inventory.ClusterHosts;
 import holdfast.inventory.Inventory;
+import holdfast.model.accounts.KeptAccess;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Reading;
 import java.io.IOException;
@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class PolicyAdviceTest {
 
-    private static final String STEP = PolicyEntry.add("access.administrators", "ci@pve").step("add");
+    private static final String STEP =
+            PolicyEntry.add("access.administrators", "ci@pve").step("add");
 
     /** Only pve1.ams was read. Its cluster also has the member pve2. */
     private static PolicyAdvice blocks(String source) {
@@ -44,7 +45,8 @@ final class PolicyAdviceTest {
                 inventory,
                 List.of("ams"),
                 List.of(ClusterHosts.of(Map.of("pve1.ams", view), Set.of("pve1.ams"), inventory)),
-                List.of("pve1.ams"), commandOptions);
+                List.of("pve1.ams"),
+                commandOptions);
     }
 
     @Test
@@ -59,8 +61,7 @@ final class PolicyAdviceTest {
                 .toString());
         assertThat(List.of("pve1.ams", "cluster ams", "cluster ams of pve1.ams", "cluster ams on pve2.ams"))
                 .map(place -> blocks.placed(STEP, List.of(place)))
-                .containsOnly(
-                        "add:\noverrides:\n  ams:\n    access:\n      administrators: [ci@pve]");
+                .containsOnly("add:\noverrides:\n  ams:\n    access:\n      administrators: [ci@pve]");
     }
 
     @Test
@@ -72,7 +73,8 @@ final class PolicyAdviceTest {
 
     @Test
     void keyOfTheFleetNeedsNoOverride() {
-        assertThat(blocks("pve1.ams,other").placed(PolicyEntry.set("access.create_listed", true).step("add"), List.of("cluster ams")))
+        assertThat(blocks("pve1.ams,other")
+                        .placed(PolicyEntry.set("access.create_listed", true).step("add"), List.of("cluster ams")))
                 .isEqualTo("add:\naccess:\n  create_listed: true");
     }
 
@@ -80,12 +82,14 @@ final class PolicyAdviceTest {
     void projectGetsACommandWithItsTarget() {
         String step = PolicyEntry.add("access.administrators", "ci@pve!it's").step("add");
         assertThat(blocks("pve1.ams,pve2.ams,other", Optional.of("")).placed(step, List.of("cluster ams")))
-                .isEqualTo("add:\nholdfast policy add access.administrators 'ci@pve!it'\\''s' --host=pve1.ams,pve2.ams");
+                .isEqualTo(
+                        "add:\nholdfast policy add access.administrators 'ci@pve!it'\\''s' --host=pve1.ams,pve2.ams");
     }
 
     @Test
     void itemsOfOneListShareABlock() {
-        String step = PolicyEntry.step("add", List.of(KeptAccess.service("tcp", 9100, List.of()), KeptAccess.service("47", 0, List.of())));
+        String step = PolicyEntry.step(
+                "add", List.of(KeptAccess.service("tcp", 9100, List.of()), KeptAccess.service("47", 0, List.of())));
         assertThat(blocks("pve1.ams,pve2.ams").placed("a loss\n" + step + "\nmore", List.of("pve1.ams")))
                 .isEqualTo("""
                         a loss

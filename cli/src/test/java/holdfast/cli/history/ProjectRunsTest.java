@@ -1,16 +1,17 @@
 package holdfast.cli.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.provider.ValueSource;
+
+import holdfast.cli.replay.Replay;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreAddress;
+import holdfast.output.store.StoreException;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import holdfast.output.store.StoreException;
-import holdfast.output.store.StoreAddress;
-import holdfast.output.store.Store;
-import holdfast.cli.replay.Replay;
-import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ProjectRunsTest {
 

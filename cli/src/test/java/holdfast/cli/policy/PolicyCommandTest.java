@@ -1,20 +1,21 @@
 package holdfast.cli.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import holdfast.cli.Program;
-import java.nio.file.Path;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
+
+import holdfast.base.text.Cidr;
 import holdfast.cli.Invocation;
+import holdfast.cli.Program;
 import holdfast.inventory.Inventory;
 import java.io.IOException;
 import java.nio.file.Files;
-import org.junit.jupiter.params.provider.CsvSource;
-import holdfast.base.text.Cidr;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class PolicyCommandTest {
 
@@ -54,7 +55,13 @@ final class PolicyCommandTest {
     }
 
     private List<String> networks(String host) throws IOException {
-        return Inventory.load(List.of(inventory()), List.of(), files).host(host).orElseThrow().policy().firewall().adminNetworks().stream()
+        return Inventory.load(List.of(inventory()), List.of(), files)
+                .host(host)
+                .orElseThrow()
+                .policy()
+                .firewall()
+                .adminNetworks()
+                .stream()
                 .map(Cidr::shortest)
                 .sorted()
                 .toList();
@@ -82,7 +89,9 @@ final class PolicyCommandTest {
         assertThat(networks("a1")).containsExactly("10.0.0.6");
         edit("set", NETWORKS, "[]");
         assertThat(networks("a1")).isEmpty();
-        assertThat(Files.readString(files.getFirst())).contains("# top", "# note").startsWith(text.substring(0, 7));
+        assertThat(Files.readString(files.getFirst()))
+                .contains("# top", "# note")
+                .startsWith(text.substring(0, 7));
     }
 
     @Test
@@ -135,10 +144,13 @@ final class PolicyCommandTest {
 
     @Test
     void mapsAreItemsToo() throws IOException {
-        policy("firewall:\n  private_services:\n    - protocol: tcp\n      # exporter\n      ports: [9100]\n      from: [10.0.0.1]\n");
+        policy(
+                "firewall:\n  private_services:\n    - protocol: tcp\n      # exporter\n      ports: [9100]\n      from: [10.0.0.1]\n");
         edit("add", "firewall.private_services", "{protocol: udp, ports: [161], from: [10.0.0.1]}");
         edit("remove", "firewall.private_services", "{from: [10.0.0.1], protocol: tcp, ports: [9100]}");
-        assertThat(Files.readString(files.getFirst())).contains("# exporter", "161").doesNotContain("9100");
+        assertThat(Files.readString(files.getFirst()))
+                .contains("# exporter", "161")
+                .doesNotContain("9100");
     }
 
     @Test
@@ -152,9 +164,7 @@ final class PolicyCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock = """
+    @CsvSource(delimiter = '|', textBlock = """
             add time.servers SERVER                    | is a placeholder
             set backup.to USER@HOST:/DIRECTORY         | is a placeholder
             add firewall.admin_network 10.0.0.1        | did you mean
@@ -175,7 +185,11 @@ final class PolicyCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{\"time\": {\"servers\": [\"ntp1\"]}}", "time: {servers: &both [ntp1]}\ncertificates: {names: *both}\n"})
+    @ValueSource(
+            strings = {
+                "{\"time\": {\"servers\": [\"ntp1\"]}}",
+                "time: {servers: &both [ntp1]}\ncertificates: {names: *both}\n"
+            })
     void unsafeFileIsLeftAloneAndTheYamlIsPrinted(String text) throws IOException {
         policy(text);
         Invocation refused = run("add", "time.servers", "ntp2");

@@ -1,7 +1,5 @@
 package holdfast.cli.scan;
 
-import java.util.function.Function;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
@@ -19,8 +17,10 @@ import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -130,7 +130,9 @@ final class ConfigDriftTest {
 
         List<String> answers = hasOtherFailures ? List.of("none", "y", "ticket") : List.of("y", "ticket");
         Invocation waive = Program.in(directory).answering(answers, words.apply("waive"));
-        assertThat(waive.out()).contains("/etc/cron.d/new added", "approved run").doesNotContain("waive config.drift");
+        assertThat(waive.out())
+                .contains("/etc/cron.d/new added", "approved run")
+                .doesNotContain("waive config.drift");
         assertThat(drift().get("status").asString()).isEqualTo("pass");
     }
 
@@ -325,7 +327,8 @@ final class ConfigDriftTest {
         cluster.share("/etc/pve/jobs.cfg", "vzdump: nightly\n\tvmid 100\n");
         scan("config.drift", "--policy", policy);
         approve("last");
-        String earlier = scan("config.drift", "--policy", policy).json().at("/run/id").asString();
+        String earlier =
+                scan("config.drift", "--policy", policy).json().at("/run/id").asString();
         String guests = cluster.node(1).read("/etc/pve/.vmlist");
         cluster.share(
                 "/etc/pve/.vmlist",

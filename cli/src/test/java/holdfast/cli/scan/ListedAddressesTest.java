@@ -1,19 +1,20 @@
 package holdfast.cli.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
+
+import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import java.io.IOException;
-import holdfast.inventory.Host;
 import java.nio.file.Files;
-import org.junit.jupiter.params.provider.CsvSource;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ListedAddressesTest {
 

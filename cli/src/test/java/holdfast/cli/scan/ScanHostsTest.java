@@ -84,7 +84,14 @@ final class ScanHostsTest {
     void jsonListTakesALimit(@TempDir Path directory) {
         Replay replay = Replay.of(Replay.PVE8, directory);
         Invocation list = replay.program()
-                .run("inventory", "list", "--list", "-l", "pve1", "-i", replay.inventory().toString());
+                .run(
+                        "inventory",
+                        "list",
+                        "--list",
+                        "-l",
+                        "pve1",
+                        "-i",
+                        replay.inventory().toString());
         assertThat(list.out()).contains("pve1").doesNotContain("pve2");
     }
 }

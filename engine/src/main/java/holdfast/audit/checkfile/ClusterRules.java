@@ -92,7 +92,9 @@ final class ClusterRules {
                                         .map(id -> FaultId.of(id.key(), member.name(), id.value()))
                                         .toList(),
                                 fault.advice(),
- fault.observed().stream().map(text -> member.name() + ": " + text).toList()))
+                                fault.observed().stream()
+                                        .map(text -> member.name() + ": " + text)
+                                        .toList()))
                         .toList(),
                 Optional::empty,
                 result.evidence());

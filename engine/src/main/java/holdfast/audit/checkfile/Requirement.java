@@ -233,7 +233,9 @@ final class Requirement<S> implements Rule {
                 String stable = attribute.type().isStable() ? violation.value() : "";
                 ids.add(FaultId.of("deviation", fact.schema().name(), item.name(), attribute.name(), stable));
                 // "false" would not say what is false.
-                String shown = attribute.type() == ValueType.BOOLEAN ? messages.getLast() : Trace.shown(attribute, violation.value());
+                String shown = attribute.type() == ValueType.BOOLEAN
+                        ? messages.getLast()
+                        : Trace.shown(attribute, violation.value());
                 actual = actual.isEmpty() ? quoted.orElse(shown) : actual;
             }
             if (!violations.isEmpty()) {

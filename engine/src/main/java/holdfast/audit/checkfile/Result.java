@@ -1,14 +1,14 @@
 package holdfast.audit.checkfile;
 
-import java.util.stream.Stream;
-import java.util.ArrayList;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Verdict;
 import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The result of a rule.
@@ -52,7 +52,8 @@ record Result(
     Result worded(String message) {
         List<Fault> reworded = new ArrayList<>();
         for (Fault fault : faults) {
-            List<String> observed = Stream.concat(messages.stream(), fault.observed().stream()).toList();
+            List<String> observed =
+                    Stream.concat(messages.stream(), fault.observed().stream()).toList();
             reworded.add(new Fault("", message, fault.ids(), fault.advice(), observed));
         }
         return new Result(status, List.of(message), reworded, remedy, evidence);

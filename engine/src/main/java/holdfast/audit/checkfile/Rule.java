@@ -1,11 +1,11 @@
 package holdfast.audit.checkfile;
 
-import java.util.Optional;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,7 +43,9 @@ sealed interface Rule permits Rule.Group, Requirement {
         public Result evaluate(Observer observer) {
             if (rules.size() == 1) {
                 Result only = rules.getFirst().evaluate(observer);
-                return failure.filter(text -> only.status() == Result.Status.FAIL).map(only::worded).orElse(only);
+                return failure.filter(text -> only.status() == Result.Status.FAIL)
+                        .map(only::worded)
+                        .orElse(only);
             }
             List<Result> results = new ArrayList<>(rules.size());
             rules.forEach(rule -> results.add(rule.evaluate(observer)));
@@ -62,7 +64,8 @@ sealed interface Rule permits Rule.Group, Requirement {
                             Rules.sentence(failed.messages().stream().distinct().toList()));
             String expected = Clean.line(summary(), 300);
             List<Result.Fault> faults = failed.faults().stream()
-                    .map(fault -> new Result.Fault(expected, fault.actual(), fault.ids(), fault.advice(), fault.observed()))
+                    .map(fault ->
+                            new Result.Fault(expected, fault.actual(), fault.ids(), fault.advice(), fault.observed()))
                     .toList();
             return new Result(failed.status(), List.of(message), faults, failed.remedy());
         }
@@ -111,14 +114,13 @@ sealed interface Rule permits Rule.Group, Requirement {
         }
 
         private static boolean isCompound(Rule rule) {
-            return rule instanceof Group group && (group.rules.size() > 1 || group.rules.stream().anyMatch(Group::isCompound));
+            return rule instanceof Group group
+                    && (group.rules.size() > 1 || group.rules.stream().anyMatch(Group::isCompound));
         }
 
         private String joined(Function<Rule, String> text) {
             return rules.stream()
-                    .map(rule -> isCompound(rule)
-                            ? "(" + text.apply(rule) + ")"
-                            : text.apply(rule))
+                    .map(rule -> isCompound(rule) ? "(" + text.apply(rule) + ")" : text.apply(rule))
                     .collect(Collectors.joining(isAny ? " or " : "; "));
         }
     }

@@ -1,7 +1,7 @@
 package holdfast.audit.checkfile;
 
-import holdfast.base.text.Clean;
 import holdfast.base.problem.Problems;
+import holdfast.base.text.Clean;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Mapping;
 import holdfast.base.yaml.Value.Sequence;
@@ -62,10 +62,16 @@ final class RuleReader {
         Optional<String> failure = (item instanceof Mapping map ? map.get(FAILURE) : Optional.<Value>empty())
                 .flatMap(value -> fields.text(value, FAILURE));
         if (failure.isPresent() && (isNegated || failure.get().isBlank())) {
-            return fields.error(item.where(), isNegated ? "'failure' cannot be used under 'not': put it beside 'not'" : "'failure' needs a message");
+            return fields.error(
+                    item.where(),
+                    isNegated
+                            ? "'failure' cannot be used under 'not': put it beside 'not'"
+                            : "'failure' needs a message");
         }
         return withoutMessage(item, isNegated, isNested)
-                .map(rule -> failure.isEmpty() ? rule : new Rule.Group(false, List.of(rule), failure.map(text -> Clean.line(text.strip(), 300))));
+                .map(rule -> failure.isEmpty()
+                        ? rule
+                        : new Rule.Group(false, List.of(rule), failure.map(text -> Clean.line(text.strip(), 300))));
     }
 
     private Optional<Rule> withoutMessage(Value item, boolean isNegated, boolean isNested) {

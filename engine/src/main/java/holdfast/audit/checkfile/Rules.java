@@ -82,7 +82,7 @@ record Rules(
         }
         return new Rules(
                 check.get("id").flatMap(value -> fields.literal(value, "id")).orElse(""),
-check.get("title").orElse(null) instanceof Value.Scalar title ? title.text() : "",
+                check.get("title").orElse(null) instanceof Value.Scalar title ? title.text() : "",
                 when,
                 require,
                 check.get("recognized").map(list -> new RuleReader(facts, fields, false).read(list, "recognized")),
@@ -178,7 +178,11 @@ check.get("title").orElse(null) instanceof Value.Scalar title ? title.text() : "
                 sentence(messages),
                 first.expected().isEmpty() ? title : first.expected(),
                 first.actual(),
-                Stream.concat(messages.stream().filter(any -> messages.size() > 1), result.faults().stream().flatMap(fault -> fault.observed().stream())).distinct().toList(),
+                Stream.concat(
+                                messages.stream().filter(any -> messages.size() > 1),
+                                result.faults().stream().flatMap(fault -> fault.observed().stream()))
+                        .distinct()
+                        .toList(),
                 Optional.empty(),
                 advice.isEmpty()
                         ? result.faults().stream()

@@ -163,7 +163,23 @@ public record Finding(
     }
 
     public Finding withAdvice(List<String> steps) {
-        return new Finding(check, title, severity, status, message, expected, actual, evidence, steps, snippet, remedy, waiver, fixable, fingerprint, triage, recorded);
+        return new Finding(
+                check,
+                title,
+                severity,
+                status,
+                message,
+                expected,
+                actual,
+                evidence,
+                steps,
+                snippet,
+                remedy,
+                waiver,
+                fixable,
+                fingerprint,
+                triage,
+                recorded);
     }
 
     /** Why {@code fix} refuses this failure. */

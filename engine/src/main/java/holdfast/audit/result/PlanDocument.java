@@ -1,10 +1,10 @@
 package holdfast.audit.result;
 
 import java.util.ArrayList;
-import java.util.function.BiFunction;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiFunction;
 
 /**
  * The plan of a fix, as reports show it and as {@code fix --out} saves it. It cannot be executed.
@@ -44,9 +44,19 @@ public record PlanDocument(
             List<Line> lines = new ArrayList<>();
             for (Line line : target.lines()) {
                 String text = line.kind() == Kind.ENDS ? rewrite.apply(line.text(), target.hosts()) : line.text();
-                lines.add(text.equals(line.text()) ? line : new Line(line.kind(), text, line.keys(), line.isOwn(), line.detail()));
+                lines.add(
+                        text.equals(line.text())
+                                ? line
+                                : new Line(line.kind(), text, line.keys(), line.isOwn(), line.detail()));
             }
-            rewritten.add(new Target(target.name(), target.stage(), target.hosts(), target.policy(), target.risk(), target.checks(), lines));
+            rewritten.add(new Target(
+                    target.name(),
+                    target.stage(),
+                    target.hosts(),
+                    target.policy(),
+                    target.risk(),
+                    target.checks(),
+                    lines));
         }
         List<Remark> shown = new ArrayList<>();
         for (Remark remark : remarks) {

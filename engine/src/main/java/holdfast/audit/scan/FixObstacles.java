@@ -1,9 +1,9 @@
 package holdfast.audit.scan;
 
-import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.quorum.MemberState;
 import holdfast.model.quorum.QuorumAssessment;
@@ -87,7 +87,9 @@ public final class FixObstacles {
                 "%s needs a second administrator login first, because root's SSH keys are unavailable when pve-cluster stops"
                         .formatted(node),
                 Lockout.ADD_ACCOUNT,
-                PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER).step("or name an existing user with an SSH key under /home and sudo access without a password in the policy"));
+                PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER)
+                        .step(
+                                "or name an existing user with an SSH key under /home and sudo access without a password in the policy"));
     }
 
     /** A cluster-wide change is verified on every member; one that is not queried could be locked out unnoticed. */

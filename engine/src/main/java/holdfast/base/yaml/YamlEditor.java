@@ -3,7 +3,6 @@ package holdfast.base.yaml;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -79,7 +78,8 @@ public final class YamlEditor {
     public static String replace(String text, Value.Scalar old, String value) {
         int start = YamlSpans.start(text, old.where());
         // Keeping the quotes keeps a JSON file valid.
-        boolean lacksQuotes = text.stripLeading().startsWith("{") && text.startsWith("\"", start) && !value.startsWith("\"");
+        boolean lacksQuotes =
+                text.stripLeading().startsWith("{") && text.startsWith("\"", start) && !value.startsWith("\"");
         return text.substring(0, start)
                 + (lacksQuotes ? '"' + value + '"' : value)
                 + text.substring(YamlSpans.end(text, old));
@@ -118,12 +118,15 @@ public final class YamlEditor {
     private static String cut(String text, Value parent, SourceLocation from, Value last) {
         int start = YamlSpans.start(text, from);
         int end = Math.max(start, YamlSpans.end(text, last));
-        return YamlSpans.isFlow(text, parent) ? YamlSpans.cutInFlow(text, start, end) : YamlSpans.cutInBlock(text, start, end);
+        return YamlSpans.isFlow(text, parent)
+                ? YamlSpans.cutInFlow(text, start, end)
+                : YamlSpans.cutInBlock(text, start, end);
     }
 
     private static boolean hasExactly(String text, List<Leaf> expected) {
         return parse(text).isPresent()
-                && allLeaves(text).equals(expected.stream().collect(Collectors.groupingBy(leaf -> leaf, Collectors.counting())));
+                && allLeaves(text)
+                        .equals(expected.stream().collect(Collectors.groupingBy(leaf -> leaf, Collectors.counting())));
     }
 
     /** Returns a document in flow style; empty if it is invalid. */

@@ -1,9 +1,9 @@
 package holdfast.base.yaml;
 
 import holdfast.base.problem.SourceLocation;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Finds the text of a parsed value, and cuts it out. The parser records only where a value starts. */

@@ -1,10 +1,10 @@
 package holdfast.model.accounts;
 
-import holdfast.model.policy.PolicyEntry;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.accounts.AccessRule.Layer;
+import holdfast.model.policy.PolicyEntry;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,8 +36,9 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
      */
     public List<PlannedLoss> ends(boolean followsPolicy) {
         List<RecentClient> ended = present().filter(change::ends).toList();
-        List<RecentClient> others =
-                ended.stream().filter(client -> !use.isOwn(client) && !use.isSetupLogin(client)).toList();
+        List<RecentClient> others = ended.stream()
+                .filter(client -> !use.isOwn(client) && !use.isSetupLogin(client))
+                .toList();
         List<PlannedLoss> losses = new ArrayList<>();
         others.stream()
                 .limit(SHOWN)

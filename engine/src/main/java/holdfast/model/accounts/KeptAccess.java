@@ -1,23 +1,14 @@
 package holdfast.model.accounts;
 
-import holdfast.model.policy.PolicyEntry;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import holdfast.base.text.Advice;
 import holdfast.base.text.Cidr;
 import holdfast.model.policy.LoginExceptions;
-import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PrivateService;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Map;
 
 /** The policy entries that keep an access. Each is one item of a list. */
 public final class KeptAccess {
@@ -43,7 +34,11 @@ public final class KeptAccess {
         if (!ports.isEmpty()) {
             fields.put("ports", List.copyOf(ports));
         }
-        fields.put("from", from.isEmpty() ? List.of(PolicyEntry.Placeholder.NETWORK.name()) : from.stream().map(Cidr::shortest).toList());
+        fields.put(
+                "from",
+                from.isEmpty()
+                        ? List.of(PolicyEntry.Placeholder.NETWORK.name())
+                        : from.stream().map(Cidr::shortest).toList());
         return PolicyEntry.add(PrivateService.KEY, fields);
     }
 
@@ -52,9 +47,13 @@ public final class KeptAccess {
         if (!client.byPassword()) {
             return PolicyEntry.add(LoginExceptions.ROOT_KEY, client.from().shortest());
         }
+        return passwordLogin(client.path().user(), List.of(client.from().shortest()));
+    }
+
+    public static PolicyEntry passwordLogin(String user, List<String> from) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("user", client.path().user());
-        fields.put("from", List.of(client.from().shortest()));
+        fields.put("user", user);
+        fields.put("from", from);
         return PolicyEntry.add(LoginExceptions.PASSWORD_KEY, fields);
     }
 

@@ -135,7 +135,8 @@ public record NodeUse(
     public List<RecentClient> loginsFromController(String user) {
         return clients.stream()
                 .filter(client -> client.isSshLogin() && client.path().user().equals(user))
-                .filter(client -> own.filter(run -> run.from().equals(client.from())).isPresent())
+                .filter(client ->
+                        own.filter(run -> run.from().equals(client.from())).isPresent())
                 .toList();
     }
 

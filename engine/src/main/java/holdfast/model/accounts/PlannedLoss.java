@@ -23,7 +23,11 @@ public record PlannedLoss(String text, List<String> keys, boolean isOwn, boolean
                         .map(user -> query.why() + ": " + (identity.byFirstWord() ? user.split(" ", 2)[0] : user))
                         .toList();
         return new PlannedLoss(
-                text + KeptAccess.advice(query.instead().lines().flatMap(line -> PolicyEntry.ofCommand(line).stream()).toList()),
+                text
+                        + KeptAccess.advice(query.instead()
+                                .lines()
+                                .flatMap(line -> PolicyEntry.ofCommand(line).stream())
+                                .toList()),
                 identity.equals(Change.Precondition.Identity.NONE) ? List.of() : keys.isEmpty() ? List.of(text) : keys,
                 /* isOwn= */ false,
                 !query.instead().isEmpty());

@@ -42,7 +42,10 @@ public interface Fact<S> {
                 ? found.label()
                 : "the %s of %s".formatted(condition.attribute().words(), found.label());
         if (found.origin().equals(Observation.DEFAULT)) {
-            return "%s; %s is the default".formatted(condition.describe(label, value), Clean.line(condition.attribute().type().show(value), 100));
+            return "%s; %s is the default"
+                    .formatted(
+                            condition.describe(label, value),
+                            Clean.line(condition.attribute().type().show(value), 100));
         }
         return condition.describe(label, value) + (found.origin().isEmpty() ? "" : " (" + found.origin() + ")");
     }

@@ -1,17 +1,17 @@
 package holdfast.model.policy;
 
-import holdfast.base.yaml.YamlEditor;
-import holdfast.base.yaml.Yaml;
-import holdfast.base.yaml.Value;
-import java.util.Set;
 import holdfast.base.problem.Problems;
-import java.util.Optional;
-import java.util.List;
-import java.util.LinkedHashSet;
-import java.util.stream.IntStream;
-import java.util.Comparator;
-import java.util.Collection;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Yaml;
+import holdfast.base.yaml.YamlEditor;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Applies a {@link PolicyEntry} to the policy files. It does not predict how the layers merge: it reads each possible edit
@@ -42,8 +42,9 @@ public final class PolicyEditor {
         for (String value : entry.values()) {
             PolicyEntry one = new PolicyEntry(entry.operation(), entry.key(), List.of(value), entry.target());
             Object item = item(files, one, one.yaml());
-            edited = edited.flatMap(present ->
-                    entry.operation() == PolicyEntry.Operation.ADD ? add(present, one, item) : remove(present, one, item));
+            edited = edited.flatMap(present -> entry.operation() == PolicyEntry.Operation.ADD
+                    ? add(present, one, item)
+                    : remove(present, one, item));
         }
         return edited;
     }
@@ -56,8 +57,11 @@ public final class PolicyEditor {
     /** Whether the files give a host exactly the value that an entry sets. */
     public static boolean hasValueOf(Policies ofHost, PolicyEntry entry) {
         Optional<PolicyReader.Setting> effective = ofHost.setting(entry.key());
-        PolicyFiles place = new PolicyFiles(List.of(effective.map(setting -> setting.where().file()).orElse("")), List.of(""));
-        return effective.map(PolicyReader.Setting::value).equals(Optional.of(settingOf(place, entry, entry.yaml(), new Problems())));
+        PolicyFiles place = new PolicyFiles(
+                List.of(effective.map(setting -> setting.where().file()).orElse("")), List.of(""));
+        return effective
+                .map(PolicyReader.Setting::value)
+                .equals(Optional.of(settingOf(place, entry, entry.yaml(), new Problems())));
     }
 
     private static Object settingOf(PolicyFiles files, PolicyEntry entry, String yaml, Problems problems) {
@@ -76,7 +80,8 @@ public final class PolicyEditor {
     }
 
     private static Set<Object> items(Policies policies, PolicyEntry entry, List<String> host) {
-        Policy policy = policies.forHost(host.getFirst(), host.subList(1, host.size())).base();
+        Policy policy =
+                policies.forHost(host.getFirst(), host.subList(1, host.size())).base();
         return entry.definition().orElseThrow().get().apply(policy) instanceof Collection<?> all
                 ? new LinkedHashSet<>(all)
                 : new LinkedHashSet<>();
@@ -88,7 +93,8 @@ public final class PolicyEditor {
         String text = files.texts().get(index);
         Optional<String> present = YamlEditor.find(text, placed.path()).map(YamlEditor::flow);
         Object wanted = settingOf(files, entry, entry.yaml(), new Problems());
-        if (present.filter(yaml -> settingOf(files, entry, yaml, new Problems()).equals(wanted)).isPresent()) {
+        if (present.filter(yaml -> settingOf(files, entry, yaml, new Problems()).equals(wanted))
+                .isPresent()) {
             return Optional.of(files);
         }
         return YamlEditor.set(text, placed.path(), entry.yaml())
@@ -101,7 +107,8 @@ public final class PolicyEditor {
             return Optional.of(files);
         }
         for (int index : candidates(files, entry)) {
-            Optional<PolicyFiles> edited = addTo(files, index, entry).filter(after -> hasEffect(files, after, entry, item));
+            Optional<PolicyFiles> edited =
+                    addTo(files, index, entry).filter(after -> hasEffect(files, after, entry, item));
             if (edited.isPresent()) {
                 return edited;
             }
@@ -110,7 +117,10 @@ public final class PolicyEditor {
     }
 
     private static Optional<PolicyFiles> addTo(PolicyFiles files, int index, PolicyEntry entry) {
-        return YamlEditor.add(files.texts().get(index), inExistingOverride(files, index, entry).path(), entry.yaml())
+        return YamlEditor.add(
+                        files.texts().get(index),
+                        inExistingOverride(files, index, entry).path(),
+                        entry.yaml())
                 .filter(edited -> files.isEditable(index))
                 .map(edited -> files.with(index, edited));
     }
@@ -130,7 +140,8 @@ public final class PolicyEditor {
             }
         }
         List<String> others = hostsThatLost(files, edited, entry, item);
-        PolicyEntry kept = new PolicyEntry(PolicyEntry.Operation.ADD, entry.key(), entry.values(), PolicyTarget.hosts(others));
+        PolicyEntry kept =
+                new PolicyEntry(PolicyEntry.Operation.ADD, entry.key(), entry.values(), PolicyTarget.hosts(others));
         return (others.isEmpty() ? Optional.of(edited) : add(edited, kept, item))
                 .filter(after -> hasEffect(files, after, entry, item));
     }
@@ -143,15 +154,20 @@ public final class PolicyEditor {
             affected.addAll(hostsFor(layer));
         }
         return affected.stream()
-                .anyMatch(host -> entry.target().includes(host) && layer.includes(host) && items(policies, entry, host).contains(item));
+                .anyMatch(host -> entry.target().includes(host)
+                        && layer.includes(host)
+                        && items(policies, entry, host).contains(item));
     }
 
     private static Optional<PolicyFiles> removeFrom(PolicyFiles files, int index, PolicyEntry entry, Object item) {
         String text = files.texts().get(index);
-        List<Value> listed = YamlEditor.find(text, entry.path()).orElse(null) instanceof Value.Sequence list ? list.items() : List.of();
+        List<Value> listed = YamlEditor.find(text, entry.path()).orElse(null) instanceof Value.Sequence list
+                ? list.items()
+                : List.of();
         for (int i = listed.size() - 1; i >= 0; i--) {
             if (item(files, entry, "[" + YamlEditor.flow(listed.get(i)) + "]").equals(item)) {
-                Optional<String> shorter = YamlEditor.removeItem(text, entry.path(), i).filter(any -> files.isEditable(index));
+                Optional<String> shorter =
+                        YamlEditor.removeItem(text, entry.path(), i).filter(any -> files.isEditable(index));
                 if (shorter.isEmpty()) {
                     return Optional.empty();
                 }
@@ -167,7 +183,8 @@ public final class PolicyEditor {
         Policies now = after.read(new Problems());
         return inventory.stream()
                 .filter(host -> !entry.target().includes(host))
-                .filter(host -> items(old, entry, host).contains(item) && !items(now, entry, host).contains(item))
+                .filter(host -> items(old, entry, host).contains(item)
+                        && !items(now, entry, host).contains(item))
                 .map(List::getFirst)
                 .toList();
     }
@@ -203,9 +220,12 @@ public final class PolicyEditor {
 
     /** Returns the files in which to try an edit: first those that set the key for this target, the last one first. */
     private static List<Integer> candidates(PolicyFiles files, PolicyEntry entry) {
-        List<Integer> indexes = new ArrayList<>(IntStream.range(0, files.texts().size()).boxed().toList().reversed());
-        indexes.sort(Comparator.comparing(index ->
-                YamlEditor.find(files.texts().get(index), inExistingOverride(files, index, entry).path()).isEmpty()));
+        List<Integer> indexes = new ArrayList<>(
+                IntStream.range(0, files.texts().size()).boxed().toList().reversed());
+        indexes.sort(Comparator.comparing(index -> YamlEditor.find(
+                        files.texts().get(index),
+                        inExistingOverride(files, index, entry).path())
+                .isEmpty()));
         return indexes;
     }
 

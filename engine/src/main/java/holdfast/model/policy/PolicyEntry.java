@@ -1,19 +1,19 @@
 package holdfast.model.policy;
 
-import holdfast.base.yaml.YamlWriter;
-import holdfast.base.yaml.YamlEditor;
-import java.util.stream.Stream;
-import holdfast.base.text.Shell;
-import java.util.Optional;
-import java.util.Map;
-import java.util.Locale;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.util.stream.Collectors;
-import java.util.Collection;
-import holdfast.base.text.Clean;
-import java.util.ArrayList;
 import holdfast.base.text.Advice;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.base.yaml.YamlEditor;
+import holdfast.base.yaml.YamlWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A change of one policy key, as advice proposes it and {@code holdfast policy} applies it.
@@ -94,13 +94,17 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
     }
 
     public static String step(String instruction, Collection<PolicyEntry> entries) {
-        return Advice.block(instruction, entries.stream().map(PolicyEntry::command).distinct().toList());
+        return Advice.block(
+                instruction,
+                entries.stream().map(PolicyEntry::command).distinct().toList());
     }
 
     /** The key's definition. A variable has that of {@code vars}. */
     public Optional<PolicyKeys.Key> definition() {
         String path = key.startsWith("vars.") ? "vars" : key;
-        return PolicyKeys.all().stream().filter(known -> known.path().equals(path)).findFirst();
+        return PolicyKeys.all().stream()
+                .filter(known -> known.path().equals(path))
+                .findFirst();
     }
 
     public boolean isList() {
@@ -110,7 +114,9 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
 
     /** Whether it is an approval, an exemption or an address, which another cluster must not inherit. */
     public boolean belongsToCluster() {
-        return definition().filter(known -> known.scope() == PolicyKeys.Scope.CLUSTER).isPresent();
+        return definition()
+                .filter(known -> known.scope() == PolicyKeys.Scope.CLUSTER)
+                .isPresent();
     }
 
     /** Returns the first placeholder that is still in a value. */
@@ -128,7 +134,8 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
 
     /** The keys above its value in a policy file. */
     public List<String> path() {
-        return Stream.concat(target.path().stream(), Stream.of(key.split("\\.", 2))).toList();
+        return Stream.concat(target.path().stream(), Stream.of(key.split("\\.", 2)))
+                .toList();
     }
 
     /** Returns its value as YAML. A list of maps has one line for each. */
@@ -204,13 +211,16 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
         }
         String text = "";
         for (PolicyEntry entry : byPath.values()) {
-            text = YamlEditor.add(text, entry.path(), entry.yaml()).orElse(text + YamlEditor.nested(entry.path(), entry.yaml()) + "\n");
+            text = YamlEditor.add(text, entry.path(), entry.yaml())
+                    .orElse(text + YamlEditor.nested(entry.path(), entry.yaml()) + "\n");
         }
-        return Stream.concat(text.lines().filter(line -> !line.isBlank()), comments.stream()).toList();
+        return Stream.concat(text.lines().filter(line -> !line.isBlank()), comments.stream())
+                .toList();
     }
 
     private PolicyEntry withValuesOf(PolicyEntry other) {
-        List<String> all = Stream.concat(values.stream(), other.values.stream()).distinct().toList();
+        List<String> all =
+                Stream.concat(values.stream(), other.values.stream()).distinct().toList();
         return isList() ? new PolicyEntry(operation, key, all, target) : other;
     }
 }

@@ -1,11 +1,11 @@
 package holdfast.model.policy;
 
-import holdfast.base.yaml.YamlEditor;
-import holdfast.base.yaml.Yaml;
-import holdfast.base.yaml.Value;
 import holdfast.base.problem.Problems;
-import java.util.List;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Yaml;
+import holdfast.base.yaml.YamlEditor;
 import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The texts of a project's policy files, lowest precedence first.
@@ -37,7 +37,8 @@ public record PolicyFiles(List<String> names, List<String> texts) {
     /** Returns the layers of one file, lowest precedence first. */
     List<PolicyTarget> layers(int index) {
         List<PolicyTarget> layers = new ArrayList<>(List.of(PolicyTarget.ALL));
-        if (YamlEditor.find(texts.get(index), List.of(Policies.OVERRIDES)).orElse(null) instanceof Value.Mapping overrides) {
+        if (YamlEditor.find(texts.get(index), List.of(Policies.OVERRIDES)).orElse(null)
+                instanceof Value.Mapping overrides) {
             overrides.entries().keySet().forEach(key -> layers.add(PolicyTarget.ofKey(key)));
         }
         return layers;
@@ -45,6 +46,7 @@ public record PolicyFiles(List<String> names, List<String> texts) {
 
     /** The editor writes YAML, which would make a JSON file invalid. */
     boolean isEditable(int index) {
-        return !texts.get(index).stripLeading().startsWith("{") && !names.get(index).endsWith(".json");
+        return !texts.get(index).stripLeading().startsWith("{")
+                && !names.get(index).endsWith(".json");
     }
 }

@@ -1,8 +1,8 @@
 package holdfast.model.policy;
 
-import java.util.List;
-import java.util.Collections;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * The hosts that a policy entry is for.

@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Adds and renews waivers in the text of a policy file. Comments and layout are preserved. */
 public final class WaiverEditor {

@@ -83,7 +83,13 @@ public record ConfigFiles(
                                 .map(nic -> nic.name() + ": " + nic.text() + "\n")
                                 .collect(Collectors.joining())));
         if (own.containsKey(node + ":" + ConfigSnapshot.SSHD_READ)) {
-            own.put(node + ":" + ConfigSnapshot.TEMPLATES, settings.stream().filter(GuestSettings::template).map(guest -> guest.id() + "\n").sorted().collect(Collectors.joining()));
+            own.put(
+                    node + ":" + ConfigSnapshot.TEMPLATES,
+                    settings.stream()
+                            .filter(GuestSettings::template)
+                            .map(guest -> guest.id() + "\n")
+                            .sorted()
+                            .collect(Collectors.joining()));
         }
         return new ConfigFiles(
                 node,

@@ -1,7 +1,7 @@
 package holdfast.model.proxmox;
 
-import java.util.ArrayList;
 import holdfast.remote.cached.ConfigSnapshot;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -105,7 +104,10 @@ public record ConfigOrigins(
         List<String> lines = new ArrayList<>();
         for (String name : new TreeSet<>(packages)) {
             String version = versions.getOrDefault(name, "removed");
-            lines.add(version.isEmpty() ? "installed " + name : String.join(" ", offered.contains(name) ? "offered" : "local", name, version));
+            lines.add(
+                    version.isEmpty()
+                            ? "installed " + name
+                            : String.join(" ", offered.contains(name) ? "offered" : "local", name, version));
         }
         for (String path : new TreeSet<>(paths)) {
             Origin origin = files.get(path);

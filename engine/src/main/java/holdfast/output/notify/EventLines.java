@@ -158,8 +158,8 @@ record EventLines(List<Event> events, Map<Event, Event> causes, TextFormat forma
                 .toList();
         boolean isExample = same.stream().anyMatch(one -> !key(root(one), false).equals(key(event, false)));
         String message = event.news().isEmpty() ? event.message() : event.news().lead();
-        boolean isComplete = event.change() == Notification.Change.CHANGED
-                || !event.news().isEmpty();
+        boolean isComplete =
+                event.change() == Notification.Change.CHANGED || !event.news().isEmpty();
         return "%s%s: %s%s%s%s"
                 .formatted(
                         severity(event),

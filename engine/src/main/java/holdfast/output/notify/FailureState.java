@@ -1,6 +1,5 @@
 package holdfast.output.notify;
 
-import java.util.stream.Collectors;
 import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.result.Basis;
 import holdfast.audit.result.ConfigFindings;
@@ -8,6 +7,7 @@ import holdfast.audit.result.Finding;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A failure as a channel remembers it: the fingerprint, then a line for each subject, detail, waived subject and change of the configuration. Older versions stored
@@ -55,7 +55,9 @@ final class FailureState {
 
     /** Returns the IDs of the changes of {@code config.drift}. */
     static Set<String> changes(String state) {
-        return values(state, CHANGE).stream().filter(id -> !id.equals(NO_CHANGE)).collect(Collectors.toSet());
+        return values(state, CHANGE).stream()
+                .filter(id -> !id.equals(NO_CHANGE))
+                .collect(Collectors.toSet());
     }
 
     /**

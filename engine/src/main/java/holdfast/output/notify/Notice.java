@@ -96,14 +96,15 @@ public record Notice(
                 notification.events(),
                 CommandOptions.NONE,
                 Map.of(),
-List.of(),
+                List.of(),
                 List.of(),
                 List.of());
     }
 
     /** Returns a copy whose suggested commands have these options. */
     public Notice with(CommandOptions others) {
-        return new Notice(id, at, series, run, controller, counts, events, others, causes, renewals, undelivered, routine);
+        return new Notice(
+                id, at, series, run, controller, counts, events, others, causes, renewals, undelivered, routine);
     }
 
     /** Returns a copy whose text lists each event that this run explains under its cause. */
@@ -118,7 +119,7 @@ List.of(),
                 events,
                 options,
                 EventLines.causes(events, scanned),
-WaiverReminders.renewals(events, scanned),
+                WaiverReminders.renewals(events, scanned),
                 undelivered,
                 routine);
     }
@@ -135,7 +136,7 @@ WaiverReminders.renewals(events, scanned),
                 List.of(),
                 CommandOptions.NONE,
                 Map.of(),
-List.of(),
+                List.of(),
                 undelivered.stream().map(Notification.Event::withoutMessage).toList(),
                 ConfigFindings.notes(run).entrySet().stream()
                         .flatMap(notes -> notes.getValue().accepted().stream()
@@ -155,7 +156,7 @@ List.of(),
                 List.of(),
                 CommandOptions.NONE,
                 Map.of(),
-List.of(),
+                List.of(),
                 List.of(),
                 List.of());
     }
@@ -240,7 +241,8 @@ List.of(),
 
     private String renewal() {
         StringBuilder text = new StringBuilder(renewals.isEmpty() ? "" : "\nTo renew, in the project's directory:\n");
-        renewals.forEach(command -> text.append(Clean.line(command + options.waive())).append('\n'));
+        renewals.forEach(
+                command -> text.append(Clean.line(command + options.waive())).append('\n'));
         return text.toString();
     }
 

@@ -1,7 +1,5 @@
 package holdfast.output.notify;
 
-import java.util.Set;
-import java.util.stream.Collectors;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.Shell;
@@ -12,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Finds the waivers that are in use and expire within a week. */
 final class WaiverReminders {

@@ -188,9 +188,9 @@ public final class Configurations {
                     String key = ACCEPTED + work.getKey();
                     for (Map.Entry<String, Optional<String>> item :
                             work.getValue().items().entrySet()) {
-String stored = work.getValue().run() + " " + item.getKey();
-Sql.update(connection, "DELETE FROM configuration WHERE cluster = ? AND item = ?", key, stored);
-put(insert, key, stored, next, item.getValue());
+                        String stored = work.getValue().run() + " " + item.getKey();
+                        Sql.update(connection, "DELETE FROM configuration WHERE cluster = ? AND item = ?", key, stored);
+                        put(insert, key, stored, next, item.getValue());
                     }
                 }
             }
@@ -269,10 +269,12 @@ put(insert, key, stored, next, item.getValue());
      * A run can be approved days later. Work that scans have accepted meanwhile, under an earlier approval, stays watched.
      * What was compared with a later run can include changes that only its approval covers. Run IDs sort by time.
      */
-    private static Optional<ConfigChange> acceptedFor(String run, String cluster, String stored, Optional<String> text) {
+    private static Optional<ConfigChange> acceptedFor(
+            String run, String cluster, String stored, Optional<String> text) {
         String[] key = stored.split(" ", 2);
         boolean applies = key[1].equals(ConfigSnapshot.ACCEPTED) ? key[0].equals(run) : key[0].compareTo(run) <= 0;
-        return Optional.of(new ConfigChange(cluster, "", ConfigChange.Kind.ACCEPTED, key[1], "", text)).filter(change -> applies);
+        return Optional.of(new ConfigChange(cluster, "", ConfigChange.Kind.ACCEPTED, key[1], "", text))
+                .filter(change -> applies);
     }
 
     private static ConfigChange ofRun(String cluster, String stored, Optional<String> text) {

@@ -1,6 +1,5 @@
 package holdfast.remote.session;
 
-import holdfast.remote.node.LoginFailure;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -10,6 +9,7 @@ import holdfast.remote.node.Command;
 import holdfast.remote.node.Connection;
 import holdfast.remote.node.Execution;
 import holdfast.remote.node.HostKey;
+import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Secret;
@@ -316,10 +316,10 @@ public final class RootSession implements AutoCloseable {
 
     private NodeException notRoot(int uid) {
         return new NodeException(
-                Phase.BECOME,
-                "logged in as %s (UID %d), but root is required: to use sudo, add -b, or set ansible_become: true in the inventory",
-                connection.user(),
-                uid)
+                        Phase.BECOME,
+                        "logged in as %s (UID %d), but root is required: to use sudo, add -b, or set ansible_become: true in the inventory",
+                        connection.user(),
+                        uid)
                 .causedBy(Optional.of(LoginFailure.NOT_ROOT));
     }
 
@@ -450,7 +450,10 @@ public final class RootSession implements AutoCloseable {
                 return passwordError;
             }
             return new NodeException(
-                    Phase.BECOME, "missing sudo password for %s: use -K, or grant %s NOPASSWD in sudoers", user, user)
+                            Phase.BECOME,
+                            "missing sudo password for %s: use -K, or grant %s NOPASSWD in sudoers",
+                            user,
+                            user)
                     .causedBy(Optional.of(LoginFailure.SUDO_PASSWORD_MISSING));
         }
         if (isIncorrect(stderr)) {

@@ -97,7 +97,8 @@ final class DataCheckTest {
                 "{not: {command: echo off, contains: 'off'}%s}"
             })
     void ownMessageReplacesTheObservationButNotTheFingerprint(String item) {
-        Verdict.Fail plain = (Verdict.Fail) run(bench.load("require: [%s]".formatted(item.formatted(""))), FactBench.POLICY);
+        Verdict.Fail plain =
+                (Verdict.Fail) run(bench.load("require: [%s]".formatted(item.formatted(""))), FactBench.POLICY);
         DataCheck worded = bench.load("require: [%s]".formatted(item.formatted(", failure: the feature is off")));
 
         assertThat(run(worded, FactBench.POLICY)).isInstanceOfSatisfying(Verdict.Fail.class, fail -> {

@@ -41,8 +41,8 @@ final class AccessComparisonTest {
     void rootPasswordOfTheSetupIsInUseOnlyIfAnsibleHasRun() {
         RecentClient setup = OWN.as("root", AccessPath.PASSWORD);
         RecentClient admin = OWN.as("anna", "SHA256:anna");
-        AccessEffect closed = AccessEffect.of(
-                List.of(new AccessRule(Layer.ROOT_LOGIN, setup.path(), Origins.ALL, Origins.NONE)));
+        AccessEffect closed =
+                AccessEffect.of(List.of(new AccessRule(Layer.ROOT_LOGIN, setup.path(), Origins.ALL, Origins.NONE)));
         for (boolean hasAnsible : List.of(false, true)) {
             NodeUse use = new NodeUse(List.of(setup, admin), Optional.of(admin), Optional.empty(), true, hasAnsible);
             assertThat(new AccessComparison("pve1", closed, closed, use, SshFilter.UNKNOWN).ends(true))

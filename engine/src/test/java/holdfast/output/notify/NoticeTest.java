@@ -81,8 +81,8 @@ final class NoticeTest {
                     Optional.empty(),
                     events,
                     new Notice.CommandOptions(" --checks-dir /srv".repeat(5 * count), " --store /srv/history.db", ""),
-Map.of(),
-List.of(),
+                    Map.of(),
+                    List.of(),
                     List.of(),
                     List.of());
             JsonNode json = JsonMapper.shared().readTree(notice.json(2000, TextFormat.CHAT));
@@ -106,7 +106,11 @@ List.of(),
                 "https://evil.example",
                 "[a](b)",
                 "www.evil.example",
-                "evil.example/login", "evil.example:8443", "evil.example?x", "10.1.2.3/login", "mailto:a",
+                "evil.example/login",
+                "evil.example:8443",
+                "evil.example?x",
+                "10.1.2.3/login",
+                "mailto:a",
                 "ann@pve.example"
             })
     void nodeTextFormsNoMentionOrLinkInAChat(String markup) {

@@ -1,7 +1,10 @@
-package holdfast.output.store;
+package holdfast.cli.history;
 
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.output.store.Configurations;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreException;
 import holdfast.remote.cached.ConfigIdentity;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.util.List;
@@ -10,14 +13,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the configuration that an approved run has for some hosts, also if their CA or their cluster has changed since. */
-public final class ApprovedConfigs {
+final class ApprovedConfigs {
 
     private final Store store;
     private final String run;
     private @Nullable Map<String, String> keysOfHosts;
     private @Nullable Run scanned;
 
-    public ApprovedConfigs(Store store, String run) {
+    ApprovedConfigs(Store store, String run) {
         this.store = store;
         this.run = run;
     }
@@ -28,7 +31,7 @@ public final class ApprovedConfigs {
      * @param key its present key in the history
      * @throws StoreException if the database cannot be read
      */
-    public Optional<ConfigSnapshot.Approved> of(String key, List<String> hosts) throws StoreException {
+    Optional<ConfigSnapshot.Approved> of(String key, List<String> hosts) throws StoreException {
         Configurations stored = store.configurations();
         Map<String, String> keys = keysOfHosts();
         if (hosts.stream().anyMatch(host -> key.equals(keys.get(host)))) {
