@@ -547,12 +547,17 @@ final class InitCommand implements Callable<Integer> {
                     .formatted(Shell.word(project.directory().toString()), RunOptions.program()));
             return ExitCode.INCOMPLETE;
         }
+        InventoryOptions files = inventory.options(environment, fleet, existing.isTrusted());
+        boolean isHere = project.directory().toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
+        if (isHere && !project.hasForeignSettings()) {
+            files.enterProject();
+        }
         int scanned = needsBaseline
                 ? new FirstScan(
                                 baseline(),
                                 ScanCommand.of(
                                         environment.with(screen()),
-                                        inventory.options(environment, fleet, existing.isTrusted()),
+                                        files,
                                         ssh,
                                         store),
                                 terminal.out())

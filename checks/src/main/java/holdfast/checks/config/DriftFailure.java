@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
 
-    private static final int ID_LENGTH = 16;
     private static final int SHOWN_CALLS = 3;
 
     /** A finding keeps 40 lines of evidence. */
@@ -76,7 +75,11 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
     private Change change(List<Difference> same) {
         Difference first = same.getFirst();
         return new Change(
-                Digests.sha256(first.changeKey() + states(same)).substring(0, ID_LENGTH), first.text(), author(first));
+                Change.id(heading(first.item()), first.changeKey() + states(same)), first.text(), author(first));
+    }
+
+    private String heading(ConfigItem item) {
+        return (item instanceof ConfigItem.NodeFile ? comparison.change(item).name() : item.key()) + ":";
     }
 
     private static String states(List<Difference> differences) {
@@ -114,7 +117,7 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
                 details.addAll(diff(readable(change.before()), readable(change.after())));
             }
             if (!details.isEmpty()) {
-                evidence.add((item instanceof ConfigItem.NodeFile ? change.name() : item.key()) + ":");
+                evidence.add(heading(item));
                 evidence.addAll(details);
             }
         });

@@ -126,7 +126,7 @@ final class ClusterConfigTest {
         Node.BARE
                 .bench()
                 .fails("no job backs up this node's configuration")
-                .advising("backup: { to: 'root@backup.example.com:/srv/pve' }")
+                .advising("holdfast policy set backup.to USER@HOST:/DIRECTORY")
                 .refusesToFix("the policy sets no backup destination");
     }
 

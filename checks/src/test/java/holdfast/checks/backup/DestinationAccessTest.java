@@ -45,7 +45,7 @@ final class DestinationAccessTest {
     void planRefusesTheBackupAndNamesWhatIsMissing(String ssh, String reason, String advice) {
         assertThat(planned("ops@nas:/srv/pve", ssh)).isInstanceOfSatisfying(Remedy.Refused.class, refused -> {
             assertThat(refused.why()).contains(reason);
-            assertThat(refused.instead()).singleElement().asString().endsWith(advice);
+            assertThat(refused.instead()).singleElement().asString().contains(advice);
         });
     }
 

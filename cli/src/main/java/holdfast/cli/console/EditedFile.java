@@ -39,10 +39,14 @@ public record EditedFile(Path path, String text, Charset charset, String mark, S
                 path, text, charset, raw.startsWith(MARK) ? MARK : "", raw.contains("\r\n") ? "\r\n" : "\n");
     }
 
-    public void write(String content) {
+    public void requireWritable() {
         if (!Files.isWritable(path)) {
             throw new UsageError("%s is not writable; change its permissions, or edit it manually".formatted(path));
         }
+    }
+
+    public void write(String content) {
+        requireWritable();
         new OutputFile("file", path).check(true).edit((mark + content.replace("\n", newline)).getBytes(charset));
     }
 }

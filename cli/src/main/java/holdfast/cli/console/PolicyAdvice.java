@@ -34,6 +34,7 @@ public final class PolicyAdvice {
     public static final PolicyAdvice NONE = new PolicyAdvice(() -> new Targets(Map.of(), false), "", Optional.empty());
 
     private static final int MAX_TARGETS = 3;
+    private static final PolicyTarget UNKNOWN_TARGET = PolicyTarget.hosts(List.of(PolicyEntry.Placeholder.HOST.name()));
 
     /**
      * The target of each node and cluster, by its name in the output.
@@ -89,7 +90,7 @@ public final class PolicyAdvice {
             byPlace.merge(
                     "cluster " + clusters.get(i),
                     target,
-                    (one, other) -> PolicyTarget.hosts(List.of(PolicyEntry.Placeholder.HOST.name())));
+                    (one, other) -> UNKNOWN_TARGET);
             hosts.forEach(host -> byPlace.put(host, target));
         }
         for (String node : nodes) {
@@ -166,11 +167,15 @@ public final class PolicyAdvice {
         }
         lines.removeLast();
         String placed = String.join("\n", lines);
-        return program.isEmpty() ? Advice.ofOlderRun(placed) : placed;
+        return isForStoredRuns() ? Advice.ofOlderRun(placed) : placed;
+    }
+
+    private boolean isForStoredRuns() {
+        return program.isEmpty();
     }
 
     private List<String> render(List<PolicyEntry> entries, Collection<String> places) {
-        if (entries.isEmpty() || program.isEmpty()) {
+        if (entries.isEmpty() || isForStoredRuns()) {
             return entries.stream().map(PolicyEntry::command).toList();
         }
         List<PolicyTarget> wanted = targetsOf(places);
@@ -204,8 +209,11 @@ public final class PolicyAdvice {
                     .ifPresent(wanted::add);
         }
         boolean isEntireFleet = targets.isUniform() && wanted.containsAll(byPlace.values());
-        return wanted.isEmpty() || isEntireFleet
-                ? List.of(PolicyTarget.ALL)
+        boolean hasOneTarget = targets.isUniform() && new HashSet<>(byPlace.values()).size() <= 1;
+        if (wanted.isEmpty() && !hasOneTarget) {
+            return List.of(UNKNOWN_TARGET);
+        }
+        return wanted.isEmpty() || isEntireFleet ? List.of(PolicyTarget.ALL)
                 : wanted.stream()
                         .sorted(Comparator.comparing(PolicyTarget::key))
                         .toList();

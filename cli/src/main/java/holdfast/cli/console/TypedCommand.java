@@ -47,8 +47,8 @@ public record TypedCommand(
         return new TypedCommand(program, line, targetOptions, !line.isEmpty(), policy);
     }
 
-    public TypedCommand with(PolicyAdvice blocks) {
-        return new TypedCommand(program, line, targetOptions, lacksProject, blocks);
+    public TypedCommand with(PolicyAdvice entries) {
+        return new TypedCommand(program, line, targetOptions, lacksProject, entries);
     }
 
     public boolean selectsChecks() {

@@ -81,8 +81,8 @@ final class ChangeReport {
     }
 
     /** Lets advice name the overrides of this fleet. */
-    void place(PolicyAdvice blocks) {
-        typed = typed.with(blocks);
+    void place(PolicyAdvice entries) {
+        typed = typed.with(entries);
     }
 
     /** Omits {@code -k} from the next steps, once every node accepts a key. */

@@ -306,15 +306,18 @@ public final class FixCommand implements Callable<Integer> {
         // Recorded as a dry run, so that --resume cannot apply what was not reviewed.
         Confirmation confirmation = differs ? new Confirmation(true, false) : fixing.confirmation();
         Optional<String> saved = review.save(document.withTexts(entries::placed));
+        List<PlanLine> placedAdvice = advice.stream()
+                .map(line -> new PlanLine(line.label(), entries.placed(line.text(), line.hosts()), line.hosts()))
+                .toList();
         if (confirmation.isDryRun()) {
             List<PlanLine> remarks =
-                    Stream.concat(advice.stream(), unchanged.lines().stream()).toList();
+                    Stream.concat(placedAdvice.stream(), unchanged.lines().stream()).toList();
             report.include(document.with(PlanRemarks.of(plan, in.registry(), remarks, unknownResults(before))));
         }
         if (!confirmation.isDryRun()) {
             report.plan(plan, unreachable, unknownResults(before), advice);
         } else if (options.printed().isPresent()) {
-            advice.forEach(line -> fleet.notices().accept(line.text().replace('\n', ' ')));
+            placedAdvice.stream().flatMap(line -> line.text().lines()).forEach(fleet.notices());
         }
         Rollout.Settings settings = fixing.rollout(
                 run,

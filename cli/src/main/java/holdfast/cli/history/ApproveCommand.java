@@ -1,5 +1,7 @@
 package holdfast.cli.history;
 
+import holdfast.base.text.Shell;
+import holdfast.output.store.Approval;
 import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Counts;
@@ -112,8 +114,11 @@ public final class ApproveCommand implements Callable<Integer> {
                                 .formatted(run.id(), Clean.line(run.command(), 20)));
             }
             Optional<Instant> until = Optional.ofNullable(valid).map(environment.now()::plus);
+            Optional<Approval> replaced = archive.store().approved(run.context().series());
             archive.store().approve(run.id(), name, why, environment.now(), until);
             show(run, name, until);
+            // Run IDs sort by time.
+            replaced.map(Approval::run).filter(earlier -> earlier.compareTo(run.id()) > 0).ifPresent(this::warnOfLaterRun);
             return ExitCode.OK;
         } catch (StoreException e) {
             throw new UsageError(e.why());
@@ -193,5 +198,10 @@ public final class ApproveCommand implements Callable<Integer> {
             changes.forEach(change -> Text.wrap("    - ", Clean.line(change, 1000), terminal.columns())
                     .forEach(terminal.out()::println));
         }
+    }
+
+    private void warnOfLaterRun(String id) {
+        terminal.out().println("warning: this replaces the approval of a later run, so the changes in between are drift again; to restore it:");
+        terminal.out().println("  holdfast approve %s --why %s%s".formatted(id, Shell.word(Clean.line(why)), options.typed()));
     }
 }

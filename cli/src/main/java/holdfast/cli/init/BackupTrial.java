@@ -1,5 +1,6 @@
 package holdfast.cli.init;
 
+import holdfast.model.policy.PolicyEntry;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Clean;
@@ -89,6 +90,7 @@ public record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal
                 "warning: holdfast fix cannot set up the backup on %s yet: %s"
                         .formatted(Plural.list(hosts, 6), refusal.why()),
                 1000));
-        refusal.instead().forEach(step -> terminal.out().println("  " + Clean.line(step, 1000)));
+        // The destination belongs to a cluster, and the next scan prints the command with that target.
+        refusal.instead().forEach(step -> terminal.out().println("  " + Clean.line(PolicyEntry.withoutEntries(step), 1000)));
     }
 }

@@ -1,5 +1,8 @@
 package holdfast.cli.init;
 
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.Collection;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
@@ -38,20 +41,22 @@ public final class LoginQuestions {
     }
 
     /**
-     * Changes the login options for the first failure that an answer can resolve, and returns whether to log in again.
+     * Changes the login options for the first failure that an answer can resolve, and returns the hosts to log in to again.
+     * Those with another kind of failure are not among them, because they would reject the same password again.
      *
      * @param hasOtherLogin whether another host has accepted the present options, so that they must not be replaced
      */
-    boolean resolve(List<Failure> failures, boolean hasOtherLogin) {
-        if (!prompts.enabled()) {
-            return false;
+    Set<String> resolve(Collection<Failure> failures, boolean hasOtherLogin) {
+        Optional<Failure> first = failures.stream()
+                .filter(failure -> prompts.enabled() && canResolve(failure, hasOtherLogin))
+                .findFirst();
+        if (first.isEmpty() || !prompt(first.get(), hasOtherLogin)) {
+            return Set.of();
         }
-        for (Failure failure : failures) {
-            if (canResolve(failure, hasOtherLogin)) {
-                return prompt(failure, hasOtherLogin);
-            }
-        }
-        return false;
+        return failures.stream()
+                .filter(failure -> failure.error().loginFailure().equals(first.get().error().loginFailure()))
+                .map(Failure::host)
+                .collect(Collectors.toSet());
     }
 
     private boolean canResolve(Failure failure, boolean hasOtherLogin) {
@@ -88,7 +93,7 @@ public final class LoginQuestions {
         if (kind != LoginFailure.DENIED) {
             say(
                     sudoPasswords++ == 0
-                            ? "sudo on %s requires a password. holdfast does not store it.".formatted(host)
+                            ? "sudo on %s requires a password. holdfast uses it for all hosts, and does not store it.".formatted(host)
                             : "sudo on %s rejected the password.".formatted(host));
             return ssh.promptForSudoPassword();
         }
@@ -101,7 +106,7 @@ public final class LoginQuestions {
         }
         say(
                 sshPasswords++ == 0
-                        ? "%s accepts none of your SSH keys. Enter the password, or nothing to skip. holdfast does not store it."
+                        ? "%s accepts none of your SSH keys. Enter the password, or nothing to skip. holdfast tries it on each such host, and does not store it."
                                 .formatted(login)
                         : "%s rejected the password.".formatted(login));
         return ssh.promptForPassword(login);

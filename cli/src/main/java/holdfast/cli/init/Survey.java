@@ -117,20 +117,18 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
             throws InterruptedException {
         Map<String, Survey> byHost = new LinkedHashMap<>();
         List<Host> remaining = hosts;
+        Map<String, LoginQuestions.Failure> failures = new LinkedHashMap<>();
         while (true) {
-            List<LoginQuestions.Failure> failures = new ArrayList<>();
             for (Attempt attempt : attempt(remaining, ssh, notices, forPrompts)) {
                 byHost.put(attempt.host(), attempt.result());
-                attempt.failure().ifPresent(failures::add);
+                failures.compute(attempt.host(), (host, earlier) -> attempt.failure().orElse(null));
             }
             Survey all = joined(List.copyOf(byHost.values()));
-            if (!logins.resolve(failures, /* hasOtherLogin= */ !all.isEmpty())) {
+            Set<String> again = logins.resolve(failures.values(), /* hasOtherLogin= */ !all.isEmpty());
+            if (again.isEmpty()) {
                 return all;
             }
-            Set<String> failed =
-                    failures.stream().map(LoginQuestions.Failure::host).collect(Collectors.toSet());
-            remaining =
-                    hosts.stream().filter(host -> failed.contains(host.name())).toList();
+            remaining = hosts.stream().filter(host -> again.contains(host.name())).toList();
         }
     }
 

@@ -169,6 +169,21 @@ public final class InventoryOptions {
         return List.copyOf(policies);
     }
 
+    /** Records that the given files are those of the project in the current directory. */
+    public void enterProject() {
+        isProject = true;
+    }
+
+    /** Records that hosts outside the project's inventory are selected, for which its policy file is the wrong place. */
+    public void leaveProject() {
+        isProject = false;
+    }
+
+    /** Whether the loaded inventory and policy may run programs. */
+    public boolean isTrusted() {
+        return !untrusted && !untrustedPolicy;
+    }
+
     /** Returns the quoted options that {@code holdfast policy} needs in this project, after {@link #load}; empty outside one. */
     public Optional<String> policyCommandOptions() {
         return Optional.of(ansible.given().stream()
@@ -257,7 +272,7 @@ public final class InventoryOptions {
         chosen = List.copyOf(notes);
         untrustedPolicy =
                 untrustedPolicy || policy.filter(setting -> !setting.trusted()).isPresent();
-        if ((untrusted || untrustedPolicy)
+        if (!isTrusted()
                 && inventory.hosts().stream()
                         .anyMatch(
                                 host -> host.policy().logging().verifyCommand().isPresent())) {

@@ -1,5 +1,8 @@
 package holdfast.cli.policy;
 
+import holdfast.base.yaml.YamlEditor;
+import holdfast.base.yaml.Value;
+import java.util.stream.Collectors;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problem;
@@ -76,21 +79,31 @@ abstract class EntryCommand implements Callable<Integer> {
                 files.stream().map(file -> file.path().toString()).toList(),
                 files.stream().map(EditedFile::text).toList());
         PolicyEntry entry = requested.on(targets.resolve(loaded, this::latestScans));
+        boolean runsProgram = key.equals("logging.verify_command") && !values.getFirst().isEmpty();
+        if (runsProgram && !inventory.isTrusted()) {
+            throw new UsageError("%s runs a program, which an untrusted project cannot do; first run: holdfast config --trust".formatted(key));
+        }
         Problems problems = new Problems();
         PolicyEditor.validate(before, entry, problems);
         refuse(problems);
         List<List<String>> hosts =
                 loaded.hosts().stream().map(EntryNotes::nameAndGroups).toList();
-        PolicyFiles after = new PolicyEditor(hosts).apply(before, entry).orElseThrow(() -> manually(entry));
+        PolicyEditor editor = new PolicyEditor(hosts);
+        PolicyFiles after = editor.apply(before, entry).orElseThrow(() -> manually(entry));
         Policies policies = after.read(problems);
         loaded.validateWith(policies, problems);
         refuse(problems);
         write(files, after);
         Notices notices = new Notices(environment, false);
-        new EntryNotes(entry, loaded, before.read(new Problems()), policies)
-                .all()
-                .forEach(notices);
-        return ExitCode.OK;
+        EntryNotes notes = new EntryNotes(entry, loaded, policies);
+        notes.all().forEach(notices);
+        if (!after.equals(before)) {
+            environment.terminal().out().println("next: %s fix".formatted(RunOptions.program()));
+        }
+        if (editor.hasMovedAnItem()) {
+            notices.accept("the other hosts keep the item through an override that names them, so a new host will not have it");
+        }
+        return notes.isStillEffective() ? ExitCode.NEGATIVE : ExitCode.OK;
     }
 
     private PolicyEntry requested() {
@@ -109,12 +122,20 @@ abstract class EntryCommand implements Callable<Integer> {
             throw new UsageError("name one variable, as in: holdfast policy set vars.NAME VALUE");
         }
         if (!entry.isList() && (operation != PolicyEntry.Operation.SET || values.size() > 1)) {
-            throw new UsageError("%s takes one value: holdfast policy set %1$s VALUE".formatted(Clean.line(key, 80)));
+            throw new UsageError("%s takes one value; delete its line to use the profile's, or run: holdfast policy set %1$s VALUE".formatted(Clean.line(key, 80)));
+        }
+        if (type instanceof PolicyKeys.Type.Maps maps && !isEmptyList && !values.stream().allMatch(EntryCommand::isMap)) {
+            String fields = maps.fields().stream().map(field -> field.name() + ": VALUE").collect(Collectors.joining(", "));
+            throw new UsageError("an item of %s is a complete map in one quoted argument, such as '{%s}'; for the present items, see holdfast inventory list --show-policy".formatted(key, fields));
         }
         entry.placeholder().ifPresent(placeholder -> {
             throw new UsageError("%s is a placeholder; replace it with your own value".formatted(placeholder));
         });
         return isEmptyList && entry.isList() ? new PolicyEntry(operation, key, List.of(), PolicyTarget.ALL) : entry;
+    }
+
+    private static boolean isMap(String value) {
+        return YamlEditor.find(value, List.of()).orElse(null) instanceof Value.Mapping;
     }
 
     private Stream<Run> latestScans(int count) {
@@ -153,6 +174,11 @@ abstract class EntryCommand implements Callable<Integer> {
 
     private void write(List<EditedFile> files, PolicyFiles after) {
         PrintStream out = environment.terminal().out();
+        for (int i = 0; i < files.size(); i++) {
+            if (!after.texts().get(i).equals(files.get(i).text())) {
+                files.get(i).requireWritable();
+            }
+        }
         List<String> diff = new ArrayList<>();
         for (int i = 0; i < files.size(); i++) {
             EditedFile file = files.get(i);
@@ -164,7 +190,7 @@ abstract class EntryCommand implements Callable<Integer> {
         }
         diff.forEach(line -> out.println(Clean.line(line)));
         if (diff.isEmpty()) {
-            out.println("nothing to change");
+            out.println("nothing to change" + (operation == PolicyEntry.Operation.REMOVE ? ": the policy files have no such item" : ""));
         }
     }
 }

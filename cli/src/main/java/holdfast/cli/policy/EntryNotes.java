@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Says where an edit of the policy files does not have the effect that its command suggests. */
-record EntryNotes(PolicyEntry entry, Inventory inventory, Policies before, Policies after) {
+record EntryNotes(PolicyEntry entry, Inventory inventory, Policies after) {
 
     private static final int SHOWN = 5;
 
@@ -38,10 +38,6 @@ record EntryNotes(PolicyEntry entry, Inventory inventory, Policies before, Polic
         }
         List<String> notes = new ArrayList<>();
         hostsByCause.forEach((cause, hosts) -> notes.add("for %s, %s".formatted(Plural.list(hosts, SHOWN), cause)));
-        if (hasMovedAnItem()) {
-            notes.add(
-                    "the other hosts keep the item through an override that names them, so a new host will not have it");
-        }
         return notes;
     }
 
@@ -64,17 +60,17 @@ record EntryNotes(PolicyEntry entry, Inventory inventory, Policies before, Polic
                 .collect(Collectors.joining(", "));
         return Optional.of(
                 entry.isList()
-                        ? "the effective list is another one, because it is merged from %s".formatted(places)
-                        : "this has no effect, because %s takes precedence"
+                        ? "other items stay, because the list is merged from %s; to take one away, use holdfast policy remove".formatted(places)
+                        : "this has no effect, because %s takes precedence; to change it for a host, add --host NAME"
                                 .formatted(own.placeOf(entry.key()).orElseThrow()));
     }
 
-    private boolean hasMovedAnItem() {
-        List<String> earlier =
-                before.overrides().stream().map(PolicyOverride::key).toList();
+    /** Whether the inventory still gives a host of the target an item that was to be removed. */
+    boolean isStillEffective() {
         return entry.operation() == PolicyEntry.Operation.REMOVE
-                && !entry.target().isAll()
-                && (!before.base().equals(after.base())
-                        || after.overrides().stream().anyMatch(override -> !earlier.contains(override.key())));
+                && inventory.hosts().stream()
+                        .filter(host -> entry.target().includes(nameAndGroups(host)))
+                        .filter(host -> inventory.replacesPolicyAt(host, entry.key()).isPresent())
+                        .anyMatch(host -> PolicyEditor.hasItemOf(host.policy(), entry));
     }
 }

@@ -74,7 +74,7 @@ public final class PolicyCommand implements Runnable {
             name = "remove",
             sortOptions = false,
             description = "Remove an item from a list of the policy.",
-            exitCodeList = {"0:the policy does not have the item", REFUSED},
+            exitCodeList = {"0:the policy does not have the item", "1:the inventory still gives it to a host", REFUSED},
             footer = {
                 "",
                 "If other hosts have the item from the same list, they keep it through an override.",

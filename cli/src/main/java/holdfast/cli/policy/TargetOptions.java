@@ -42,14 +42,14 @@ final class TargetOptions {
 
     @Option(
             names = "--host",
-            split = ",",
-            paramLabel = "NAME",
+            paramLabel = "NAME[,NAME...]",
             description = "Change it only for these inventory hosts")
-    private List<String> hosts = new ArrayList<>();
+    @Nullable
+    private String hosts;
 
     /** Takes a function that returns the project's latest scans, the newest first. */
     PolicyTarget resolve(Inventory inventory, IntFunction<Stream<Run>> scans) {
-        if (Stream.of(cluster != null, group != null, !hosts.isEmpty())
+        if (Stream.of(cluster != null, group != null, hosts != null)
                         .filter(given -> given)
                         .count()
                 > 1) {
@@ -63,8 +63,9 @@ final class TargetOptions {
             return PolicyTarget.group(group);
         }
         List<String> known = inventory.hosts().stream().map(Host::name).toList();
-        hosts.forEach(host -> require("host", host, known));
-        return PolicyTarget.hosts(hosts.stream().distinct().toList());
+        List<String> named = hosts == null ? List.of() : Stream.of(hosts.split(",", -1)).map(String::strip).distinct().toList();
+        named.forEach(host -> require("host", host, known));
+        return PolicyTarget.hosts(named);
     }
 
     private static void require(String kind, String name, Collection<String> known) {

@@ -85,7 +85,9 @@ public final class HostArguments {
         hosts = hosts.stream().map(listed::nameOf).distinct().toList();
         List<String> others =
                 hosts.stream().filter(host -> !known.contains(host)).toList();
-        others.forEach(host -> validate(host, known, explicit, registry));
+        // Another name of a listed host would lack its groups, and a fix would apply the policy without their overrides.
+        boolean mustBeListed = explicit || (configured.isPresent() && command.equals("fix"));
+        others.forEach(host -> validate(host, known, mustBeListed, registry));
         if (others.isEmpty()) {
             options.limit = String.join(",", hosts);
             Optional<String> login = listed.otherUser().map("ansible_user="::concat);
@@ -94,6 +96,7 @@ public final class HostArguments {
                     + login.map(variable -> " -e " + Shell.word(variable)).orElse(""));
             return login.isPresent() ? options.load() : configured.orElseThrow();
         }
+        options.leaveProject();
         String list = String.join(",", others) + ",";
         if (others.size() == hosts.size()) {
             options.sources = List.of(list);
@@ -111,7 +114,7 @@ public final class HostArguments {
         return host.substring(host.lastIndexOf('@') + 1).replaceFirst("^([^:]+):\\d+$", "$1");
     }
 
-    private void validate(String host, List<String> known, boolean explicit, CheckRegistry registry) {
+    private void validate(String host, List<String> known, boolean mustBeListed, CheckRegistry registry) {
         String shown = Clean.line(host, 200);
         if (FILE_NAME.matcher(host).matches() || new File(host).isFile()) {
             throw new UsageError("'%s' looks like a file, not a host; to use it as the inventory: holdfast %s -i %s"
@@ -123,7 +126,7 @@ public final class HostArguments {
         }
         Optional<String> similar =
                 ADDRESS.matcher(host).matches() ? Optional.empty() : Problems.didYouMean(host, known);
-        if (explicit || similar.isPresent()) {
+        if (mustBeListed || similar.isPresent()) {
             throw new UsageError("'%s' is not in the inventory%s To %s it without the inventory: holdfast %s -i %s"
                     .formatted(
                             shown,

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The arguments {@code [USER@]HOST[:PORT]} that are the address of one host of the inventory. Such a host keeps its
+ * The arguments {@code [USER@]HOST[:PORT]} that are the name or the address of one host of the inventory. Such a host keeps its
  * name, on which its waivers, overrides and baseline depend.
  *
  * @param names the inventory name for each of these arguments
@@ -62,6 +62,9 @@ record ListedAddresses(Map<String, String> names, Optional<String> otherUser) {
         String port = argument.group("port");
         boolean hasSamePort =
                 host.access().port().orElse(SSH_PORT) == (port == null ? SSH_PORT : Integer.parseInt(port));
+        if (host.name().equals(address) && (port == null || hasSamePort)) {
+            return true;
+        }
         return hasSamePort && host.access().host().orElse(host.name()).equalsIgnoreCase(address);
     }
 

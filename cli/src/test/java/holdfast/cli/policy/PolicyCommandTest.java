@@ -50,7 +50,7 @@ final class PolicyCommandTest {
     private Invocation edit(String... words) throws IOException {
         Invocation first = run(words);
         assertThat(first.code()).as(first.err()).isZero();
-        assertThat(run(words).out()).isEqualTo("nothing to change\n");
+        assertThat(run(words).out()).startsWith("nothing to change");
         return first;
     }
 
@@ -145,12 +145,27 @@ final class PolicyCommandTest {
     @Test
     void mapsAreItemsToo() throws IOException {
         policy(
-                "firewall:\n  private_services:\n    - protocol: tcp\n      # exporter\n      ports: [9100]\n      from: [10.0.0.1]\n");
+                "firewall:\n  private_services:\n    - protocol: tcp\n      # exporter\n      ports: [9100, 9200] # ports\n      from: [10.0.0.1]\n");
         edit("add", "firewall.private_services", "{protocol: udp, ports: [161], from: [10.0.0.1]}");
-        edit("remove", "firewall.private_services", "{from: [10.0.0.1], protocol: tcp, ports: [9100]}");
+        edit("remove", "firewall.private_services", "{from: [10.0.0.1], protocol: tcp, ports: [9200, 9100]}");
         assertThat(Files.readString(files.getFirst()))
-                .contains("# exporter", "161")
+                .contains("# exporter", "# ports", "161")
                 .doesNotContain("9100");
+    }
+
+    @Test
+    void setLeavesTheItemsThatStayInPlace() throws IOException {
+        policy("time:\n  servers:\n    - ntp1\n    - ntp2 # second\n");
+        edit("set", "time.servers", "ntp2", "ntp3");
+        assertThat(files.getFirst()).hasContent("time:\n  servers:\n    - ntp2 # second\n    - ntp3\n");
+    }
+
+    @Test
+    void itemThatTheInventoryKeepsIsNotReportedAsRemoved() throws IOException {
+        policy("profile: baseline\n");
+        hostVariables = "holdfast: {firewall: {admin_networks: [10.0.0.1]}}";
+        assertThat(run("remove", NETWORKS, "10.0.0.1").code()).isEqualTo(1);
+        assertThat(run("remove", NETWORKS, "10.0.0.2").code()).isZero();
     }
 
     @Test
@@ -174,6 +189,9 @@ final class PolicyCommandTest {
             set host.admin_user ops --host a1          | needs at least one key
             add time.servers ntp1 --group c            | no group named
             add time.servers ntp1 --cluster a          | no recent scan
+            add time.servers ntp1 --host ,             | no host named
+            add access.administrators a@pve,b@pve      | an argument of its own
+            remove firewall.private_services 9100      | one quoted argument
             add waivers x                              | holdfast waive
             """)
     void invalidEntryChangesNothing(String words, String error) throws IOException {

@@ -111,7 +111,7 @@ final class ConfigDriftTest {
         assertThat(drift().get("status").asString()).isEqualTo("pass");
 
         // An older run can be approved again.
-        approve(first.json().at("/run/id").asString());
+        assertThat(run("approve", first.json().at("/run/id").asString(), "--why", "test").out()).contains("replaces the approval of a later run");
         assertThat(drift().get("status").asString()).isEqualTo("fail");
     }
 
@@ -446,6 +446,7 @@ final class ConfigDriftTest {
         List<String> lines = notice.get("text").asString().lines().toList();
         assertThat(lines.get(2)).contains("cron.d/new added").doesNotContain("sudoers");
         assertThat(lines.get(3)).startsWith("    reported earlier: pve1:/etc/sudoers.d/eve added");
+        assertThat(lines).noneMatch(line -> line.contains("+eve"));
         assertThat(lines.getLast()).startsWith("holdfast approve " + id).endsWith("history.db");
         cluster.node(1).file("/etc/sudoers.d/eve", "eve ALL=(ALL) NOPASSWD: ALL\n");
         scan("config.drift", notify);

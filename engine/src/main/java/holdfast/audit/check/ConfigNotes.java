@@ -1,5 +1,6 @@
 package holdfast.audit.check;
 
+import holdfast.base.text.Digests;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import java.util.ArrayList;
@@ -44,6 +45,27 @@ public record ConfigNotes(List<String> accepted, Lacking lacking, List<Change> o
      * @param author empty if unknown
      */
     public record Change(String id, String text, String author) {
+
+        private static final int DIGEST_LENGTH = 12;
+
+        /**
+         * Returns the ID of a change.
+         *
+         * @param heading the line of the evidence above the diff of its item
+         * @param state what has changed, and its present value
+         */
+        public static String id(String heading, String state) {
+            return digest(heading) + digest(heading + state);
+        }
+
+        public boolean hasHeading(String line) {
+            return id.startsWith(digest(line));
+        }
+
+        private static String digest(String text) {
+            return Digests.sha256(text).substring(0, DIGEST_LENGTH);
+        }
+
         public String withAuthor() {
             return "%s (%s)".formatted(text, author.isEmpty() ? "author unknown" : author);
         }

@@ -37,7 +37,7 @@ public record PlanDocument(
         return new PlanDocument(run, version, hosts, unread, targets, refusals, shown);
     }
 
-    /** Returns a copy in which a function has rewritten each loss and remark, given the hosts or targets that it is for. */
+    /** Returns a copy in which a function has rewritten each loss and each remark on a target, given the hosts or targets that it is for. */
     public PlanDocument withTexts(BiFunction<String, List<String>, String> rewrite) {
         List<Target> rewritten = new ArrayList<>();
         for (Target target : targets) {
@@ -60,7 +60,7 @@ public record PlanDocument(
         }
         List<Remark> shown = new ArrayList<>();
         for (Remark remark : remarks) {
-            String text = rewrite.apply(remark.text(), remark.target().isEmpty() ? hosts : List.of(remark.target()));
+            String text = remark.target().isEmpty() ? remark.text() : rewrite.apply(remark.text(), List.of(remark.target()));
             shown.add(new Remark(remark.label(), text, remark.target(), remark.isBlock()));
         }
         return new PlanDocument(run, version, hosts, unread, rewritten, refusals, shown);

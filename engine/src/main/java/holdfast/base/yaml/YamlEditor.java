@@ -63,8 +63,8 @@ public final class YamlEditor {
      */
     public static Optional<String> set(String text, List<String> path, String value) {
         Value old = find(text, path).orElse(null);
-        if (old instanceof Value.Sequence list && !list.items().isEmpty()) {
-            return removeItem(text, path, 0).flatMap(shorter -> set(shorter, path, value));
+        if (old instanceof Value.Sequence list && parse(value).orElse(null) instanceof Value.Sequence wanted) {
+            return setItems(text, path, items(list), items(wanted));
         }
         if (!(old instanceof Value.Scalar scalar) || scalar.isNull()) {
             return add(text, path, value);
@@ -72,6 +72,18 @@ public final class YamlEditor {
         List<Leaf> expected = new ArrayList<>(leaves(nested(path, value)));
         leaves(text).stream().filter(leaf -> !leaf.path().equals(path)).forEach(expected::add);
         return Optional.of(replace(text, scalar, value)).filter(edited -> hasExactly(edited, expected));
+    }
+
+    /** The items that stay keep their place and their comments. */
+    private static Optional<String> setItems(String text, List<String> path, List<String> old, List<String> wanted) {
+        List<String> added = wanted.stream().filter(item -> !old.contains(item)).toList();
+        Optional<String> edited = added.isEmpty() ? Optional.of(text) : add(text, path, "[" + String.join(", ", added) + "]");
+        for (String item : old) {
+            if (!wanted.contains(item)) {
+                edited = edited.flatMap(present -> removeItem(present, path, items(find(present, path).orElseThrow()).indexOf(item)));
+            }
+        }
+        return edited;
     }
 
     /** Replaces a scalar of the parsed text with another one in YAML. The caller must verify the result. */

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 final class YamlSpans {
 
     private static final String QUOTED = "\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^']++|'')*+'";
+    private static final Pattern QUOTED_OR_COMMENT = Pattern.compile(QUOTED + "|(?<=\\s)#.*");
     private static final Pattern CLOSING_BRACKET = Pattern.compile("(?:[\\s,]|#.*)*+[\\]}]");
     private static final Pattern NEXT_COMMA = Pattern.compile("\\s*+, *+");
 
@@ -55,14 +56,16 @@ final class YamlSpans {
         return join(next > end ? before : before.replaceFirst(", *\\z", ""), text.substring(next));
     }
 
-    /** Removes an item with its dash, or an entry, from a collection without brackets. Its comment lines stay. */
+    /** Removes an item with its dash, or an entry, from a collection without brackets. Its comments stay. */
     static String cutInBlock(String text, int start, int end) {
         String before = text.substring(0, start).replaceFirst("-\\s+\\z", "");
         int lineStart = before.lastIndexOf('\n') + 1;
-        String comments = text.substring(start, end)
-                .lines()
-                .filter(line -> line.strip().startsWith("#"))
-                .map(line -> line + "\n")
+        String indent = before.substring(lineStart).isBlank() ? before.substring(lineStart) : "";
+        String comments = QUOTED_OR_COMMENT
+                .matcher(text.substring(start, end))
+                .results()
+                .filter(found -> found.group().startsWith("#"))
+                .map(comment -> indent + comment.group() + "\n")
                 .collect(Collectors.joining());
         return join(
                 before.substring(0, lineStart) + comments + before.substring(lineStart),

@@ -1,5 +1,10 @@
 package holdfast.model.policy;
 
+import holdfast.base.yaml.YamlWriter;
+import holdfast.base.problem.SourceLocation;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.Collections;
 import holdfast.base.problem.Problems;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Yaml;
@@ -23,6 +28,7 @@ public final class PolicyEditor {
     private static final String NEW_HOST = " new host";
 
     private final List<List<String>> inventory;
+    private boolean hasMovedAnItem;
 
     /** Takes the name and then the groups of each host of the inventory. */
     public PolicyEditor(List<List<String>> inventory) {
@@ -49,9 +55,22 @@ public final class PolicyEditor {
         return edited;
     }
 
+    /** Whether a removal has left its item to other hosts through an override that names them. */
+    public boolean hasMovedAnItem() {
+        return hasMovedAnItem;
+    }
+
     /** Reports a value that the key does not accept. A relative path is resolved like one in the last file. */
     public static void validate(PolicyFiles files, PolicyEntry entry, Problems problems) {
         settingOf(files, entry, entry.yaml(), problems);
+        for (String value : entry.values()) {
+            List<String> parts = List.of(value.split(",", -1));
+            Problems ofParts = new Problems();
+            settingOf(files, entry, YamlWriter.line(parts), ofParts);
+            if (entry.isList() && parts.size() > 1 && ofParts.isEmpty()) {
+                problems.add(SourceLocation.in(entry.key()), "'%s' is a list; give each item as an argument of its own".formatted(value));
+            }
+        }
     }
 
     /** Whether the files give a host exactly the value that an entry sets. */
@@ -80,10 +99,31 @@ public final class PolicyEditor {
     }
 
     private static Set<Object> items(Policies policies, PolicyEntry entry, List<String> host) {
-        Policy policy =
-                policies.forHost(host.getFirst(), host.subList(1, host.size())).base();
+        return items(policies.forHost(host.getFirst(), host.subList(1, host.size())).base(), entry);
+    }
+
+    /** Whether a policy has one of an entry's items. */
+    public static boolean hasItemOf(Policy policy, PolicyEntry entry) {
+        return !Collections.disjoint(items(policy, entry), itemsOf(entry));
+    }
+
+    private static Set<Object> itemsOf(PolicyEntry entry) {
+        String text = YamlEditor.nested(entry.on(PolicyTarget.ALL).path(), entry.yaml());
+        return items(new PolicyFiles(List.of("policy"), List.of(text)).read(new Problems()), entry, List.of(NEW_HOST));
+    }
+
+    /** The order of an item's ports or sources has no meaning. */
+    private static Object unordered(Object value) {
+        return switch (value) {
+            case Collection<?> items -> items.stream().map(PolicyEditor::unordered).collect(Collectors.toSet());
+            case Map<?, ?> fields -> fields.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, field -> unordered(field.getValue())));
+            default -> value;
+        };
+    }
+
+    private static Set<Object> items(Policy policy, PolicyEntry entry) {
         return entry.definition().orElseThrow().get().apply(policy) instanceof Collection<?> all
-                ? new LinkedHashSet<>(all)
+                ? all.stream().map(PolicyEditor::unordered).collect(Collectors.toCollection(LinkedHashSet::new))
                 : new LinkedHashSet<>();
     }
 
@@ -140,6 +180,7 @@ public final class PolicyEditor {
             }
         }
         List<String> others = hostsThatLost(files, edited, entry, item);
+        hasMovedAnItem |= !others.isEmpty();
         PolicyEntry kept =
                 new PolicyEntry(PolicyEntry.Operation.ADD, entry.key(), entry.values(), PolicyTarget.hosts(others));
         return (others.isEmpty() ? Optional.of(edited) : add(edited, kept, item))

@@ -99,6 +99,11 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
                 entries.stream().map(PolicyEntry::command).distinct().toList());
     }
 
+    /** Returns only the instruction of such a step, and any other step unchanged. */
+    public static String withoutEntries(String step) {
+        return step.lines().anyMatch(line -> ofCommand(line).isPresent()) ? Advice.of(step).instruction() : step;
+    }
+
     /** The key's definition. A variable has that of {@code vars}. */
     public Optional<PolicyKeys.Key> definition() {
         String path = key.startsWith("vars.") ? "vars" : key;

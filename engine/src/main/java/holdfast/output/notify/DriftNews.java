@@ -14,7 +14,7 @@ import java.util.Set;
  * The changes of a {@code config.drift} finding, as one channel is to read them.
  *
  * @param fresh those that the channel has not received, the worst first
- * @param diff the API calls and the changed lines
+ * @param diff the API calls and the changed lines of the items with fresh changes
  */
 public record DriftNews(List<Change> fresh, List<Change> received, List<String> diff) {
 
@@ -28,11 +28,20 @@ public record DriftNews(List<Change> fresh, List<Change> received, List<String> 
     static DriftNews of(Finding finding, String notified) {
         List<Change> all = ConfigFindings.notes(finding).open();
         Set<String> known = FailureState.changes(notified);
-        List<String> evidence = finding.evidence();
-        return new DriftNews(
-                all.stream().filter(change -> !known.contains(change.id())).toList(),
-                all.stream().filter(change -> known.contains(change.id())).toList(),
-                evidence.subList(Math.min(all.size(), evidence.size()), evidence.size()));
+        List<Change> fresh = all.stream().filter(change -> !known.contains(change.id())).toList();
+        List<Change> received = all.stream().filter(change -> known.contains(change.id())).toList();
+        // The evidence has one line for each change, and then the diff of each item below a heading.
+        List<String> diff = new ArrayList<>();
+        boolean isOfFreshChange = false;
+        for (String line : finding.evidence().stream().skip(all.size()).toList()) {
+            if (all.stream().anyMatch(change -> change.hasHeading(line))) {
+                isOfFreshChange = fresh.stream().anyMatch(change -> change.hasHeading(line));
+            }
+            if (isOfFreshChange) {
+                diff.add(line);
+            }
+        }
+        return new DriftNews(fresh, received, diff);
     }
 
     boolean isEmpty() {
