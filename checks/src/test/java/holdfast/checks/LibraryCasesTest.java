@@ -92,7 +92,7 @@ final class LibraryCasesTest {
                 .filter(result -> result.actual().equals("fail")
                         && mechanics.matcher(result.message()).find())
                 .filter(result -> !exempt.contains(id))
-.forEach(result -> shown.add(id + ": " + result.message())));
+                .forEach(result -> shown.add(id + ": " + result.message())));
         assertThat(shown).isEmpty();
     }
 

@@ -529,7 +529,7 @@ final class InitCommand implements Callable<Integer> {
         }
     }
 
-    private int finish(Project project, Fleet fleet, boolean needsBaseline) throws InterruptedException {
+    private int finish(Project project, Fleet fleet, boolean needsBaseline) throws IOException, InterruptedException {
         println("");
         if (force && !needsBaseline) {
             println("The baseline is unchanged. To review the differences: %s scan --since approved"
@@ -548,18 +548,17 @@ final class InitCommand implements Callable<Integer> {
             return ExitCode.INCOMPLETE;
         }
         InventoryOptions files = inventory.options(environment, fleet, existing.isTrusted());
-        boolean isHere = project.directory().toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
+        boolean isHere = project.directory()
+                .toAbsolutePath()
+                .normalize()
+                .equals(Path.of("").toAbsolutePath());
         if (isHere && !project.hasForeignSettings()) {
             files.enterProject();
         }
         int scanned = needsBaseline
                 ? new FirstScan(
                                 baseline(),
-                                ScanCommand.of(
-                                        environment.with(screen()),
-                                        files,
-                                        ssh,
-                                        store),
+                                ScanCommand.of(environment.with(screen()), files, ssh, store),
                                 terminal.out())
                         .run(fleet, why)
                 : ExitCode.OK;

@@ -19,7 +19,8 @@ sub is_blocked_entry {
     my @lines = map { s/#.*//r } split /\n/, $text;
     my ($header) = grep { /^\s*\[/ } reverse @lines[0 .. $number - 2];
     my ($name) = ($header // "") =~ /\[ipset\s+(\S+)\]/i or return 0;
-    return scalar grep { /^\s*\w+\s+\S*(?:DROP|REJECT)\b.*\s\+(?:guest\/)?\Q$name\E(?:\s|$)/i } @lines;
+    my $blocking_rule = qr/^\s*\w+\s+\S*(?:DROP|REJECT)\b/i;
+    return scalar grep { /$blocking_rule.*\s\+(?:guest\/)?\Q$name\E(?:\s|$)/i } @lines;
 }
 
 # Loading the parser costs half a second, so a scan passes the previous result in "before". Its first line is a checksum of

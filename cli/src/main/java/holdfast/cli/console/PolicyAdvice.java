@@ -87,10 +87,7 @@ public final class PolicyAdvice {
             List<String> hosts = certain(members.get(i));
             PolicyTarget target = PolicyTargets.ofCluster(inventory, clusters.get(i), hosts);
             // The name of two clusters does not show which one is meant.
-            byPlace.merge(
-                    "cluster " + clusters.get(i),
-                    target,
-                    (one, other) -> UNKNOWN_TARGET);
+            byPlace.merge("cluster " + clusters.get(i), target, (one, other) -> UNKNOWN_TARGET);
             hosts.forEach(host -> byPlace.put(host, target));
         }
         for (String node : nodes) {
@@ -213,7 +210,8 @@ public final class PolicyAdvice {
         if (wanted.isEmpty() && !hasOneTarget) {
             return List.of(UNKNOWN_TARGET);
         }
-        return wanted.isEmpty() || isEntireFleet ? List.of(PolicyTarget.ALL)
+        return wanted.isEmpty() || isEntireFleet
+                ? List.of(PolicyTarget.ALL)
                 : wanted.stream()
                         .sorted(Comparator.comparing(PolicyTarget::key))
                         .toList();

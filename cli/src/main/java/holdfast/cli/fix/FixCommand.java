@@ -310,8 +310,8 @@ public final class FixCommand implements Callable<Integer> {
                 .map(line -> new PlanLine(line.label(), entries.placed(line.text(), line.hosts()), line.hosts()))
                 .toList();
         if (confirmation.isDryRun()) {
-            List<PlanLine> remarks =
-                    Stream.concat(placedAdvice.stream(), unchanged.lines().stream()).toList();
+            List<PlanLine> remarks = Stream.concat(placedAdvice.stream(), unchanged.lines().stream())
+                    .toList();
             report.include(document.with(PlanRemarks.of(plan, in.registry(), remarks, unknownResults(before))));
         }
         if (!confirmation.isDryRun()) {

@@ -1,7 +1,5 @@
 package holdfast.cli.history;
 
-import holdfast.base.text.Shell;
-import holdfast.output.store.Approval;
 import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Counts;
@@ -10,6 +8,7 @@ import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
@@ -19,6 +18,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
+import holdfast.output.store.Approval;
 import holdfast.output.store.RunFilter;
 import holdfast.output.store.StoreException;
 import holdfast.output.store.StoredRun;
@@ -117,8 +117,10 @@ public final class ApproveCommand implements Callable<Integer> {
             Optional<Approval> replaced = archive.store().approved(run.context().series());
             archive.store().approve(run.id(), name, why, environment.now(), until);
             show(run, name, until);
-            // Run IDs sort by time.
-            replaced.map(Approval::run).filter(earlier -> earlier.compareTo(run.id()) > 0).ifPresent(this::warnOfLaterRun);
+            if (replaced.isPresent()
+                    && archive.store().read(replaced.get().run()).startedAt().isAfter(run.startedAt())) {
+                warnOfLaterRun(replaced.get().run());
+            }
             return ExitCode.OK;
         } catch (StoreException e) {
             throw new UsageError(e.why());
@@ -201,7 +203,11 @@ public final class ApproveCommand implements Callable<Integer> {
     }
 
     private void warnOfLaterRun(String id) {
-        terminal.out().println("warning: this replaces the approval of a later run, so the changes in between are drift again; to restore it:");
-        terminal.out().println("  holdfast approve %s --why %s%s".formatted(id, Shell.word(Clean.line(why)), options.typed()));
+        terminal.out()
+                .println(
+                        "warning: this replaces the approval of a later run, so the changes in between are drift again; to restore it:");
+        terminal.out()
+                .println(
+                        "  holdfast approve %s --why %s%s".formatted(id, Shell.word(Clean.line(why)), options.typed()));
     }
 }

@@ -1,6 +1,5 @@
 package holdfast.cli.init;
 
-import holdfast.model.policy.PolicyEntry;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Clean;
@@ -11,6 +10,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Host;
 import holdfast.model.policy.Policies;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
@@ -91,6 +91,7 @@ public record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal
                         .formatted(Plural.list(hosts, 6), refusal.why()),
                 1000));
         // The destination belongs to a cluster, and the next scan prints the command with that target.
-        refusal.instead().forEach(step -> terminal.out().println("  " + Clean.line(PolicyEntry.withoutEntries(step), 1000)));
+        refusal.instead()
+                .forEach(step -> terminal.out().println("  " + Clean.line(PolicyEntry.withoutEntries(step), 1000)));
     }
 }

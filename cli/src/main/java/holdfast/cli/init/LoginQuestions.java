@@ -1,8 +1,5 @@
 package holdfast.cli.init;
 
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.Collection;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
@@ -11,8 +8,10 @@ import holdfast.cli.settings.SettingKey;
 import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.ssh.LoginRefused;
-import java.util.List;
+import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Prompts for what a failed login lacks, so that {@code init} can continue without further options. */
 public final class LoginQuestions {
@@ -54,7 +53,9 @@ public final class LoginQuestions {
             return Set.of();
         }
         return failures.stream()
-                .filter(failure -> failure.error().loginFailure().equals(first.get().error().loginFailure()))
+                .filter(failure -> failure.error()
+                        .loginFailure()
+                        .equals(first.get().error().loginFailure()))
                 .map(Failure::host)
                 .collect(Collectors.toSet());
     }
@@ -93,7 +94,8 @@ public final class LoginQuestions {
         if (kind != LoginFailure.DENIED) {
             say(
                     sudoPasswords++ == 0
-                            ? "sudo on %s requires a password. holdfast uses it for all hosts, and does not store it.".formatted(host)
+                            ? "sudo on %s requires a password. holdfast uses it for all hosts, and does not store it."
+                                    .formatted(host)
                             : "sudo on %s rejected the password.".formatted(host));
             return ssh.promptForSudoPassword();
         }

@@ -33,7 +33,6 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -121,14 +120,16 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
         while (true) {
             for (Attempt attempt : attempt(remaining, ssh, notices, forPrompts)) {
                 byHost.put(attempt.host(), attempt.result());
-                failures.compute(attempt.host(), (host, earlier) -> attempt.failure().orElse(null));
+                failures.compute(
+                        attempt.host(), (host, earlier) -> attempt.failure().orElse(null));
             }
             Survey all = joined(List.copyOf(byHost.values()));
             Set<String> again = logins.resolve(failures.values(), /* hasOtherLogin= */ !all.isEmpty());
             if (again.isEmpty()) {
                 return all;
             }
-            remaining = hosts.stream().filter(host -> again.contains(host.name())).toList();
+            remaining =
+                    hosts.stream().filter(host -> again.contains(host.name())).toList();
         }
     }
 

@@ -1,13 +1,12 @@
 package holdfast.cli.policy;
 
-import holdfast.base.yaml.YamlEditor;
-import holdfast.base.yaml.Value;
-import java.util.stream.Collectors;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problem;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.YamlEditor;
 import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -32,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -79,9 +79,12 @@ abstract class EntryCommand implements Callable<Integer> {
                 files.stream().map(file -> file.path().toString()).toList(),
                 files.stream().map(EditedFile::text).toList());
         PolicyEntry entry = requested.on(targets.resolve(loaded, this::latestScans));
-        boolean runsProgram = key.equals("logging.verify_command") && !values.getFirst().isEmpty();
+        boolean runsProgram =
+                key.equals("logging.verify_command") && !values.getFirst().isEmpty();
         if (runsProgram && !inventory.isTrusted()) {
-            throw new UsageError("%s runs a program, which an untrusted project cannot do; first run: holdfast config --trust".formatted(key));
+            throw new UsageError(
+                    "%s runs a program, which an untrusted project cannot do; first run: holdfast config --trust"
+                            .formatted(key));
         }
         Problems problems = new Problems();
         PolicyEditor.validate(before, entry, problems);
@@ -101,7 +104,8 @@ abstract class EntryCommand implements Callable<Integer> {
             environment.terminal().out().println("next: %s fix".formatted(RunOptions.program()));
         }
         if (editor.hasMovedAnItem()) {
-            notices.accept("the other hosts keep the item through an override that names them, so a new host will not have it");
+            notices.accept(
+                    "the other hosts keep the item through an override that names them, so a new host will not have it");
         }
         return notes.isStillEffective() ? ExitCode.NEGATIVE : ExitCode.OK;
     }
@@ -122,11 +126,19 @@ abstract class EntryCommand implements Callable<Integer> {
             throw new UsageError("name one variable, as in: holdfast policy set vars.NAME VALUE");
         }
         if (!entry.isList() && (operation != PolicyEntry.Operation.SET || values.size() > 1)) {
-            throw new UsageError("%s takes one value; delete its line to use the profile's, or run: holdfast policy set %1$s VALUE".formatted(Clean.line(key, 80)));
+            throw new UsageError(
+                    "%s takes one value; delete its line to use the profile's, or run: holdfast policy set %1$s VALUE"
+                            .formatted(Clean.line(key, 80)));
         }
-        if (type instanceof PolicyKeys.Type.Maps maps && !isEmptyList && !values.stream().allMatch(EntryCommand::isMap)) {
-            String fields = maps.fields().stream().map(field -> field.name() + ": VALUE").collect(Collectors.joining(", "));
-            throw new UsageError("an item of %s is a complete map in one quoted argument, such as '{%s}'; for the present items, see holdfast inventory list --show-policy".formatted(key, fields));
+        if (type instanceof PolicyKeys.Type.Maps maps
+                && !isEmptyList
+                && !values.stream().allMatch(EntryCommand::isMap)) {
+            String fields = maps.fields().stream()
+                    .map(field -> field.name() + ": VALUE")
+                    .collect(Collectors.joining(", "));
+            throw new UsageError(
+                    "an item of %s is a complete map in one quoted argument, such as '{%s}'; for the present items, see holdfast inventory list --show-policy"
+                            .formatted(key, fields));
         }
         entry.placeholder().ifPresent(placeholder -> {
             throw new UsageError("%s is a placeholder; replace it with your own value".formatted(placeholder));
@@ -190,7 +202,8 @@ abstract class EntryCommand implements Callable<Integer> {
         }
         diff.forEach(line -> out.println(Clean.line(line)));
         if (diff.isEmpty()) {
-            out.println("nothing to change" + (operation == PolicyEntry.Operation.REMOVE ? ": the policy files have no such item" : ""));
+            out.println("nothing to change"
+                    + (operation == PolicyEntry.Operation.REMOVE ? ": the policy files have no such item" : ""));
         }
     }
 }

@@ -8,7 +8,6 @@ import holdfast.model.policy.Policies;
 import holdfast.model.policy.PolicyEditor;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
-import holdfast.model.policy.PolicyOverride;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,7 +59,8 @@ record EntryNotes(PolicyEntry entry, Inventory inventory, Policies after) {
                 .collect(Collectors.joining(", "));
         return Optional.of(
                 entry.isList()
-                        ? "other items stay, because the list is merged from %s; to take one away, use holdfast policy remove".formatted(places)
+                        ? "other items stay, because the list is merged from %s; to take one away, use holdfast policy remove"
+                                .formatted(places)
                         : "this has no effect, because %s takes precedence; to change it for a host, add --host NAME"
                                 .formatted(own.placeOf(entry.key()).orElseThrow()));
     }
@@ -70,7 +70,8 @@ record EntryNotes(PolicyEntry entry, Inventory inventory, Policies after) {
         return entry.operation() == PolicyEntry.Operation.REMOVE
                 && inventory.hosts().stream()
                         .filter(host -> entry.target().includes(nameAndGroups(host)))
-                        .filter(host -> inventory.replacesPolicyAt(host, entry.key()).isPresent())
+                        .filter(host ->
+                                inventory.replacesPolicyAt(host, entry.key()).isPresent())
                         .anyMatch(host -> PolicyEditor.hasItemOf(host.policy(), entry));
     }
 }

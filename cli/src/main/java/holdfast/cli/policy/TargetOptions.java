@@ -40,10 +40,7 @@ final class TargetOptions {
     @Nullable
     private String group;
 
-    @Option(
-            names = "--host",
-            paramLabel = "NAME[,NAME...]",
-            description = "Change it only for these inventory hosts")
+    @Option(names = "--host", paramLabel = "NAME[,NAME...]", description = "Change it only for these inventory hosts")
     @Nullable
     private String hosts;
 
@@ -63,7 +60,9 @@ final class TargetOptions {
             return PolicyTarget.group(group);
         }
         List<String> known = inventory.hosts().stream().map(Host::name).toList();
-        List<String> named = hosts == null ? List.of() : Stream.of(hosts.split(",", -1)).map(String::strip).distinct().toList();
+        List<String> named = hosts == null
+                ? List.of()
+                : Stream.of(hosts.split(",", -1)).map(String::strip).distinct().toList();
         named.forEach(host -> require("host", host, known));
         return PolicyTarget.hosts(named);
     }

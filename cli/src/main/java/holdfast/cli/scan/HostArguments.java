@@ -85,7 +85,8 @@ public final class HostArguments {
         hosts = hosts.stream().map(listed::nameOf).distinct().toList();
         List<String> others =
                 hosts.stream().filter(host -> !known.contains(host)).toList();
-        // Another name of a listed host would lack its groups, and a fix would apply the policy without their overrides.
+        // Another name of a listed host would lack its groups, and a fix would apply the policy without their
+        // overrides.
         boolean mustBeListed = explicit || (configured.isPresent() && command.equals("fix"));
         others.forEach(host -> validate(host, known, mustBeListed, registry));
         if (others.isEmpty()) {

@@ -289,7 +289,9 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         String history =
                 store.none() ? "" : " --store " + Shell.word(store.address().text());
         Notifier withOptions = notifier.with(new Notice.CommandOptions(
-                sources.absolute() + (store.named() ? history : ""), history, RunOptions.targetOptions(spec, false)));
+                sources.absolute() + (store.named() ? history : ""),
+                history,
+                suggestsCommands ? RunOptions.targetOptions(spec, false) : ""));
         boolean isSent = withOptions.send(archive, registry, run, earlier.map(RunLookup.ReferenceRun::run));
         return (!summary.isWanted(run.context().series()) || withOptions.summarize(archive, run)) && isSent;
     }

@@ -104,7 +104,7 @@ final class AnsibleAdviceTest {
                         "%s=ops".formatted(name),
                         hosts.toString(),
                         "root_login_from:",
-                        "- \"127.0.0.1\"");
+                        "[\"127.0.0.1\"]");
     }
 
     @Test
@@ -117,7 +117,7 @@ final class AnsibleAdviceTest {
         cluster.node(1).file("/root/.ssh/authorized_keys", "");
 
         assertThat(summaryAsOps())
-                .contains("Ansible's login as root with a password", "{user: root, from:", "the role")
+                .contains("Ansible's login as root with a password", "{ user: root, from:", "the role")
                 .doesNotContain("root_login_from", "host variables");
     }
 
@@ -127,7 +127,7 @@ final class AnsibleAdviceTest {
         given("ansible_user=deploy " + variables, defaults, "");
 
         assertThat(summaryAsOps())
-                .contains("remove " + name, "password_logins:", "- {user: deploy, from: [\"127.0.0.1\"]}")
+                .contains("remove " + name, "password_logins:", "- { user: deploy, from: [\"127.0.0.1\"] }")
                 .doesNotContain("hunter2");
     }
 
@@ -201,7 +201,7 @@ final class AnsibleAdviceTest {
         Launched fixed = Launched.in(project, setting + "chgrp $(id -g) hosts.ini; ", words(ALL, "--yes"));
 
         assertThat(fixed.output())
-                .containsSubsequence("Summary:", "root_login_from:", "- \"127.0.0.1\"", advice, "to commit:");
+                .containsSubsequence("Summary:", "root_login_from:", "[\"127.0.0.1\"]", advice, "to commit:");
         assertThat(ansible(WHOAMI)).contains("login=root");
         assertThat(ansible(advice + "; " + WHOAMI)).contains("login=alice");
     }

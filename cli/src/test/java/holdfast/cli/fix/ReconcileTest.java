@@ -151,7 +151,7 @@ final class ReconcileTest {
             fix(cluster, "profile: enhanced", "logging.retention");
             SortedMap<String, String> before = ownFiles(cluster);
             Invocation refused = fix(cluster, "profile: baseline", "logging.retention", "--reconcile");
-            assertThat(refused.out()).contains("logging.days");
+            assertThat(refused.out()).contains("days: DAYS");
             assertThat(refused.code()).isEqualTo(1);
             assertThat(ownFiles(cluster)).isEqualTo(before);
 

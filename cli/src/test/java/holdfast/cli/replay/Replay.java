@@ -53,6 +53,8 @@ public final class Replay implements Connector {
     /** The call of the function, not its definition, which every maintenance script has. */
     private static final Pattern TASK_QUERY = Pattern.compile("(?m)^active_tasks'?$");
 
+    private static final Pattern OWN_FILES_QUERY = Pattern.compile("(?m)^own '");
+
     private final String name;
     private final Recording recording;
     private final Path directory;
@@ -240,9 +242,10 @@ public final class Replay implements Connector {
             Optional<CollectProtocol> script = CollectProtocol.of(command);
             if (script.isEmpty()) {
                 // Running tasks are not recorded, so 'quorum --without' notes that it could not determine them.
-                if (!TASK_QUERY
-                        .matcher(CollectProtocol.decoded(command.input()))
-                        .find()) {
+                // Nor are holdfast's own files, so 'fix' notes that it could not compare them.
+                String query = CollectProtocol.decoded(command.input());
+                if (!TASK_QUERY.matcher(query).find()
+                        && !OWN_FILES_QUERY.matcher(query).find()) {
                     missing.add("a command that is not a probe");
                 }
                 throw new NodeException(Phase.PROBE, "only probes can be replayed");

@@ -111,7 +111,9 @@ final class ConfigDriftTest {
         assertThat(drift().get("status").asString()).isEqualTo("pass");
 
         // An older run can be approved again.
-        assertThat(run("approve", first.json().at("/run/id").asString(), "--why", "test").out()).contains("replaces the approval of a later run");
+        assertThat(run("approve", first.json().at("/run/id").asString(), "--why", "test")
+                        .out())
+                .contains("replaces the approval of a later run");
         assertThat(drift().get("status").asString()).isEqualTo("fail");
     }
 

@@ -1,7 +1,7 @@
 package holdfast.audit.check;
 
-import holdfast.base.text.Digests;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
 import java.util.ArrayList;
 import java.util.Collections;

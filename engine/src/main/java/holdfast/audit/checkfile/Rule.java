@@ -119,6 +119,9 @@ sealed interface Rule permits Rule.Group, Requirement {
         }
 
         private String joined(Function<Rule, String> text) {
+            if (failure.isPresent()) {
+                return text.apply(rules.getFirst());
+            }
             return rules.stream()
                     .map(rule -> isCompound(rule) ? "(" + text.apply(rule) + ")" : text.apply(rule))
                     .collect(Collectors.joining(isAny ? " or " : "; "));

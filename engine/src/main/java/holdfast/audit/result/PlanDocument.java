@@ -60,7 +60,8 @@ public record PlanDocument(
         }
         List<Remark> shown = new ArrayList<>();
         for (Remark remark : remarks) {
-            String text = remark.target().isEmpty() ? remark.text() : rewrite.apply(remark.text(), List.of(remark.target()));
+            String text =
+                    remark.target().isEmpty() ? remark.text() : rewrite.apply(remark.text(), List.of(remark.target()));
             shown.add(new Remark(remark.label(), text, remark.target(), remark.isBlock()));
         }
         return new PlanDocument(run, version, hosts, unread, rewritten, refusals, shown);

@@ -77,10 +77,12 @@ public final class YamlEditor {
     /** The items that stay keep their place and their comments. */
     private static Optional<String> setItems(String text, List<String> path, List<String> old, List<String> wanted) {
         List<String> added = wanted.stream().filter(item -> !old.contains(item)).toList();
-        Optional<String> edited = added.isEmpty() ? Optional.of(text) : add(text, path, "[" + String.join(", ", added) + "]");
+        Optional<String> edited =
+                added.isEmpty() ? Optional.of(text) : add(text, path, "[" + String.join(", ", added) + "]");
         for (String item : old) {
             if (!wanted.contains(item)) {
-                edited = edited.flatMap(present -> removeItem(present, path, items(find(present, path).orElseThrow()).indexOf(item)));
+                edited = edited.flatMap(present -> removeItem(
+                        present, path, items(find(present, path).orElseThrow()).indexOf(item)));
             }
         }
         return edited;

@@ -1,21 +1,21 @@
 package holdfast.model.policy;
 
-import holdfast.base.yaml.YamlWriter;
-import holdfast.base.problem.SourceLocation;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.Collections;
 import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Yaml;
 import holdfast.base.yaml.YamlEditor;
+import holdfast.base.yaml.YamlWriter;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -68,7 +68,9 @@ public final class PolicyEditor {
             Problems ofParts = new Problems();
             settingOf(files, entry, YamlWriter.line(parts), ofParts);
             if (entry.isList() && parts.size() > 1 && ofParts.isEmpty()) {
-                problems.add(SourceLocation.in(entry.key()), "'%s' is a list; give each item as an argument of its own".formatted(value));
+                problems.add(
+                        SourceLocation.in(entry.key()),
+                        "'%s' is a list; give each item as an argument of its own".formatted(value));
             }
         }
     }
@@ -99,7 +101,8 @@ public final class PolicyEditor {
     }
 
     private static Set<Object> items(Policies policies, PolicyEntry entry, List<String> host) {
-        return items(policies.forHost(host.getFirst(), host.subList(1, host.size())).base(), entry);
+        return items(
+                policies.forHost(host.getFirst(), host.subList(1, host.size())).base(), entry);
     }
 
     /** Whether a policy has one of an entry's items. */
@@ -115,8 +118,11 @@ public final class PolicyEditor {
     /** The order of an item's ports or sources has no meaning. */
     private static Object unordered(Object value) {
         return switch (value) {
-            case Collection<?> items -> items.stream().map(PolicyEditor::unordered).collect(Collectors.toSet());
-            case Map<?, ?> fields -> fields.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, field -> unordered(field.getValue())));
+            case Collection<?> items ->
+                items.stream().map(PolicyEditor::unordered).collect(Collectors.toSet());
+            case Map<?, ?> fields ->
+                fields.entrySet().stream()
+                        .collect(Collectors.toMap(Map.Entry::getKey, field -> unordered(field.getValue())));
             default -> value;
         };
     }

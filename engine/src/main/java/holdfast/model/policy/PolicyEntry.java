@@ -101,7 +101,9 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
 
     /** Returns only the instruction of such a step, and any other step unchanged. */
     public static String withoutEntries(String step) {
-        return step.lines().anyMatch(line -> ofCommand(line).isPresent()) ? Advice.of(step).instruction() : step;
+        return step.lines().anyMatch(line -> ofCommand(line).isPresent())
+                ? Advice.of(step).instruction()
+                : step;
     }
 
     /** The key's definition. A variable has that of {@code vars}. */

@@ -78,7 +78,8 @@ sub installed_from_files {
     my $covered_since = join " ", $history =~ /^Start-Date: (\S+) +(\S+)/m;
     my $actions = package_log("/var/log/dpkg.log");
     my (%by_dpkg, $is_direct);
-    while ($actions =~ /^(\S+ \S+) (?:startup \S+ (\S+)|(?:install|upgrade) ([^\s:]+)\S* \S+ (\S+))$/mg) {
+    my $unpacking = qr/(?:install|upgrade) ([^\s:]+)\S* \S+ (\S+)/;
+    while ($actions =~ /^(\S+ \S+) (?:startup \S+ (\S+)|$unpacking)$/mg) {
         if (defined $2) { $is_direct = $2 eq "install" }
         else { $by_dpkg{"$3 $4"} = $is_direct || ($by_apt{"$3 $4"} // ($covered_since && $1 ge $covered_since)) }
     }

@@ -137,9 +137,10 @@ sub beside_kernel_list {
 # The present VMIDs under which this node has destroyed a guest, each with the time of the last such task.
 sub reused_ids {
     my %exists = map { $_ => 1 } needed("/etc/pve/.vmlist") =~ /"(\d+)"\s*:\s*[{]/g;
+    my $succeeded = qr/OK|WARNINGS/;
     my %time;
     for my $task (map { split /\n/, slurp("/var/log/pve/tasks/$_") // "" } qw(index.1 index)) {
-        my ($start, $id) = $task =~ /:([0-9A-F]{8}):(?:qm|vz)destroy:(\d+):\S* \w+ (?:OK|WARNINGS)/ or next;
+        my ($start, $id) = $task =~ /:([0-9A-F]{8}):(?:qm|vz)destroy:(\d+):\S* \w+ $succeeded/ or next;
         $time{$id} = hex $start if $exists{$id};
     }
     return map { "$_ $time{$_}" } sort keys %time;

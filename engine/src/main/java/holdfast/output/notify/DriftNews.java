@@ -28,8 +28,10 @@ public record DriftNews(List<Change> fresh, List<Change> received, List<String> 
     static DriftNews of(Finding finding, String notified) {
         List<Change> all = ConfigFindings.notes(finding).open();
         Set<String> known = FailureState.changes(notified);
-        List<Change> fresh = all.stream().filter(change -> !known.contains(change.id())).toList();
-        List<Change> received = all.stream().filter(change -> known.contains(change.id())).toList();
+        List<Change> fresh =
+                all.stream().filter(change -> !known.contains(change.id())).toList();
+        List<Change> received =
+                all.stream().filter(change -> known.contains(change.id())).toList();
         // The evidence has one line for each change, and then the diff of each item below a heading.
         List<String> diff = new ArrayList<>();
         boolean isOfFreshChange = false;

@@ -250,8 +250,9 @@ public record Notice(
     private String approval() {
         boolean hasDrift = events.stream().anyMatch(event -> !event.news().isEmpty());
         return run.filter(id -> hasDrift)
-                .map(id -> "\nTo accept this run's changes of the configuration (other checks still fail):\nholdfast approve %s --why 'changes reviewed'%s\n"
-                        .formatted(Clean.line(id, 64), Clean.line(options.approve())))
+                .map(id ->
+                        "\nTo accept this run's changes of the configuration (other checks still fail):\nholdfast approve %s --why 'changes reviewed'%s\n"
+                                .formatted(Clean.line(id, 64), Clean.line(options.approve())))
                 .orElse("");
     }
 

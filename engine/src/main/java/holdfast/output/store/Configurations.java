@@ -267,14 +267,21 @@ public final class Configurations {
 
     /**
      * A run can be approved days later. Work that scans have accepted meanwhile, under an earlier approval, stays watched.
-     * What was compared with a later run can include changes that only its approval covers. Run IDs sort by time.
+     * What was compared with a later run can include changes that only its approval covers.
      */
     private static Optional<ConfigChange> acceptedFor(
             String run, String cluster, String stored, Optional<String> text) {
         String[] key = stored.split(" ", 2);
-        boolean applies = key[1].equals(ConfigSnapshot.ACCEPTED) ? key[0].equals(run) : key[0].compareTo(run) <= 0;
+        boolean applies = key[1].equals(ConfigSnapshot.ACCEPTED)
+                ? key[0].equals(run)
+                : startOf(key[0]).compareTo(startOf(run)) <= 0;
         return Optional.of(new ConfigChange(cluster, "", ConfigChange.Kind.ACCEPTED, key[1], "", text))
                 .filter(change -> applies);
+    }
+
+    /** A run ID has the time, which sorts as text, and a random part. */
+    private static String startOf(String run) {
+        return run.split("-", 2)[0];
     }
 
     private static ConfigChange ofRun(String cluster, String stored, Optional<String> text) {

@@ -60,7 +60,7 @@ final class AccessComparisonTest {
         List<PlannedLoss> ends =
                 compared(sshd(Origins.ALL, Origins.NONE), SshFilter.UNKNOWN).ends(true);
         assertThat(ends).extracting(PlannedLoss::isOwn).containsExactly(false, false, true);
-        assertThat(ends.getFirst().text()).endsWith("sshd.root_login_from: \"10.0.0.2\"");
+        assertThat(ends.getFirst().text()).endsWith("policy add sshd.root_login_from 10.0.0.2");
         assertThat(ends.getLast().text()).doesNotContain("to keep it");
     }
 
