@@ -15,7 +15,7 @@ final class DeclinedNetworksTest {
     @Test
     void fixIsRefusedBeforeItLimitsSshToThisMachine() {
         node.policy = DECLINED;
-        assertThat(node.refusal()).contains("203.0.113.9", "admin_networks: [NETWORK]");
+        assertThat(node.refusal()).contains("203.0.113.9", "policy add firewall.admin_networks NETWORK");
     }
 
     @Test
@@ -28,7 +28,9 @@ final class DeclinedNetworksTest {
                 -A INPUT -j ufw-user-input
                 -A ufw-user-input -p tcp -m tcp --dport 22 -j ACCEPT
                 """;
-        assertThat(node.refusal()).contains("admin_networks: [NETWORK]").doesNotContain("ufw allow");
+        assertThat(node.refusal())
+                .contains("policy add firewall.admin_networks NETWORK")
+                .doesNotContain("ufw allow");
     }
 
     @Test

@@ -37,11 +37,10 @@ public record ClusterDiscovery(
         boolean hasOtherCluster = !replacesKeys && project.isStarted();
         // Only this login prompts for a host key. The keys of the other members must match the cluster's.
         reader.ssh().confirmHostKeys(confirmsHostKeys);
-        Optional<Discovered> found = reader.read(
-                member,
-                error -> logins.resolve(
-                        List.of(new LoginQuestions.Failure(member.host(), error, /* lacksUser= */ false)),
-                        hasOtherCluster));
+        Optional<Discovered> found = reader.read(member, error -> {
+            var failure = new LoginQuestions.Failure(member.host(), error, /* lacksUser= */ false);
+            return !logins.resolve(List.of(failure), hasOtherCluster).isEmpty();
+        });
         reader.ssh().confirmHostKeys(false);
         found.ifPresent(cluster -> {
             PrintStream out = reader.screen().out();
