@@ -324,12 +324,12 @@ final class LoginExceptionsTest {
 
         assertThat(Queries.ends(described(PASSWORD)))
                 .containsExactly(
-                        "in use on pve1: SSH login as anna from fd00::5 (password, last on 2026-11-21)\nto keep it, add to sshd.password_logins: {user: anna, from: [\"fd00::5\"]}",
+                        "in use on pve1: SSH login as anna from fd00::5 (password, last on 2026-11-21)\nto keep it, add to the policy:\nholdfast policy add sshd.password_logins '{ user: anna, from: [\"fd00::5\"] }'",
                         "SSH login as root and other users with a password from any address");
         AccessComparison access = described(ROOT);
         assertThat(Queries.ends(access))
                 .containsExactly(
-                        "in use on pve1: SSH login as root from 10.5.0.40 (key zsync, last on 2026-11-23)\nto keep it, add to sshd.root_login_from: \"10.5.0.40\"",
+                        "in use on pve1: SSH login as root from 10.5.0.40 (key zsync, last on 2026-11-23)\nto keep it, add to the policy:\nholdfast policy add sshd.root_login_from 10.5.0.40",
                         "SSH login as root with a key from any address except 10.5.0.41",
                         "SSH login as root with a password from any address");
         assertThat(access.keeps())
