@@ -1,5 +1,8 @@
 package holdfast.checks;
 
+import holdfast.checks.updates.UnattendedUpgrades;
+import holdfast.checks.host.Microcode;
+import holdfast.checks.updates.FirmwareRepository;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.checkfile.CheckFile;
@@ -144,10 +147,22 @@ public final class Library {
         Map<Check<?>, String> own = new LinkedHashMap<>();
         for (DataCheck check : checks) {
             List<Framework> using = users.getOrDefault(check.check().id(), List.of());
+            Check.OfNode<?> conditions = (Check.OfNode<?>) check.check();
+            Optional<Check.OfNode<?>> extended = extended(conditions);
             own.put(
-                    new FrameworkCheck<>((Check.OfNode<?>) check.check(), using, Set.copyOf(everywhere)),
-                    check.explanation());
+                    new FrameworkCheck<>(extended.orElse(conditions), using, Set.copyOf(everywhere)),
+                    check.explanation(extended.map(one -> text("fixes/" + one.id() + ".md"))));
         }
         return registry.with(frameworks, own);
+    }
+
+    /** Returns the check with its fix, if that is written in Java. Its description is in {@code library/fixes}. */
+    private static Optional<Check.OfNode<?>> extended(Check.OfNode<?> conditions) {
+        return switch (conditions.id()) {
+            case UnattendedUpgrades.ID -> Optional.of(new UnattendedUpgrades(conditions));
+            case "hse.firmware-repository" -> Optional.of(new FirmwareRepository(conditions));
+            case "hse.microcode" -> Optional.of(new Microcode(conditions, FirmwareRepository.PREPARATION));
+            default -> Optional.empty();
+        };
     }
 }

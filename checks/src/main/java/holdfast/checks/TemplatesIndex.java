@@ -1,5 +1,6 @@
 package holdfast.checks;
 
+import holdfast.checks.updates.UnattendedUpgrades;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.template.Snippet;
 import holdfast.base.template.Templates;
@@ -65,7 +66,8 @@ public final class TemplatesIndex {
                     "updates/proxmox.sources",
                     RepositoryFix.SOURCES,
                     new Possible().id(),
-                    RepositoryFix.Sources.class));
+                    RepositoryFix.Sources.class),
+            new Snippet("updates/unattended-upgrades.conf", UnattendedUpgrades.FILE, UnattendedUpgrades.ID, UnattendedUpgrades.Settings.class));
 
     private TemplatesIndex() {}
 

@@ -49,7 +49,7 @@ final class TemplatesIndexTest {
     void firstRenderedLineNamesHoldfastAndCheck(Snippet snippet) {
         assertThat(source(snippet).replaceAll("(?s)<#--.*?-->\n?", ""))
                 .startsWith("# Written by holdfast for the check " + snippet.check() + ".\n");
-        assertThat(Catalogue.ALL).extracting(Check::id).contains(snippet.check());
+        assertThat(Catalogue.registry().find(snippet.check()).isPresent() || Library.defines(snippet.check())).as(snippet.check()).isTrue();
     }
 
     /** Decisions are made in Java, where they are tested. */

@@ -1,5 +1,6 @@
 package holdfast.checks.host;
 
+import holdfast.remote.remedy.AptLock;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
 import holdfast.model.accounts.AdminSudoRule;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 final class AdminAccountFix {
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
-    private static final Duration INSTALL = Duration.ofMinutes(3);
+    private static final Duration INSTALL = Duration.ofMinutes(5);
     private static final Effect SUDO = Effect.Kind.PACKAGE.of("sudo");
 
     /** The mark exists only if holdfast installed sudo. It records the rules, so that an undo can detect later ones. */
@@ -31,7 +32,7 @@ final class AdminAccountFix {
             """;
 
     /** A failed update does not stop the fix: the enterprise repository causes that without a subscription. */
-    private static final String INSTALL_SUDO = SUDO_STATE + """
+    private static final String INSTALL_SUDO = AptLock.WAIT + SUDO_STATE + """
             if command -v sudo >/dev/null; then rm -f "$mark"; exit 0; fi
             apt='apt-get -qq -o DPkg::Lock::Timeout=60 -o Dpkg::Options::=--force-confold --no-install-recommends --no-remove'
             if [ -e /etc/sudoers ]; then removal=--remove; else removal=--purge; fi
@@ -42,7 +43,7 @@ final class AdminAccountFix {
             """;
 
     /** Without SUDO_FORCE_REMOVE, the package refuses its removal if root has no password. */
-    private static final String REMOVE_SUDO = SUDO_STATE + """
+    private static final String REMOVE_SUDO = AptLock.WAIT + SUDO_STATE + """
             [ -e "$mark" ] || exit 0
             installed=$(sed 1d "$mark")
             if [ -n "$installed" ] && [ "$installed" != "$(rules)" ] || ! dpkg --no-act --remove sudo >/dev/null 2>&1; then

@@ -56,7 +56,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
     /**
      * The failed logins and the defenses against them.
      *
-     * @param fail2ban empty if it is not installed
+     * @param fail2ban empty if it is neither installed nor required
      */
     record Facts(
             FailedLogins logins,
@@ -72,7 +72,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
         return Probe.both(
                 Probe.both(
                         Probe.both(FailedLogins.probe(HOURS), Probe.attempt(LogPath.PROBE), Map::entry),
-                        Fail2banState.PROBE,
+                        Fail2banState.probe(policy),
                         Map::entry),
                 Probe.both(Probe.attempt(KernelRules.PROBE), Probe.attempt(Membership.PROBE), Map::entry),
                 (own, both) -> new Facts(
@@ -127,7 +127,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                 .toList();
         return !bannable.isEmpty() && remedy instanceof Remedy.Steps steps
                 ? steps.noting(
-                        "the policy lists %s, but failed logins can get these sources banned, even earlier ones; to prevent that, add them to fail2ban's ignoreip",
+                        "the policy lists %s, but failed logins can get these sources banned, even earlier ones; to prevent that, list them in host.fail2ban_exempt",
                         Cidr.list(bannable))
                 : remedy;
     }
@@ -171,6 +171,15 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
     /** Evaluates the jails that holdfast has written, with or without an attack. */
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
+        if (!isSetUp(facts) && policy.host().fail2ban().isRequired()) {
+            boolean isInstalled = facts.fail2ban().filter(Fail2banState::isInstalled).isPresent();
+            String state = isInstalled ? "holdfast's jails are not set up" : "it is not installed";
+            return fail("the policy requires fail2ban, but %s", state)
+                    .comparedOn("jails-required")
+                    .expected("active jails for SSH and the API")
+                    .actual("none")
+                    .remedy(setUp(facts, policy));
+        }
         if (!isSetUp(facts)) {
             return pass("holdfast has not set up fail2ban").evidence("no jail of holdfast", "/etc/fail2ban/jail.d");
         }
@@ -246,17 +255,21 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
             return Fail2ban.notInstalled();
         }
         return requiredExemptions(facts, policy)
-                .map(required -> withBannable(
-                        Fail2ban.remedy(
-                                facts.fail2ban().get(),
-                                required,
-                                facts.fail2ban().get().client(),
-                                policy.pveproxy().port()),
-                        required,
-                        policy))
+                .map(required -> setUp(facts.fail2ban().get(), required, policy))
                 .orElseGet(() -> Remedy.refused(
                         "the addresses of the cluster members could not be read, so they could be banned",
                         "make sure that /etc/pve is available: systemctl status pve-cluster"));
+    }
+
+    private static Remedy setUp(Fail2banState state, List<Cidr> required, Policy policy) {
+        Remedy remedy = withBannable(
+                Fail2ban.remedy(state, required, state.client(), policy.pveproxy().port()), required, policy);
+        boolean isFirstSetUp = !state.managed() && state.outdated().isEmpty();
+        if (isFirstSetUp && policy.host().fail2ban().isRequired() && remedy instanceof Remedy.Steps steps) {
+            List<Cidr> exempt = Stream.concat(required.stream(), state.client().stream()).toList();
+            return ApiProxies.guarding(steps, policy.host().fail2ban().exempt(), exempt);
+        }
+        return remedy;
     }
 
     @Override
@@ -268,7 +281,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
     @Override
     public Optional<Remedy> reconcile(Facts facts, Policy policy, PresentFiles present) {
         Optional<List<Cidr>> required = requiredExemptions(facts, policy);
-        if (!present.has(Fail2ban.JAIL) || facts.fail2ban().isEmpty() || required.isEmpty()) {
+        if (!present.has(Fail2ban.JAIL) || !isSetUp(facts) || required.isEmpty()) {
             return Optional.empty();
         }
         Fail2banState state = facts.fail2ban().get();
@@ -306,7 +319,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                 : setUp(facts, policy);
     }
 
-    /** Returns the members, their migration networks and the admin networks; empty if some are unknown. */
+    /** Returns the members, their migration networks, the admin networks and the policy's exemptions; empty if some are unknown. */
     private static Optional<List<Cidr>> requiredExemptions(Facts facts, Policy policy) {
         if (!(facts.membership() instanceof Reading.Known<Membership>(var membership))
                 || (membership.clustered() && membership.members() instanceof Reading.Unknown)) {
@@ -317,6 +330,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                 .orElse(Optional.of(List.of()))
                 .map(networks -> Stream.of(
                                 policy.firewall().adminNetworks().stream(),
+                                policy.host().fail2ban().exempt().stream(),
                                 membership.memberAddresses().values().stream()
                                         .flatMap(List::stream)
                                         .flatMap(address -> Cidr.parse(address).stream()),

@@ -1,5 +1,9 @@
 package holdfast.checks.host;
 
+import holdfast.remote.remedy.ServiceUnit;
+import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.Policy;
+import holdfast.model.fact.linux.PackageFact;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Printable;
 import holdfast.base.text.Shell;
@@ -35,6 +39,20 @@ public final class Fail2ban {
     static final String API_JAIL = "holdfast-proxmox";
 
     private static final Duration LIMIT = Duration.ofSeconds(45);
+
+    /** The package does not enable the service if it was disabled before an earlier removal. */
+    private static final ServiceUnit NEW_UNIT =
+            new ServiceUnit("fail2ban.service", "loaded", "inactive", "disabled", /* linked= */ false);
+
+    /** Only an installed fail2ban can list the jails that need the exemptions. */
+    private static final Change OTHER_JAILS = Change.Precondition.unused(
+            """
+            for file in /etc/fail2ban/jail.local /etc/fail2ban/jail.d/*.conf /etc/fail2ban/jail.d/*.local; do
+                case $file in */defaults-debian.conf | %s) continue ;; esac
+                if grep -qsiE '^ *enabled *[=:] *(true|yes|on|1)' "$file"; then echo "$file"; fi
+            done""".formatted(JAIL),
+            "the installation would start your own jails without exemptions for members and administrators",
+            "move these files out of /etc/fail2ban, and run the fix; then restore them, and run: holdfast fix --reconcile");
 
     /** The model of the filter template, which has no variables. */
     public record Filter() {}
@@ -75,13 +93,12 @@ public final class Fail2ban {
 
     static Remedy notInstalled() {
         return Remedy.refused(
-                "fail2ban is not installed, and holdfast does not install it",
-                "apt install fail2ban python3-systemd",
-                "then set up the jails: holdfast fix --checks host.brute-force");
+                "fail2ban is not installed, and the policy does not require it",
+                PolicyEntry.set(Policy.Fail2ban.REQUIRED, true).step("let the fix install it"));
     }
 
     /**
-     * Returns the fix for an installed fail2ban.
+     * Returns the fix that sets up the jails.
      *
      * @param required the networks that must never be banned
      * @param controller a further address that must not be banned
@@ -145,8 +162,13 @@ public final class Fail2ban {
                     state.outdated(),
                     LIMIT));
         }
+        // All files are written before the first command, so the service never runs without its exemptions.
+        if (!state.isInstalled()) {
+            changes.add(OTHER_JAILS);
+        }
+        state.missing().forEach(name -> changes.addAll(PackageFact.installation(name)));
         changes.add(new Change.Run("fail2ban-client -t", "validate fail2ban's configuration", "", List.of(), LIMIT));
-        Change.Run restart = state.unit().restart(LIMIT);
+        Change.Run restart = (state.isInstalled() || state.unit().isMasked() ? state.unit() : NEW_UNIT).restart(LIMIT);
         changes.add(
                 state.outdated().equals(List.of(OUTDATED_JAIL))
                         ? new Change.Run(

@@ -1,5 +1,6 @@
 package holdfast.checks.host;
 
+import holdfast.model.policy.Policy;
 import holdfast.base.text.Cidr;
 import holdfast.model.proxmox.UnitProperties;
 import holdfast.remote.probe.ExpectedLines;
@@ -19,8 +20,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * An installed fail2ban, as fail2ban-client and systemd report it.
+ * An installed or required fail2ban, as fail2ban-client and systemd report it.
  *
+ * @param missing the packages to install, in this order; read only if the policy requires fail2ban
  * @param started when the running server started
  * @param managed whether holdfast's jail file exists
  * @param outdated the jail files of earlier versions that exist
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
  * @param clusterNetworks the migration and replication networks; empty if datacenter.cfg could not be read
  */
 record Fail2banState(
+        List<String> missing,
         ServiceUnit unit,
         Optional<Instant> started,
         boolean managed,
@@ -68,18 +71,37 @@ record Fail2banState(
 
     private static final List<String> OUTDATED = List.of(Fail2ban.OUTDATED_JAIL, Fail2ban.UNDO_EXEMPTIONS);
 
-    /** Empty if fail2ban is not installed. */
-    private static final Probe<Optional<Fail2banState>> STATE = Probe.command(
+    private static final String PACKAGE = "fail2ban";
+
+    /** The second one starts the service, whose jails need the first one to read the journal. */
+    private static final List<String> PACKAGES = List.of("python3-systemd", PACKAGE);
+
+    private static final Probe<Optional<Fail2banState>> OPTIONAL = expected(command("0"));
+    private static final Probe<Optional<Fail2banState>> REQUIRED = expected(command("1"));
+
+    /** The value is empty if fail2ban is neither installed nor required. */
+    static Probe<Optional<Fail2banState>> probe(Policy policy) {
+        return policy.host().fail2ban().isRequired() ? REQUIRED : OPTIONAL;
+    }
+
+    boolean isInstalled() {
+        return !missing.contains(PACKAGE);
+    }
+
+    private static Probe<Optional<Fail2banState>> command(String required) {
+        return Probe.command(
             "host.fail2ban",
             Perl.command(
                     SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER)
                             + ScriptFile.beside(Fail2banState.class, "fail2ban.pl"),
-                    Stream.concat(Stream.of(Fail2ban.JAIL), OUTDATED.stream()).toArray(String[]::new)),
+                    Stream.concat(Stream.of(Fail2ban.JAIL, required), OUTDATED.stream()).toArray(String[]::new)),
             Duration.ofSeconds(40),
             output -> parse(Sections.parse(output.stdout()).finished()));
+    }
 
-    static final Probe<Optional<Fail2banState>> PROBE = ExpectedLines.of(
-            STATE,
+    private static Probe<Optional<Fail2banState>> expected(Probe<Optional<Fail2banState>> state) {
+        return ExpectedLines.of(
+            state,
             "host.fail2ban",
             Map.of(
                     "unit",
@@ -93,6 +115,7 @@ record Fail2banState(
                     "\\S+(?:\\t.*)?",
                     "ssh-ports",
                     "[0-9 ]+"));
+    }
 
     static Optional<Fail2banState> parse(Sections sections) {
         if (section(sections, "unit").exit() == Sections.ABSENT) {
@@ -105,7 +128,9 @@ record Fail2banState(
                 throw new IllegalArgumentException("systemd did not report the %s of fail2ban.service".formatted(name));
             }
         }
+        List<String> missing = words(sections.section("missing").map(section -> section.text()).orElse("")).toList();
         return Optional.of(new Fail2banState(
+                PACKAGES.stream().filter(missing::contains).toList(),
                 properties.unit("fail2ban.service", unit.contains("Linked=yes")),
                 words(text(sections, "started"))
                         .findFirst()

@@ -1,21 +1,24 @@
-# Reads fail2ban's state. Arguments: holdfast's jail file, then the files of earlier versions. Requires sections.pl.
+# Reads fail2ban's state. Arguments: holdfast's jail file, whether the policy requires fail2ban, then the files of earlier
+# versions. Requires sections.pl.
 # Only jail names, exemptions and ports leave the node: the configuration can contain API keys.
-my ($file, @outdated) = @ARGV;
-if (!installed("fail2ban-client") || !-e "/etc/fail2ban/jail.conf") { absent("unit"); section("finished"); exit 0 }
+my ($file, $required, @outdated) = @ARGV;
+my $installed = installed("fail2ban-client") && -e "/etc/fail2ban/jail.conf";
+if (!$installed && !$required) { absent("unit"); section("finished"); exit 0 }
+section("missing", join " ", (-d "/usr/lib/python3/dist-packages/systemd" ? () : "python3-systemd"), $installed ? () : "fail2ban") if $required;
 my ($unit, $failed) = show_units("LoadState,ActiveState,UnitFileState,Listen", "fail2ban.service", "ssh.socket");
 give_up("systemctl show fail2ban.service failed: $unit") if $failed;
 my $active = ((unit_properties($unit))[0]{ActiveState} // "") eq "active";
 my $socket = $unit =~ s/\n\n(.*)/\n/s ? $1 : "";
 section("unit", $unit . (-l "/etc/systemd/system/multi-user.target.wants/fail2ban.service" ? "Linked=yes\n" : ""));
 section("started", $active ? (stat "/run/fail2ban/fail2ban.pid")[9] : "");
-section("managed", -e $file ? "yes" : "");
-@outdated = grep { needed($_) =~ /holdfast/ } @outdated;
+section("managed", $installed && -e $file ? "yes" : "");
+@outdated = grep { $installed && needed($_) =~ /holdfast/ } @outdated;
 section("outdated", join "\n", @outdated);
 section("outdated-exempt", join " ", map { needed($_) =~ /^ignoreip\s*=(.*)/mg } @outdated);
-section("default-ignoreip", needed("/etc/fail2ban/jail.conf") =~ /^\[DEFAULT\].*\n(?:(?!\[).*\n)*?ignoreip\s*[=:]/m ? "yes" : "");
+section("default-ignoreip", $installed && needed("/etc/fail2ban/jail.conf") =~ /^\[DEFAULT\].*\n(?:(?!\[).*\n)*?ignoreip\s*[=:]/m ? "yes" : "");
 section("client", ($ENV{SSH_CONNECTION} // "") =~ /^(\S+)/ ? $1 : "");
 
-my ($dump, $invalid) = output("fail2ban-client", "-d");
+my ($dump, $invalid) = $installed ? output("fail2ban-client", "-d") : ("", 0);
 section("configured", join("", map {
     my ($exempt) = $dump =~ /^\['set', '\Q$_\E', 'addignoreip'(.*)/m;
     "$_\t@{[($exempt // '') =~ /'([^']+)'/g]}\t\n"

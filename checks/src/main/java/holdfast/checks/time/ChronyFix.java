@@ -1,5 +1,6 @@
 package holdfast.checks.time;
 
+import holdfast.remote.remedy.AptLock;
 import holdfast.base.text.HostName;
 import holdfast.base.text.Names;
 import holdfast.base.text.Plural;
@@ -39,7 +40,7 @@ public final class ChronyFix {
     private static final Duration SERVICE = Duration.ofSeconds(40);
 
     /** Two packages at most, from a mirror that may be slow. */
-    private static final Duration INSTALL = Duration.ofMinutes(3);
+    private static final Duration INSTALL = Duration.ofMinutes(5);
 
     /** The other time daemons. At most one of them is installed, because their packages conflict. */
     private static final List<String> OTHERS = List.of("systemd-timesyncd", "ntpsec", "ntp", "openntpd");
@@ -66,7 +67,7 @@ public final class ChronyFix {
      * Simulates the installation first, and stops if apt would remove any other package. A failed update does not stop
      * the fix: one repository without a subscription causes that, and Debian's repositories are still read.
      */
-    private static final String INSTALL_COMMAND = """
+    private static final String INSTALL_COMMAND = AptLock.WAIT + """
             export LC_ALL=C DEBIAN_FRONTEND=noninteractive
             apt-cache policy chrony | grep -q 'Candidate: [^(]' || @APT@ update
             plan=$(@APT@ -s --no-install-recommends --no-upgrade install chrony) || exit 1

@@ -1,5 +1,6 @@
 package holdfast.checks.updates;
 
+import holdfast.remote.remedy.AptLock;
 import holdfast.base.text.Printable;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -26,7 +27,10 @@ public final class RepositoryFix {
     private static final String KEYRING = "/usr/share/keyrings/proxmox-archive-keyring.gpg";
 
     /** Status 100 can be another repository's error, so the check verifies the result. Errors can contain tokens. */
-    private static final String UPDATE = "apt-get -qq update >/dev/null 2>&1 || [ $? -eq 100 ]";
+    private static final String UPDATE = AptLock.WAIT + "apt-get -qq update >/dev/null 2>&1 || [ $? -eq 100 ]";
+
+    static final Change VALIDATE =
+            new Change.Validate("apt-get indextargets --no-release-info >/dev/null", "apt's sources").manual("");
 
     private static final String NO_CREDENTIALS = "apt has no credentials for the enterprise repository";
     static final String SUBSCRIBE = "upload a subscription key: pvesubscription set KEY";
@@ -155,12 +159,17 @@ public final class RepositoryFix {
         if (!reasons.isEmpty()) {
             return Optional.of(Remedy.refused(String.join("; ", reasons), steps.toArray(String[]::new)));
         }
-        changes.add(new Change.Run(
-                        UPDATE, "update apt's package lists", switches ? UPDATE : "", List.of(), Duration.ofMinutes(3))
-                .manual("apt-get update"));
+        changes.add(update(switches));
         Remedy.Steps fix = Remedy.steps(changes.toArray(Change[]::new))
                 .caveat("no package is installed or upgraded, and an end of life remains a finding");
         return Optional.of(noteOnCeph().map(note -> fix.noting("%s", note)).orElse(fix));
+    }
+
+    /** Returns the step that updates the package lists. After changed sources, its undo does that too. */
+    static Change.Run update(boolean changesSources) {
+        return new Change.Run(
+                        UPDATE, "update apt's package lists", changesSources ? UPDATE : "", List.of(), Duration.ofMinutes(5))
+                .keepingVote().manual("apt-get update");
     }
 
     private boolean isUpdateDue() {
@@ -235,8 +244,7 @@ public final class RepositoryFix {
                         DIRECTORY + "ceph" + format,
                         "updates/proxmox" + format,
                         new Sources(suite, isEnterprise, /* pve= */ false, List.of(new Name(path))))));
-        changes.add(
-                new Change.Validate("apt-get indextargets --no-release-info >/dev/null", "apt's sources").manual(""));
+        changes.add(VALIDATE);
         return changes;
     }
 

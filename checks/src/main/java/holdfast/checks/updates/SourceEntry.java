@@ -52,6 +52,13 @@ record SourceEntry(String text, boolean isStanza, boolean isEnabled, Target targ
                 : text.replaceAll("(?im)^Enabled:.*", "Enabled: no");
     }
 
+    /** Returns the text with a further component, which precedes any comment on the same line. */
+    String withComponent(String component) {
+        return isStanza
+                ? text.replaceFirst("(?im)^(Components:.*?)([ \t]*)$", "$1 " + component + "$2")
+                : text.replaceFirst("^([^#]*?)(\\s*(?:#.*)?\\s*)$", "$1 " + component + "$2");
+    }
+
     private SourceEntry enabled() {
         return isStanza
                 ? stanza(text.replaceAll("(?im)^Enabled:.*\\R?", ""))

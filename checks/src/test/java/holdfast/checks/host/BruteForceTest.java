@@ -1,5 +1,6 @@
 package holdfast.checks.host;
 
+import holdfast.checks.LibraryChecks;
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.finished;
@@ -133,7 +134,34 @@ final class BruteForceTest {
 
     @Test
     void fixIsRefusedWithoutFail2ban() {
-        node(ATTACK, Map.of()).refusesToFix("fail2ban is not installed").advising("apt install fail2ban");
+        node(ATTACK, Map.of()).refusesToFix("fail2ban is not installed").advising("policy set host.fail2ban true");
+    }
+
+    @Test
+    void requiredFail2banIsInstalledAfterItsExemptionsAreWritten() {
+        String policy = "host: { fail2ban: true, fail2ban_exempt: [203.0.113.50] }";
+        Map<String, String> missing = with(
+                STOPPED,
+                Map.of(
+                        "unit", "LoadState=not-found\nActiveState=inactive\nUnitFileState=\n",
+                        "configured", "",
+                        "missing", "python3-systemd fail2ban"));
+        bench(new BruteForce(), source("", missing, LogPathOutput.HEALTHY))
+                .under(policy)
+                .fails("the policy requires fail2ban, but it is not installed")
+                .fixedBy(steps -> {
+                    assertThat(LibraryChecks.purposes(steps)).startsWith("install python3-systemd", "install fail2ban");
+                    assertThat(((Fail2ban.Jail) steps.written().getLast().model()).exempt())
+                            .extracting(Cidr::shortest)
+                            .containsExactly("203.0.113.50", "192.0.2.7");
+                });
+        bench(new BruteForce(), source("", STOPPED, LogPathOutput.HEALTHY))
+                .under(policy)
+                .fails("holdfast's jails are not set up")
+                .fixedBy(steps -> assertThat(LibraryChecks.purposes(steps)).noneMatch(step -> step.startsWith("install")));
+        bench(new BruteForce(), source("", SET_UP, LogPathOutput.HEALTHY))
+                .under(policy)
+                .fails("does not exempt 203.0.113.50");
     }
 
     @Test

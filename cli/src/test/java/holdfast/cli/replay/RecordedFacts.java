@@ -34,6 +34,8 @@ final class RecordedFacts {
 
     static final List<ProbeCommand> COMMANDS = ProbeCommand.merge(CHECKS.stream()
             .flatMap(check -> check.probe(FactBench.POLICY).commands())
+            // A fix can also read the probes of a default scan, which the recordings have.
+            .filter(command -> command.name().matches("fact\\..*|node\\.facts|host\\.cpu"))
             .toList());
 
     private static final String ORIGINS = "origins.txt";

@@ -1,5 +1,6 @@
 package holdfast.audit.checkfile;
 
+import java.util.Optional;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckDefinition;
 import holdfast.audit.check.Member;
@@ -81,6 +82,11 @@ public final class DataCheck {
 
     /** The body of its page, as Markdown. */
     public String explanation() {
+        return explanation(Optional.empty());
+    }
+
+    /** Like {@link #explanation()}, with the description of a fix that the file does not have. */
+    public String explanation(Optional<String> otherFix) {
         StringBuilder text = new StringBuilder();
         if (!header.why().isEmpty()) {
             text.append("## Why\n\n").append(header.why()).append("\n\n");
@@ -113,7 +119,7 @@ public final class DataCheck {
         Lockout.cautioned(header.definition().id(), header.definition().tags(), defaults.advice())
                 .forEach(step -> text.append(Clean.block(step)).append("\n\n"));
         if (source.get("fix").isEmpty()) {
-            return text.append("The check has no automatic fix.\n").toString();
+            return text.append(otherFix.orElse("The check has no automatic fix.\n")).toString();
         }
         text.append("`holdfast fix` applies the check's fix, guarded by the rollback timer.");
         if (defaults.fixesAutomatically()) {

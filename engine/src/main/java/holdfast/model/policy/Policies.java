@@ -45,7 +45,7 @@ public final class Policies {
             PolicyKeys.PROFILES.stream().collect(Collectors.toUnmodifiableMap(name -> name, Policies::profile));
 
     private static final Pattern LATER_KEYS = Pattern.compile(
-            "sshd\\.(?:root_login_from|password_logins):|firewall\\.(?:private_services|require_admin_networks):|host\\.(?:admin|root_password)|access\\.re(?:view|quire)_|config\\.|vars:|frameworks:|checks_version:|updates\\.|storage\\.|cluster\\.max_latency|access\\.(?:max_denied|single_administrator|create_listed)|guests\\.|logging\\.(?!max_failed_logins)");
+            "sshd\\.(?:root_login_from|password_logins):|firewall\\.(?:private_services|require_admin_networks):|host\\.(?:admin|root_password|fail2ban)|access\\.re(?:view|quire)_|config\\.|vars:|frameworks:|checks_version:|updates\\.|storage\\.|cluster\\.max_latency|access\\.(?:max_denied|single_administrator|create_listed)|guests\\.|logging\\.(?!max_failed_logins)");
 
     private final List<PolicyLayer> layers;
     private final Map<String, Setting> file = new LinkedHashMap<>();

@@ -76,6 +76,7 @@ public record Policy(
                 host.adminKeys(),
                 host.admins(),
                 host.rootPasswordDays(),
+                host.fail2ban(),
                 accounts);
         return with(sshd, firewall, other, access);
     }
@@ -220,6 +221,21 @@ public record Policy(
     }
 
     /**
+     * The settings for fail2ban.
+     *
+     * @param isRequired whether its jails must run without an attack
+     * @param exempt the networks that are never banned, in addition to the members and the admin networks
+     */
+    public record Fail2ban(boolean isRequired, List<Cidr> exempt) {
+        public static final String REQUIRED = "host.fail2ban";
+        public static final String EXEMPT = "host.fail2ban_exempt";
+
+        public Fail2ban {
+            exempt = List.copyOf(exempt);
+        }
+    }
+
+    /**
      * The host settings.
      *
      * @param rootUsers Linux users that may become root, in addition to root and the break-glass users
@@ -237,6 +253,7 @@ public record Policy(
             List<PublicKeyLine> adminKeys,
             List<Admin> admins,
             int rootPasswordDays,
+            Fail2ban fail2ban,
             Set<String> held) {
         public Host(
                 List<String> rootUsers,
@@ -244,8 +261,8 @@ public record Policy(
                 Optional<String> adminUser,
                 List<PublicKeyLine> adminKeys,
                 List<Admin> admins,
-                int rootPasswordDays) {
-            this(rootUsers, acceptedSudoCommands, adminUser, adminKeys, admins, rootPasswordDays, Set.of());
+                int rootPasswordDays, Fail2ban fail2ban) {
+            this(rootUsers, acceptedSudoCommands, adminUser, adminKeys, admins, rootPasswordDays, fail2ban, Set.of());
         }
 
         public Host {

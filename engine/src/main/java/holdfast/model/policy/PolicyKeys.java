@@ -653,6 +653,18 @@ public final class PolicyKeys {
                     p -> p.host().rootPasswordDays(),
                     "The maximum age of root's password, in days. 0 sets no limit."),
             new Key(
+                    Policy.Fail2ban.REQUIRED,
+                    Scope.FLEET,
+                    new Type.Flag(),
+                    p -> p.host().fail2ban().isRequired(),
+                    "Whether fail2ban must protect SSH and the API before any attack. The fix of host.brute-force then installs it."),
+            new Key(
+                    Policy.Fail2ban.EXEMPT,
+                    Scope.CLUSTER,
+                    new Type.ListOf(Item.NETWORK),
+                    p -> p.host().fail2ban().exempt().stream().map(Cidr::toString).toList(),
+                    "The addresses that fail2ban never bans, such as a reverse proxy. Members and admin networks are always exempt."),
+            new Key(
                     "logging.max_failed_logins",
                     Scope.FLEET,
                     new Type.IntegerRange(1, 1_000_000),

@@ -36,6 +36,8 @@ host:
   admin_keys: []
   admins: []
   root_password_days: 0
+  fail2ban: false
+  fail2ban_exempt: []
 logging:
   max_failed_logins: 50
   days: 7

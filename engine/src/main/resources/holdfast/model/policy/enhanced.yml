@@ -36,6 +36,8 @@ host:
   admin_keys: []
   admins: []
   root_password_days: 365
+  fail2ban: false
+  fail2ban_exempt: []
 logging:
   max_failed_logins: 20
   days: 90

@@ -112,7 +112,7 @@ controls:
   "2.3.2": [certificate.renewal]
   "2.3.3":
     status: partly-covered
-    reason: The check requires fail2ban only where the policy does or an attack is seen.
+    reason: The check requires fail2ban only with host.fail2ban in the policy, or after an attack.
     checks: [host.brute-force]
   "3.1":
     status: partly-covered

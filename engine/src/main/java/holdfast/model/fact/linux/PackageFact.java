@@ -1,5 +1,7 @@
 package holdfast.model.fact.linux;
 
+import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.AptLock;
 import holdfast.base.text.Shell;
 import holdfast.model.fact.Attribute;
 import holdfast.model.fact.Condition;
@@ -48,6 +50,10 @@ public final class PackageFact implements Fact<Rows> {
             "ufw|firewalld|ferm|shorewall6?|firehol|arno-iptables-firewall|(iptables|netfilter)-persistent");
 
     private static final String FUNCTIONS = ScriptFile.beside(PackageFact.class, "package.sh");
+
+    /** An undo must not decide what to remove while the step that it reverts is still running. */
+    private static final String AWAIT_APT = AptLock.take(200)
+            + " || { echo 'apt is still running; when it has finished, run the rollback or undo again'; exit 1; }\n";
 
     private static final String USERS = ScriptFile.beside(PackageFact.class, "package-users.sh");
 
@@ -227,15 +233,27 @@ public final class PackageFact implements Fact<Rows> {
                 : Optional.of("is not a valid package name");
     }
 
-    /** Returns the changes that install a missing package. The undo removes it with the dependencies that it added. */
-    public static List<Change> installation(String name) {
-        return List.of(
-                installable(name),
-                run("install", List.of(name), "install_package", "remove", "undo_install")
-                        .declaring(Effect.Kind.PACKAGE.of(name)));
+    /** Reads whether a package is installed. One of the selected checks must have queried it. */
+    public static Reading<Boolean> isInstalled(String name, Source source) {
+        return PROBE.reading(name)
+                .read(source)
+                .then(state -> state.of(name))
+                .map(rows -> rows.stream().anyMatch(row -> COMPLETE.contains(Installed.of(row).status())));
     }
 
-    private static Change installable(String name) {
+    /** Returns the changes that install a missing package. The undo removes it with the dependencies that it added. */
+    public static List<Change> installation(String name) {
+        return List.of(installable(name), install(name));
+    }
+
+    /** Returns only the command, for a package that an earlier step of the fix makes available. */
+    public static Change.Run install(String name) {
+        return run("install", List.of(name), "install_package", "remove", "undo_install")
+                .declaring(Effect.Kind.PACKAGE.of(name));
+    }
+
+    /** Returns the query that refuses a fix if apt cannot install the package without changing others. */
+    public static Change installable(String name) {
         return new Change.Precondition(
                 FUNCTIONS + "only_additions " + Shell.quote(name),
                 "apt cannot install " + name,
@@ -246,11 +264,11 @@ public final class PackageFact implements Fact<Rows> {
         String arguments = names.stream().map(Shell::quote).collect(Collectors.joining(" "));
         String shown = String.join(" ", names);
         return new Change.Run(
-                        FUNCTIONS + function + " " + arguments,
+                        AptLock.WAIT + FUNCTIONS + function + " " + arguments,
                         verb + " " + shown,
-                        new UndoScript(undoVerb + " " + shown, FUNCTIONS + undo + " " + arguments).text(),
+                        new UndoScript(undoVerb + " " + shown, AWAIT_APT + FUNCTIONS + undo + " " + arguments).text(),
                         List.of(),
-                        Duration.ofMinutes(4))
+                        Duration.ofMinutes(5))
                 .manual("apt-get %s %s".formatted(verb, shown));
     }
 }

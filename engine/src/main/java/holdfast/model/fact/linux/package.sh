@@ -3,8 +3,16 @@ export LC_ALL=C DEBIAN_FRONTEND=noninteractive
 umask 022
 kept="/var/lib/holdfast/.packages"
 get() {
-    apt-get -q -y -o DPkg::Lock::Timeout=60 -o Dpkg::Options::=--force-confold -o APT::Cmd::Pattern-Only=true \
+    # shellcheck disable=SC2086 # several words
+    ${detached:-} apt-get -q -y -o DPkg::Lock::Timeout=60 -o Dpkg::Options::=--force-confold -o APT::Cmd::Pattern-Only=true \
         -o APT::Get::AutomaticRemove=false -o APT::Get::Purge=false --no-install-recommends "$@"
+}
+# Lets the next commands outlive a timeout or the unit of the rollback, because an interrupted dpkg leaves packages half
+# installed. They keep the lock of apt's daily jobs, which an undo waits for.
+detach() {
+    detached='setsid -w'
+    scope='systemd-run --quiet --no-ask-password --scope'
+    if [ -d /run/systemd/system ] && $scope true 2>/dev/null; then detached="$scope $detached"; fi
 }
 simulate() { get -s -o Dir::Log::Planner=/dev/null "$@"; }
 fail() { echo "$*"; exit 1; }
@@ -35,6 +43,7 @@ install_package() {
     for one in $added; do
         if [ "$(state "$one")" = config-files ]; then echo "$one remove"; else echo "$one purge"; fi
     done >"$kept/$1.added" && sync "$kept/$1.added" "$kept" || exit
+    detach
     get --no-remove install "$1"
 }
 
@@ -43,8 +52,10 @@ undo_install() {
     [ -e "$list" ] || return 0
     set --
     while read -r one _; do absent "$one" || set -- "$@" "$one"; done <"$list"
+    detach
     if [ $# -gt 0 ]; then only_these_go "$@"; get remove "$@" || exit; fi
-    awk '$2 == "purge" { print $1 }' "$list" | xargs -r dpkg --purge && rm "$list"
+    # shellcheck disable=SC2086 # several words
+    awk '$2 == "purge" { print $1 }' "$list" | xargs -r $detached dpkg --purge && rm "$list"
 }
 
 # Changes nothing.
@@ -78,6 +89,7 @@ remove_packages() {
         done >stopped
         sync ./* . .. || exit
     done
+    detach
     get remove "$@"
 }
 
@@ -88,6 +100,7 @@ undo_remove() {
         file=$(echo "$kept/$one.removed"/*.deb)
         if [ -f "$file" ] && absent "$one"; then set -- "$@" "$file"; fi
     done
+    detach
     if [ $# -gt 0 ]; then only_additions "$@"; get -o APT::Sandbox::User=root --no-remove install "$@" || exit; fi
     for file; do
         xargs -r apt-mark auto <"${file%/*}/auto" && xargs -r systemctl stop <"${file%/*}/stopped" || exit

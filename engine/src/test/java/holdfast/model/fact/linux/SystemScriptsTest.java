@@ -253,4 +253,34 @@ class SystemScriptsTest {
                 .contains("cannot be downloaded");
         assertThat(root.resolve("changed")).doesNotExist();
     }
+
+    @Test
+    void timeoutDoesNotInterruptTheInstallationAndTheUndoWaitsForIt() throws IOException {
+        ScriptNode node = node().program("dpkg-query", "if [ -e @ROOT@/installed ]; then echo installed; fi")
+                .program("dpkg", "echo purged >>@ROOT@/log")
+                .file("/var/lib/apt/daily_lock", "")
+                .program("apt-get", """
+                        case "$*" in
+                        *' -s '*) echo 'Inst ed (1 Debian)' ;;
+                        *--download-only*) ;;
+                        *' install '*)
+                            touch @ROOT@/started
+                            until [ -e @ROOT@/undoing ]; do sleep 0.1; done
+                            sleep 1; touch @ROOT@/installed; echo installed >>@ROOT@/log ;;
+                        *) echo removed >>@ROOT@/log ;;
+                        esac""");
+        Change.Run step = PackageFact.install("ed");
+        node.file("/step", step.command().replace("/var/lib", root + "/var/lib"))
+                .file("/undo", step.undo().replace("/var/lib", root + "/var/lib"));
+
+        // timeout passes a signal on to its process group, as it does when its time is over.
+        node.run(new ProbeCommand("test", """
+                cd @ROOT@ || exit
+                timeout 60 sh step & step=$!
+                while [ ! -e started ] && kill -0 $step; do sleep 0.1; done
+                kill $step; wait $step
+                touch undoing; sh undo""".replace("@ROOT@", root.toString()), Duration.ofSeconds(60)));
+
+        assertThat(Files.readAllLines(root.resolve("log"))).containsExactly("installed", "removed", "purged");
+    }
 }

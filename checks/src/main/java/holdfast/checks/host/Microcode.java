@@ -1,0 +1,147 @@
+package holdfast.checks.host;
+
+import holdfast.audit.check.Verdict;
+import holdfast.remote.probe.Source;
+import holdfast.base.text.Shell;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Probe;
+import holdfast.model.policy.Policy;
+import java.util.regex.Pattern;
+import holdfast.model.fact.linux.PackageFact;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.Map;
+import java.util.List;
+import holdfast.audit.check.ExtendedCheck;
+import holdfast.audit.check.Evaluator;
+import java.time.Duration;
+import holdfast.audit.check.Check;
+import holdfast.remote.remedy.Change;
+import java.util.ArrayList;
+
+/** Limits hse.microcode to the package for the CPU's vendor, and adds its fix. */
+public final class Microcode extends ExtendedCheck {
+
+    private static final Map<String, String> PACKAGES =
+            Map.of("GenuineIntel", "intel-microcode", "AuthenticAMD", "amd64-microcode");
+
+    private record Cpu(String vendor, boolean isVirtual) {}
+
+    /** The kernel loads no microcode if the CPU has the flag hypervisor. */
+    private static final Probe<Cpu> CPU = Probe.command(
+            "host.cpu",
+            "awk '/^vendor_id/ { vendor = $3 } /^flags/ { print vendor, (/ hypervisor( |$)/ ? \"virtual\" : \"physical\"); exit }' /proc/cpuinfo",
+            Duration.ofSeconds(10),
+            output -> parse(output.stdout()));
+
+    private static final Pattern CPU_LINE = Pattern.compile("(\\w{1,12}) (virtual|physical)\\s*");
+
+    private static final Boots BOOTS = new Boots();
+
+    /** update-initramfs writes the new file beside the old one, and Intel's microcode adds about 20 MB. */
+    private static final Change HAS_SPACE = new Change.Precondition(
+            spaceTest(1, 40),
+            "the new initramfs could not be stored safely",
+            "correct that; to free space, remove unused kernels: apt autoremove");
+
+    private static final Change HAS_SPACE_LEFT = new Change.Verify(spaceTest(0, 5));
+
+    private final Probe<List<Change>> repository;
+
+    /**
+     * Creates the check.
+     *
+     * @param repository the changes that make the package available
+     */
+    public Microcode(Check.OfNode<?> conditions, Probe<List<Change>> repository) {
+        super(conditions);
+        this.repository = repository;
+    }
+
+    private static Cpu parse(String output) {
+        Matcher line = CPU_LINE.matcher(output);
+        if (!line.matches()) {
+            throw new IllegalArgumentException("/proc/cpuinfo names no vendor");
+        }
+        return new Cpu(line.group(1), line.group(2).equals("virtual"));
+    }
+
+    private static String spaceTest(int copies, int megabytes) {
+        return "unshare --mount sh -c %s sh %d %d"
+                .formatted(Shell.quote(ScriptFile.beside(Microcode.class, "boot-space.sh")), copies, megabytes);
+    }
+
+    @Override
+    protected List<Probe<?>> furtherProbes(Policy policy) {
+        // The file's conditions already read both packages.
+        return List.of(CPU, BOOTS.probe(policy), repository);
+    }
+
+    @Override
+    protected Verdict extend(Verdict verdict, Source source, Policy policy) {
+        return switch (CPU.read(source)) {
+            case Reading.Unknown<Cpu>(var why) -> new Verdict.Unknown(why);
+            case Reading.Known<Cpu>(var cpu) when cpu.isVirtual() ->
+                Verdict.notApplicable("a virtual machine gets its microcode from its host");
+            case Reading.Known<Cpu>(var cpu) -> forVendor(cpu.vendor(), verdict, source, policy);
+        };
+    }
+
+    private Verdict forVendor(String vendor, Verdict verdict, Source source, Policy policy) {
+        String name = PACKAGES.get(vendor);
+        if (name == null) {
+            return Verdict.unknown("holdfast knows no microcode package for the CPU vendor %s", vendor);
+        }
+        if (verdict instanceof Verdict.Fail failure) {
+            return failure.remedy(remedy(name, source, policy));
+        }
+        if (!(verdict instanceof Verdict.Pass)) {
+            return verdict;
+        }
+        return switch (PackageFact.isInstalled(name, source)) {
+            case Reading.Unknown<Boolean>(var why) -> new Verdict.Unknown(why);
+            case Reading.Known<Boolean>(var isInstalled) when isInstalled -> verdict;
+            case Reading.Known<Boolean> missing ->
+                Verdict.fail("%s is not installed, and the other vendor's package has no effect on this CPU", name)
+                        .comparedOn("vendor-package", name)
+                        .expected(name + " installed")
+                        .actual("not installed")
+                        .remedy(remedy(name, source, policy));
+        };
+    }
+
+    private Remedy remedy(String name, Source source, Policy policy) {
+        Optional<String> obstacle = bootObstacle(Evaluator.node(BOOTS, source, policy));
+        if (obstacle.isPresent()) {
+            return Remedy.refused(
+                    "the fix rewrites the initramfs, and host.boots does not pass: " + obstacle.get(),
+                    "resolve that first: holdfast scan --checks host.boots");
+        }
+        List<Change> changes = new ArrayList<>(repository.read(source).orElse(List.of()));
+        if (changes.isEmpty()) {
+            changes.add(PackageFact.installable(name));
+        }
+        changes.addAll(List.of(HAS_SPACE, PackageFact.install(name).keepingVote(), HAS_SPACE_LEFT));
+        return Remedy.steps(changes.toArray(Change[]::new))
+                .noting("the microcode update applies at the next boot of the newest kernel; the fix does not reboot");
+    }
+
+    /** After the fix, the node must still be set up for its next boot. */
+    @Override
+    public Verdict evaluateFixed(Source source, Policy policy) {
+        Verdict own = evaluate(source, policy);
+        Verdict boots = Evaluator.node(BOOTS, source, policy);
+        return own instanceof Verdict.Pass && bootObstacle(boots).isPresent() ? boots : own;
+    }
+
+    private static Optional<String> bootObstacle(Verdict boots) {
+        return switch (boots) {
+            case Verdict.Pass pass -> Optional.empty();
+            case Verdict.Fail fail -> Optional.of(fail.because());
+            case Verdict.Unknown unknown -> Optional.of(unknown.because());
+            case Verdict.NotApplicable skip -> Optional.of(skip.because());
+        };
+    }
+}

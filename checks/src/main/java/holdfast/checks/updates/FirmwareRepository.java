@@ -1,0 +1,83 @@
+package holdfast.checks.updates;
+
+import holdfast.audit.check.Verdict;
+import java.util.TreeMap;
+import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Probe;
+import holdfast.model.policy.Policy;
+import java.util.Map;
+import java.util.List;
+import holdfast.audit.check.ExtendedCheck;
+import holdfast.audit.check.Check;
+import holdfast.remote.remedy.Change;
+import java.util.ArrayList;
+
+/** Adds the fix to hse.firmware-repository. */
+public final class FirmwareRepository extends ExtendedCheck {
+
+    /** The changes that let apt install a package of the component; none if it has its list, or no source to extend. */
+    public static final Probe<List<Change>> PREPARATION =
+            new Probe.Excerpt<>(Apt.PROBE, apt -> hasList(apt) ? List.of() : changes(apt));
+
+    public FirmwareRepository(Check.OfNode<?> conditions) {
+        super(conditions);
+    }
+
+    @Override
+    protected List<Probe<?>> furtherProbes(Policy policy) {
+        return List.of(Apt.PROBE);
+    }
+
+    @Override
+    protected Verdict extend(Verdict verdict, Source source, Policy policy) {
+        if (!(verdict instanceof Verdict.Fail failure)) {
+            return verdict;
+        }
+        return failure.remedy(switch (Apt.PROBE.read(source).map(FirmwareRepository::changes)) {
+            case Reading.Unknown<List<Change>>(var why) ->
+                Remedy.refused("apt's sources could not be read: " + why, "show the error: apt-cache policy");
+            case Reading.Known<List<Change>>(var changes) when changes.isEmpty() ->
+                Remedy.refused(
+                        "apt has no repository of Debian with the component main",
+                        "add non-free-firmware to the components of your mirror, then run: apt-get update");
+            case Reading.Known<List<Change>>(var changes) -> Remedy.steps(changes.toArray(Change[]::new));
+        });
+    }
+
+    private static boolean hasList(Apt apt) {
+        return apt.repositories().stream().anyMatch(one -> isFirmware(one) && one.isIndexed());
+    }
+
+    private static boolean isFirmware(Repository repository) {
+        return repository.component().equals(AddFirmwareComponent.COMPONENT);
+    }
+
+    private static String source(Repository repository) {
+        return AddFirmwareComponent.source(repository.host(), repository.suite());
+    }
+
+    private static List<Change> changes(Apt apt) {
+        List<String> complete = apt.repositories().stream()
+                .filter(FirmwareRepository::isFirmware)
+                .map(FirmwareRepository::source)
+                .toList();
+        Map<String, List<String>> byFile = new TreeMap<>();
+        for (Repository repository : apt.repositories()) {
+            boolean isDebian = repository.origin().equals("Debian") || repository.host().endsWith(".debian.org");
+            if (isDebian && repository.component().equals("main") && !complete.contains(source(repository))) {
+                byFile.computeIfAbsent(repository.file(), file -> new ArrayList<>()).add(source(repository));
+            }
+        }
+        if (byFile.isEmpty() && complete.isEmpty()) {
+            return List.of();
+        }
+        List<Change> changes = new ArrayList<>();
+        byFile.forEach((file, sources) -> changes.add(new Change.EditFile(
+                file, new AddFirmwareComponent(sources, file.endsWith(".sources")), /* live= */ false)));
+        changes.add(RepositoryFix.VALIDATE);
+        changes.add(RepositoryFix.update(/* changesSources= */ !byFile.isEmpty()));
+        return changes;
+    }
+}

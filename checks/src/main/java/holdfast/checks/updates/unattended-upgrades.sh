@@ -1,0 +1,43 @@
+# The queries of the fix of hse.unattended-upgrades. UnattendedUpgrades.java describes the output of survey.
+export LC_ALL=C
+
+# Prints the packages that need a maintenance although Debian offers them: those of the cluster, storage and network
+# stack by their source package, and those that Proxmox builds itself.
+reserved() {
+    stack='?source-package("^(ceph|corosync|corosync-qdevice|kronosnet|libqb|zfs-linux|openvswitch|frr)$")'
+    found=$(apt-cache policy "$stack" '?origin("^Proxmox$") ?origin("^Debian$")' '?narrow(?installed,?version("pve|pmx"))') || exit
+    printf '%s\n' "$found" | sed -n 's/^\([^ :]*\):$/\1/p'
+}
+
+survey() { # HOLDFAST'S FILE
+    for file in /etc/apt/apt.conf /etc/apt/apt.conf.d/*; do
+        # apt reads only these names.
+        printf '%s\n' "${file##*/}" | grep -qE '^([[:alnum:]_-]+|[[:alnum:]_.-]+\.conf)$' || continue
+        if [ "$file" = "$1" ] || cmp -s "$file" "/usr/share/unattended-upgrades/${file##*/}"; then continue; fi
+        if grep -qsiE '^[^/#]*(Unattended-Upgrade|Periodic)' "$file"; then echo "settings $file"; fi
+    done
+    for timer in apt-daily.timer apt-daily-upgrade.timer; do
+        echo "timer $timer $(systemctl is-active "$timer") $(systemctl is-enabled "$timer")"
+    done
+    if dpkg-query -W -f '${db:Status-Status}' unattended-upgrades 2>/dev/null | grep -qx installed; then echo installed; fi
+    if apt-cache policy | grep -q '^ *release .*\bl=Debian-Security\b'; then echo security; fi
+    names=$(reserved) || exit
+    printf '%s\n' "$names" | sort -u | sed -n 's/^./reserved &/p'
+}
+
+# Fails unless the program would use only Debian's security updates, and would leave the reserved packages alone.
+dry_run() {
+    log=$(unattended-upgrade --dry-run --verbose --no-minimal-upgrade-steps 2>&1) || { printf '%s\n' "$log" | tail -n 5; exit 1; }
+    origins=$(printf '%s\n' "$log" | sed -n 's/^Allowed origins are: //p')
+    if printf '%s\n' "$origins" | sed 's/, /\n/g' | grep -qv 'label=Debian-Security'; then
+        echo "unattended-upgrades is not limited to Debian's security updates: its origins are '$origins'"
+        exit 1
+    fi
+    names=$(reserved) || exit
+    for name in $(printf '%s\n' "$log" | sed -n 's/^Packages that will be upgraded: //p'); do
+        if printf '%s\n' "$names" | grep -qxF "$name" || printf '%s\n' "$name" | grep -qE '^(linux|proxmox|pve)-'; then
+            echo "unattended-upgrades would upgrade $name, which needs a maintenance"
+            exit 1
+        fi
+    done
+}

@@ -1,0 +1,87 @@
+package holdfast.checks.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.Stream;
+import holdfast.testkit.ScriptNode;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.probe.ProbeCommand;
+import java.nio.file.Path;
+import holdfast.remote.probe.Output;
+import java.util.List;
+import holdfast.checks.LibraryChecks;
+import java.time.Duration;
+import holdfast.base.text.Cidr;
+import holdfast.remote.remedy.Change;
+import java.util.ArrayList;
+
+final class ApiProxiesTest {
+
+    private static final Remedy.Steps FIX = Remedy.steps(new Change.Caveat("the jails"));
+
+    @TempDir
+    private Path root;
+
+    private static String request(String address, String user) {
+        return "%s - %s [02/01/2027:10:00:00 +0000] \"GET /api2/json/version HTTP/1.1\" 200 72\n".formatted(address, user);
+    }
+
+    private Remedy plan(String settings, String log, String... listed) {
+        String script = ScriptFile.beside(ApiProxies.class, "api-clients.sh").replaceAll(" /(?=etc|var)", " " + root + "/");
+        Output output = new ScriptNode(root)
+                .file("/etc/default/pveproxy", settings)
+                .file("/var/log/pveproxy/access.log", log)
+                .run(new ProbeCommand("test", script, Duration.ofSeconds(20)));
+        assertThat(output.exit()).isZero();
+        List<Cidr> policy = Stream.of(listed).map(text -> Cidr.parse(text).orElseThrow()).toList();
+        List<Cidr> exempt = new ArrayList<>(policy);
+        exempt.add(Cidr.parse("192.0.2.0/24").orElseThrow());
+        return LibraryChecks.planned(ApiProxies.guarding(FIX, policy, exempt), output.stdout());
+    }
+
+    private static String advice(Remedy remedy) {
+        return String.join("\n", ((Remedy.Refused) remedy).instead());
+    }
+
+    @Test
+    void directClientsAndTokensNeedNoDecision() {
+        String log = request("::ffff:192.0.2.5", "root@pam")
+                + request("::ffff:192.0.2.5", "anna@pve")
+                + request("::ffff:203.0.113.7", "anna@pve")
+                + request("::ffff:203.0.113.8", "ci@pve!one")
+                + request("::ffff:203.0.113.8", "ci@pve!two")
+                + request("::ffff:127.0.0.1", "-");
+        assertThat(plan("", log)).isEqualTo(FIX);
+        assertThat(plan("", "")).isEqualTo(FIX);
+    }
+
+    @Test
+    void sharedAddressNeedsADecisionUntilItIsListed() {
+        String only = request("::ffff:203.0.113.7", "root@pam");
+        String several = only + request("::ffff:203.0.113.7", "anna@pve") + request("::ffff:192.0.2.5", "root@pam");
+        for (String log : List.of(only, several)) {
+            assertThat(advice(plan("", log))).contains("policy add host.fail2ban_exempt 203.0.113.7");
+            assertThat(plan("", log, "203.0.113.7")).isEqualTo(FIX);
+        }
+    }
+
+    @Test
+    void proxyOnTheNodeNeedsADecision() {
+        assertThat(advice(plan("LISTEN_IP=\"127.0.0.1\"\n", ""))).contains("host.fail2ban_exempt 127.0.0.1");
+        assertThat(advice(plan("", request("::ffff:127.0.0.1", "root@pam")))).contains("127.0.0.1");
+        assertThat(plan("LISTEN_IP=127.0.0.1\n", request("127.0.0.1", "root@pam"), "127.0.0.1")).isEqualTo(FIX);
+    }
+
+    @Test
+    void headerNamesTheProxyOrAsksForIt() {
+        String header = "PROXY_REAL_IP_HEADER=X-Forwarded-For\n";
+        String log = request("198.51.100.1", "root@pam");
+        assertThat(advice(plan(header + "PROXY_REAL_IP_ALLOW_FROM=192.0.2.9\n", log)))
+                .contains("192.0.2.9")
+                .doesNotContain("198.51.100.1");
+        assertThat(advice(plan(header, log))).contains("host.fail2ban_exempt ADDRESS");
+        assertThat(plan(header, log, "192.0.2.9")).isEqualTo(FIX);
+    }
+}
