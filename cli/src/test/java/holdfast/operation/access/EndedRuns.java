@@ -31,6 +31,6 @@ public final class EndedRuns {
                 List.of(),
                 List.of());
         return new AccessHistory(
-                List.of(new AccessHistory.Run(record, Optional.of(new AccessRecord(before, new AccessState(), true)))));
+                List.of(new AccessHistory.Run(record, Optional.of(new AccountChanges(before, new AccessState(), true)))));
     }
 }

@@ -35,7 +35,7 @@ public record AccessHistory(List<Run> runs) {
             Pattern.compile("(?:other/)?([\\w-]+)/(holder|access|plan):?(.*)", Pattern.DOTALL);
 
     /** One stage of a run. */
-    public record Run(NodeRecord record, Optional<AccessRecord> access) {
+    public record Run(NodeRecord record, Optional<AccountChanges> access) {
 
         /** Names the run, its operator and its time. The time is the one in its ID, which is the same on all nodes. */
         public String describe() {
@@ -46,7 +46,7 @@ public record AccessHistory(List<Run> runs) {
                             record.run().replaceFirst("(....)(..)(..)T(..)(..).*", "$1-$2-$3 $4:$5"));
         }
 
-        private boolean did(Predicate<AccessRecord> test) {
+        private boolean did(Predicate<AccountChanges> test) {
             return access.filter(test).isPresent();
         }
     }
@@ -81,10 +81,10 @@ public record AccessHistory(List<Run> runs) {
                         .reversed())
                 .map(record -> new Run(
                         record,
-                        AccessRecord.parse(measured.getOrDefault(name(record), List.of()))
+                        AccountChanges.parse(measured.getOrDefault(name(record), List.of()))
                                 .or(() -> Optional.ofNullable(plans.get(name(record)))
                                         .flatMap(Entry.Planned::parse)
-                                        .map(PlannedAccess::of))))
+                                        .map(AccountChangesFromPlan::of))))
                 .toList());
     }
 
@@ -102,7 +102,7 @@ public record AccessHistory(List<Run> runs) {
     }
 
     /** Returns the record of the last stage of a run that changed a subject. */
-    public Optional<AccessRecord> left(String run, String subject) {
+    public Optional<AccountChanges> left(String run, String subject) {
         return runs.stream()
                 .filter(stage -> stage.record().run().equals(run))
                 .flatMap(stage -> stage.access().stream())
@@ -116,7 +116,7 @@ public record AccessHistory(List<Run> runs) {
     }
 
     /** Omits undos, rollbacks and the runs that were undone. */
-    private Stream<Run> inEffect(Predicate<AccessRecord> test) {
+    private Stream<Run> inEffect(Predicate<AccountChanges> test) {
         return runs.stream()
                 .filter(run -> run.did(test))
                 .filter(run -> run.record().state() == NodeRecord.State.CONFIRMED

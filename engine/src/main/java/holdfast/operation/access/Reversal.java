@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  *
  * @param planned the node's state when the undo was planned
  */
-public record Reversal(AccessRecord change, AccessState planned) {
+public record Reversal(AccountChanges change, AccessState planned) {
 
     /** Returns a subject that has changed since the plan, other than through an earlier stage of the undo. */
     public Optional<String> modified(AccessState now) {

@@ -11,7 +11,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.service.LoadAction;
 import holdfast.model.service.LoadFault;
 import holdfast.model.service.Service;
-import holdfast.operation.access.AccessRecord;
+import holdfast.operation.access.AccountChanges;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
@@ -179,7 +179,7 @@ final class Applier {
                     session,
                     plan.executor().policy(),
                     ReloadGuard.services(plan).contains(Service.PVEPROXY));
-            Optional<AccessRecord.Start> access = readAccess(attempt, session);
+            Optional<AccountChanges.Start> access = readAccess(attempt, session);
             Optional<ConfigWatch> config =
                     ConfigWatch.start(settings.run(), kindOf(plan), plan.effects(), plan.files(), session);
             prepare(attempt, session);
@@ -271,15 +271,15 @@ final class Applier {
     }
 
     /** Another operator may have changed an account while the prompt was open. */
-    private Optional<AccessRecord.Start> readAccess(Attempt attempt, RootSession session) throws StepFailedException {
+    private Optional<AccountChanges.Start> readAccess(Attempt attempt, RootSession session) throws StepFailedException {
         TargetPlan plan = attempt.plan;
         if (!plan.mayChangeAccess()) {
             return Optional.empty();
         }
-        AccessRecord.Start start = AccessRecord.Start.of(
+        AccountChanges.Start start = AccountChanges.Start.of(
                 session,
                 plan.executor().policy(),
-                AccessRecord.changesUsers(plan.entry(time.instant()).commands()));
+                AccountChanges.changesUsers(plan.entry(time.instant()).commands()));
         Optional<String> modified = plan.access()
                 .reversal()
                 .flatMap(undo -> start.before().isEmpty()
@@ -557,7 +557,7 @@ final class Applier {
     // ------------------------------------------------------------------ confirmation and rollback
 
     /** Confirms over a new login: the session that made the change does not show that access still works. */
-    private Outcome confirm(Attempt attempt, Optional<AccessRecord.Start> access, Optional<ConfigWatch> config)
+    private Outcome confirm(Attempt attempt, Optional<AccountChanges.Start> access, Optional<ConfigWatch> config)
             throws NodeException, StepFailedException, InterruptedException {
         attempt.step("confirm");
         try (RootSession session = logins.open(attempt.target, attempt.connectDeadline)) {

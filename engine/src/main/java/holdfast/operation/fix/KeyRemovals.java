@@ -11,7 +11,7 @@ import holdfast.model.accounts.NodeKeys.KeyLine;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.operation.access.AccessHistory;
-import holdfast.operation.access.AccessRecord;
+import holdfast.operation.access.AccountChanges;
 import holdfast.operation.access.Reversal;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Probe;
@@ -108,7 +108,7 @@ public record KeyRemovals(Sessions sessions, int forks, String operator, List<St
     }
 
     /** The undo of the account stage returns to root's login on purpose, and ends the account's sessions. */
-    private static Stream<AccessRecord> undone(TargetPlan target) {
+    private static Stream<AccountChanges> undone(TargetPlan target) {
         return target
                 .access()
                 .reversal()

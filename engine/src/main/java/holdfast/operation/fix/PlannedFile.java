@@ -53,7 +53,7 @@ public record PlannedFile(
 
     /** Whether it configures sshd or the firewall. */
     public boolean decidesAccess() {
-        return RecordedAccess.DECIDING.matcher(named).matches();
+        return JournaledAccessRules.SSHD_OR_FIREWALL_FILE.matcher(named).matches();
     }
 
     /** Whether it is written before the validation. */

@@ -287,6 +287,6 @@ public record TargetPlan(
                 reloads.stream().map(Entry.Purpose::of).toList(),
                 Optional.of(stage.label()),
                 account,
-                RecordedAccess.of(access));
+                JournaledAccessRules.of(access));
     }
 }

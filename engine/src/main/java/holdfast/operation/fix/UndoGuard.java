@@ -6,9 +6,9 @@ import holdfast.inventory.Assignment;
 import holdfast.model.access.Principal;
 import holdfast.model.accounts.AccessRule;
 import holdfast.operation.access.AccessHistory;
-import holdfast.operation.access.AccessRecord;
+import holdfast.operation.access.AccountChanges;
 import holdfast.operation.access.AccessState;
-import holdfast.operation.access.PlannedAccess;
+import holdfast.operation.access.AccountChangesFromPlan;
 import holdfast.operation.access.Reversal;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.node.NodeException;
@@ -65,21 +65,21 @@ final class UndoGuard {
 
     /** Returns how the undo changes access, or refuses it. The {@code withheld} keys are not restored, and do not count. */
     AccessSummary access(Set<String> withheld) throws PlanException {
-        AccessRecord change = own.flatMap(AccessHistory.Run::access)
-                .filter(AccessRecord::isMeasured)
-                .orElseGet(() -> PlannedAccess.of(entry))
+        AccountChanges change = own.flatMap(AccessHistory.Run::access)
+                .filter(AccountChanges::isMeasured)
+                .orElseGet(() -> AccountChangesFromPlan.of(entry))
                 .withoutKeys(withheld);
         boolean wasClosed = closesRoot(entry, Entry.FileChange::before);
         boolean isClosed = closesRoot(entry, Entry.FileChange::after);
         // Older journals and custom checks do not record root's sources.
         boolean switchesRoot = wasClosed != isClosed
-                && RecordedAccess.reversed(entry).values().stream()
+                && JournaledAccessRules.reversed(entry).values().stream()
                         .noneMatch(recorded -> recorded.has(AccessRule.Layer.ROOT_LOGIN));
         if (change.subjects().isEmpty() && !switchesRoot && created().isEmpty()) {
             return AccessSummary.NONE;
         }
         Reading<AccessState> now =
-                AccessState.read(session, node.policy(), AccessRecord.changesUsers(entry.commands()));
+                AccessState.read(session, node.policy(), AccountChanges.changesUsers(entry.commands()));
         for (String subject : change.subjects()) {
             requireUnchanged(subject, change, now, withheld);
         }
@@ -116,7 +116,7 @@ final class UndoGuard {
                 .anyMatch(UndoGuard::closesRoot);
     }
 
-    private void requireUnchanged(String subject, AccessRecord change, Reading<AccessState> now, Set<String> withheld)
+    private void requireUnchanged(String subject, AccountChanges change, Reading<AccessState> now, Set<String> withheld)
             throws PlanException {
         Optional<AccessHistory.Run> later = own.flatMap(one -> history.later(one, subject, withheld));
         List<String> differences = !change.isMeasured()
@@ -151,7 +151,7 @@ final class UndoGuard {
     }
 
     /** Proxmox VE deletes an account together with everything that was added to it since. */
-    private void requireUnused(AccessRecord change, Reading<AccessState> now) throws PlanException {
+    private void requireUnused(AccountChanges change, Reading<AccessState> now) throws PlanException {
         for (Principal account : created()) {
             List<String> later = new ArrayList<>(known(now, "user.cfg").dependents(account));
             later.removeAll(change.subjects());
@@ -165,7 +165,7 @@ final class UndoGuard {
     }
 
     /** The undo of the account stage logs in with another account, which {@link HandoverUndo} ensures. */
-    private void requireLogin(AccessRecord change) throws PlanException {
+    private void requireLogin(AccountChanges change) throws PlanException {
         LoginUsed login = session.login();
         Optional<String> key = login.key().filter(change.addedKeys(login.user())::contains);
         if (stage != Stage.ACCOUNT && key.isPresent()) {

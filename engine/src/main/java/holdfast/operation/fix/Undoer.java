@@ -334,9 +334,9 @@ public final class Undoer {
                             + run.id());
         }
         TargetPlan plan = guard.noted();
-        return RecordedAccess.isMissing(entry)
+        return JournaledAccessRules.isMissing(entry)
                 ? plan.with(plan.access().unknown())
-                : AccessQueries.compared(plan, RecordedAccess.reversed(entry), sessions, session);
+                : AccessQueries.compared(plan, JournaledAccessRules.reversed(entry), sessions, session);
     }
 
     private static Optional<String> reverted(RecordedRun run, Entry.Planned entry) {

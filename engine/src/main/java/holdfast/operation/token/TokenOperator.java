@@ -12,7 +12,7 @@ import holdfast.model.access.Pveum;
 import holdfast.model.access.UserConfig;
 import holdfast.model.proxmox.PmxcfsMount;
 import holdfast.model.record.NodeRecord;
-import holdfast.operation.access.AccessRecord;
+import holdfast.operation.access.AccountChanges;
 import holdfast.operation.fix.ConfigWatch;
 import holdfast.operation.fix.Recorder;
 import holdfast.operation.journal.Entry;
@@ -204,8 +204,8 @@ public final class TokenOperator implements AutoCloseable {
                         id -> ConfigWatch.start(id, ConfigChange.Kind.ACCESS, effects, List.of(), member.session()))
                 .map(watch -> () -> configChanges.addAll(watch.finish(member.session())));
         if (storeAccess.isEmpty()) {
-            AccessRecord.Start start =
-                    AccessRecord.Start.of(member.session(), member.assignment().policy(), /* withUsers= */ true);
+            AccountChanges.Start start =
+                    AccountChanges.Start.of(member.session(), member.assignment().policy(), /* withUsers= */ true);
             storeAccess = run.map(id -> () -> start.finish(member.session(), NodeRecord.directoryOfNote(id)));
         }
         try {

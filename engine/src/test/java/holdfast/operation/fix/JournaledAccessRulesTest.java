@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-final class RecordedAccessTest {
+final class JournaledAccessRulesTest {
     private static Entry.Planned stored(String path, Optional<String> source) {
         Entry.FileChange file = new Entry.FileChange(
                 path,
@@ -47,7 +47,7 @@ final class RecordedAccessTest {
 
     @Test
     void undoGrantsWhatTheRunEnded() {
-        assertThat(RecordedAccess.reversed(stored("/etc/ssh/sshd_config", Optional.of("10.5.0.40"))))
+        assertThat(JournaledAccessRules.reversed(stored("/etc/ssh/sshd_config", Optional.of("10.5.0.40"))))
                 .hasEntrySatisfying(
                         "pve1",
                         undo -> assertThat(undo.newLogins().describe(Origins.NONE))
@@ -56,11 +56,11 @@ final class RecordedAccessTest {
 
     @Test
     void oldOrInvalidRecordIsUnknownOnlyForSshdAndTheFirewall() {
-        assertThat(RecordedAccess.isMissing(stored("/etc/pve/firewall/cluster.fw", Optional.empty())))
+        assertThat(JournaledAccessRules.isMissing(stored("/etc/pve/firewall/cluster.fw", Optional.empty())))
                 .isTrue();
-        assertThat(RecordedAccess.isMissing(stored("/etc/ssh/sshd_config", Optional.of("no address"))))
+        assertThat(JournaledAccessRules.isMissing(stored("/etc/ssh/sshd_config", Optional.of("no address"))))
                 .isTrue();
-        assertThat(RecordedAccess.isMissing(stored("/etc/motd", Optional.empty())))
+        assertThat(JournaledAccessRules.isMissing(stored("/etc/motd", Optional.empty())))
                 .isFalse();
     }
 }

@@ -6,7 +6,7 @@ import holdfast.model.access.Principal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class AccessRecordTest {
+final class AccountChangesTest {
 
     /** Nodes keep this format. */
     private static final String OFFBOARDING = """
@@ -25,24 +25,24 @@ final class AccessRecordTest {
             +\tuser bob@pam\tactive\tno
             """;
 
-    private static AccessRecord parse(String text) {
-        return AccessRecord.parse(text.lines().toList()).orElseThrow();
+    private static AccountChanges parse(String text) {
+        return AccountChanges.parse(text.lines().toList()).orElseThrow();
     }
 
-    private final AccessRecord record = parse(OFFBOARDING);
+    private final AccountChanges record = parse(OFFBOARDING);
 
     @Test
     void onlyChangedSubjectsAreStored() {
         record.before().put("account ann", "active", "yes");
         record.after().put("account ann", "active", "yes");
 
-        assertThat(AccessRecord.between(record.before(), record.after()).text()).isEqualTo(OFFBOARDING);
+        assertThat(AccountChanges.between(record.before(), record.after()).text()).isEqualTo(OFFBOARDING);
     }
 
     @Test
     void unknownVersionOrLineIsRejected() {
-        assertThat(AccessRecord.parse(List.of("version 2"))).isEmpty();
-        assertThat(AccessRecord.parse(List.of("version 1", "zzqx"))).isEmpty();
+        assertThat(AccountChanges.parse(List.of("version 2"))).isEmpty();
+        assertThat(AccountChanges.parse(List.of("version 1", "zzqx"))).isEmpty();
     }
 
     @Test

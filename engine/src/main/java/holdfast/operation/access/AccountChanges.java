@@ -28,11 +28,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The subjects that a run changed on a node, before and after it. It is measured, so it covers every kind of step.
+ * The Linux accounts and the Proxmox VE users, tokens and ACL entries that a run changed on a node, before and after it.
+ * The node stores this record. It is measured, so it covers every kind of step.
  *
  * @param isMeasured false if it was derived from the plan of a run that stored none, and has only some attributes
  */
-public record AccessRecord(AccessState before, AccessState after, boolean isMeasured) {
+public record AccountChanges(AccessState before, AccessState after, boolean isMeasured) {
 
     static final String HEADER = "version 1";
 
@@ -78,9 +79,9 @@ public record AccessRecord(AccessState before, AccessState after, boolean isMeas
                 .anyMatch(Effect.Kind::mayEditUsers);
     }
 
-    static AccessRecord between(AccessState before, AccessState after) {
-        AccessRecord changed = new AccessRecord(new AccessState(), new AccessState(), true);
-        for (String subject : new AccessRecord(before, after, true).subjects()) {
+    static AccountChanges between(AccessState before, AccessState after) {
+        AccountChanges changed = new AccountChanges(new AccessState(), new AccessState(), true);
+        for (String subject : new AccountChanges(before, after, true).subjects()) {
             if (!before.of(subject).equals(after.of(subject))) {
                 before.of(subject).forEach((attribute, value) -> changed.before.put(subject, attribute, value));
                 after.of(subject).forEach((attribute, value) -> changed.after.put(subject, attribute, value));
@@ -102,11 +103,11 @@ public record AccessRecord(AccessState before, AccessState after, boolean isMeas
     }
 
     /** Returns empty if a line is not valid. */
-    static Optional<AccessRecord> parse(List<String> lines) {
+    static Optional<AccountChanges> parse(List<String> lines) {
         if (lines.isEmpty() || !lines.getFirst().equals(HEADER)) {
             return Optional.empty();
         }
-        AccessRecord record = new AccessRecord(new AccessState(), new AccessState(), true);
+        AccountChanges record = new AccountChanges(new AccessState(), new AccessState(), true);
         for (String line : lines.subList(1, lines.size())) {
             String[] fields = (line + "\t").split("\t", -1);
             if (fields.length < 4 || !fields[0].matches("[-+]")) {
@@ -132,7 +133,7 @@ public record AccessRecord(AccessState before, AccessState after, boolean isMeas
     }
 
     /** Returns how a subject differs from what this run left; empty also if it has its earlier state again. */
-    public List<String> differences(String subject, AccessRecord undone, AccessState now) {
+    public List<String> differences(String subject, AccountChanges undone, AccessState now) {
         Map<String, String> left = after.of(subject);
         Map<String, String> present = now.of(subject);
         if (present.equals(left) || present.equals(undone.before.of(subject))) {
@@ -169,17 +170,17 @@ public record AccessRecord(AccessState before, AccessState after, boolean isMeas
     }
 
     /** Returns the record as if these keys had never been authorized. */
-    public AccessRecord withoutKeys(Set<String> fingerprints) {
+    public AccountChanges withoutKeys(Set<String> fingerprints) {
         if (fingerprints.isEmpty()) {
             return this;
         }
         AccessState from = before.withoutKeys(fingerprints);
         AccessState to = after.withoutKeys(fingerprints);
-        return isMeasured ? between(from, to) : new AccessRecord(from, to, false);
+        return isMeasured ? between(from, to) : new AccountChanges(from, to, false);
     }
 
-    public AccessRecord reversed() {
-        return new AccessRecord(after, before, isMeasured);
+    public AccountChanges reversed() {
+        return new AccountChanges(after, before, isMeasured);
     }
 
     /** Returns the keys that an account has only after the run. */

@@ -15,11 +15,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Converts the access before and after a change to the form of the journal, and back. */
-final class RecordedAccess {
-    static final Pattern DECIDING = Pattern.compile("/etc/ssh/sshd_config.*|/etc/pve/.*\\.fw");
+/** Converts the predicted sshd and firewall rules of a change to journal entries, and reverses them for an undo. */
+final class JournaledAccessRules {
+    static final Pattern SSHD_OR_FIREWALL_FILE = Pattern.compile("/etc/ssh/sshd_config.*|/etc/pve/.*\\.fw");
 
-    private RecordedAccess() {}
+    private JournaledAccessRules() {}
 
     static Optional<List<Entry.NodeAccess>> of(AccessSummary access) {
         return access.isUnknown()
@@ -30,7 +30,10 @@ final class RecordedAccess {
                         .toList());
     }
 
-    /** A layer that this run leaves alone can change before an undo. The node has its own record of keys. */
+    /**
+     * Returns the rules of the layers that this run changes. The other layers are omitted, because they may differ by the
+     * time of an undo. So are SSH keys, which the node records itself.
+     */
     private static List<Entry.PathChange> paths(AccessEffect change) {
         Set<Layer> changed = change.rules().stream()
                 .filter(AccessRule::changes)
@@ -54,7 +57,7 @@ final class RecordedAccess {
         return entry.access()
                         .map(nodes -> reversed(entry).size() < nodes.size())
                         .orElse(true)
-                && entry.files().stream().map(Entry.FileChange::path).anyMatch(DECIDING.asMatchPredicate());
+                && entry.files().stream().map(Entry.FileChange::path).anyMatch(SSHD_OR_FIREWALL_FILE.asMatchPredicate());
     }
 
     /** Returns the change that undoes an entry, by node. */

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Derives what a run did to accounts from its plan, for the runs of versions that stored no {@link AccessRecord}. */
-public final class PlannedAccess {
+/** Derives what a run did to accounts from its plan, for the runs of versions that stored no {@link AccountChanges}. */
+public final class AccountChangesFromPlan {
 
     private static final Pattern ADMIN = Pattern.compile("\\Auser='([^']+)'\\n");
     private static final Pattern EXPIRY = Pattern.compile("\\Achage -E '?(-?\\d+)'? -- '([^']+)'");
@@ -26,10 +26,10 @@ public final class PlannedAccess {
     private static final Pattern KEY_FILE =
             Pattern.compile("(?:/etc/pve/priv|/root/\\.ssh|.*/([^/]+)/\\.ssh)/authorized_keys2?");
 
-    private PlannedAccess() {}
+    private AccountChangesFromPlan() {}
 
-    public static AccessRecord of(Entry.Planned plan) {
-        AccessRecord record = new AccessRecord(new AccessState(), new AccessState(), false);
+    public static AccountChanges of(Entry.Planned plan) {
+        AccountChanges record = new AccountChanges(new AccessState(), new AccessState(), false);
         for (Entry.FileChange file : plan.files()) {
             Matcher path = KEY_FILE.matcher(file.path());
             if (path.matches()) {
@@ -43,7 +43,7 @@ public final class PlannedAccess {
         return record;
     }
 
-    private static void add(AccessRecord record, String command) {
+    private static void add(AccountChanges record, String command) {
         Matcher admin = ADMIN.matcher(command);
         Matcher expiry = EXPIRY.matcher(command);
         if (admin.find()) {
@@ -73,7 +73,7 @@ public final class PlannedAccess {
         }
     }
 
-    private static String account(AccessRecord record, String name, boolean isRoot) {
+    private static String account(AccountChanges record, String name, boolean isRoot) {
         String subject = ACCOUNT + name;
         if (!record.before().exists(name)) {
             record.before().put(subject, ACTIVE, YES).put(subject, ROOT, isRoot ? YES : NO);
