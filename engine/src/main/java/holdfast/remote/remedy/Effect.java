@@ -14,37 +14,43 @@ public record Effect(Kind kind, List<String> values, boolean isReversed) {
     /** Journals store these names. */
     public enum Kind {
         /** Installs the named package with its dependencies. */
-        PACKAGE,
+        PACKAGE(false),
         /** Writes a file: its path, and the SHA-256 of its text if that is known. */
-        FILE,
+        FILE(false),
         /** Enables, disables, masks or unmasks the named unit. */
-        UNIT,
+        UNIT(false),
         /** Creates the named Linux account. */
-        ACCOUNT,
+        ACCOUNT(false),
         /** Sets the expiry date of the named Linux account. */
-        ACCOUNT_EXPIRY,
+        ACCOUNT_EXPIRY(false),
         /** Authorizes SSH keys: the account, then their fingerprints. */
-        ACCOUNT_KEYS,
+        ACCOUNT_KEYS(false),
         /** Logs in to the named cluster member. */
-        MEMBER,
+        MEMBER(false),
         /** Has no use unless the run's change to the cluster succeeds. */
-        PREPARATION,
+        PREPARATION(false),
         /** A command of a check file that declares nothing. */
-        UNKNOWN,
-        // The remaining kinds edit user.cfg. AccessEdits defines their values.
-        REWRITE,
-        USER,
-        USER_SETTINGS,
-        GROUP,
-        DISABLED_USER,
-        NO_GROUPS,
-        TOKEN,
-        TOKEN_EXPIRY,
-        TOKEN_SEPARATION,
-        TOKEN_COMMENT,
-        ROLE,
-        PERMISSION,
-        REMOVAL;
+        UNKNOWN(false),
+        // AccessEdits defines the values of the kinds that edit user.cfg.
+        REWRITE(true),
+        USER(true),
+        USER_SETTINGS(true),
+        GROUP(true),
+        DISABLED_USER(true),
+        NO_GROUPS(true),
+        TOKEN(true),
+        TOKEN_EXPIRY(true),
+        TOKEN_SEPARATION(true),
+        TOKEN_COMMENT(true),
+        ROLE(true),
+        PERMISSION(true),
+        REMOVAL(true);
+
+        private final boolean editsUsers;
+
+        Kind(boolean editsUsers) {
+            this.editsUsers = editsUsers;
+        }
 
         public Effect of(String... values) {
             return new Effect(this, List.of(values), false);
@@ -54,8 +60,9 @@ public record Effect(Kind kind, List<String> values, boolean isReversed) {
             return this == UNKNOWN || editsUsers();
         }
 
+        /** Whether this kind edits user.cfg. */
         public boolean editsUsers() {
-            return compareTo(REWRITE) >= 0;
+            return editsUsers;
         }
     }
 
