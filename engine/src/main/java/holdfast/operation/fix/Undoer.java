@@ -197,6 +197,33 @@ public final class Undoer {
         return new Refusal(entry.target(), String.join(",", entry.checks()), why, List.of(instead));
     }
 
+    /** The state of a run's change on its node. */
+    private enum ChangeState {
+        /** It was not started, or the node has rolled it back. */
+        ABSENT,
+        UNCONFIRMED,
+        CONFIRMED
+    }
+
+    /** The parts of a plan in which a rollback and an undo differ. {@link TargetPlan} describes them. */
+    private record Steps(
+            List<PlannedFile> files,
+            List<PlannedCommand> commands,
+            List<Change.Reload> reloads,
+            Optional<String> leftBy,
+            AccessSummary access) {
+
+        /** Runs only the rollback script that an interrupted run left on the node. */
+        static Steps rollback(String stateDirectory) {
+            return new Steps(List.of(), List.of(), List.of(), Optional.of(stateDirectory), AccessSummary.NONE);
+        }
+    }
+
+    /**
+     * Plans the undo of one target. Returns empty if nothing is left to undo.
+     *
+     * @param incomplete whether the journal lacks the target's outcome, so that the node must be queried
+     */
     private Optional<TargetPlan> target(
             RecordedRun run,
             Entry.Planned entry,
@@ -210,111 +237,139 @@ public final class Undoer {
         }
         List<Assignment> verified = verifiedOn(entry, nodes);
         try (RootSession session = sessions.open(executor.target())) {
-            boolean left = false;
-            String kept = NodeScript.state(run.id(), Stage.of(entry));
-            if (incomplete) {
-                RootSession.ScriptResult status =
-                        session.run(new NodeScript(kept).call("status").text(), LIMIT, OUTPUT_LIMIT);
-                String outcome = NodeScript.value(status.output(), "outcome").orElse("");
-                if (status.output().lines().anyMatch("@guard alive"::equals)) {
-                    throw new PlanException(
-                            "run %s or its rollback is still in progress on %s".formatted(run.id(), entry.node()),
-                            "wait for it to finish, then try again");
-                }
-                Optional<String> later = NodeScript.value(status.output(), "later");
-                if (outcome.equals("none")
-                        || (outcome.equals("undone") && (later.isPresent() || !isInPlace(entry, status.output())))) {
-                    omitted.accept("%s has none of this run's changes: %s"
-                            .formatted(
-                                    entry.target(),
-                                    outcome.equals("none")
-                                            ? "they were not started"
-                                            : "the node has rolled them back"));
-                    return Optional.empty();
-                }
-                requireUndoable(run, entry, status, outcome);
-                // If the node confirmed the run and only the response was lost, this is a normal undo.
-                left = !outcome.equals("confirmed");
-            }
-            // The rollback of an unconfirmed change is never refused.
-            Optional<UndoGuard> guard = left
-                    ? Optional.empty()
-                    : Optional.of(new UndoGuard(run.id(), entry, Stage.of(entry), executor, session));
-            if (guard.isPresent()) {
-                guard.get().requireInEffect();
-            }
-            Set<String> withheld = new HashSet<>();
-            List<PlannedFile> files = left ? List.of() : files(run, entry, session, members, withheld);
-            List<String> notes = entry.files().stream()
-                    .flatMap(file -> withdrawn(file.before()).map(old -> notRestored(file, old)).stream())
-                    .toList();
-            if (!left && !notes.isEmpty() && notes.size() == entry.files().size()) {
-                throw new PlanException(notes.getFirst(), "to undo an earlier run, specify its ID: holdfast undo RUN");
-            }
-            if (!left
-                    && isRestored(entry, files)
-                    && (withheld.isEmpty() || entry.commands().isEmpty())) {
+            ChangeState state = incomplete ? queryState(run, entry, session) : ChangeState.CONFIRMED;
+            if (state == ChangeState.ABSENT) {
                 return Optional.empty();
             }
-            AccessSummary access = guard.isPresent() ? guard.get().access(withheld) : AccessSummary.NONE;
-            List<PlannedCommand> commands = new ArrayList<>();
-            if (!left) {
-                commands.addAll(commands(run, entry));
-                commands.addAll(LegacyFail2ban.commands(entry, kept, session));
+            if (state == ChangeState.UNCONFIRMED) {
+                // The rollback of an unconfirmed change is never refused, so the guards of an undo do not apply.
+                Steps rollback = Steps.rollback(stateDirectory(run, entry));
+                return Optional.of(targetPlan(run, entry, executor, verified, session, rollback));
             }
-            Reading<Membership> membership = membership(session);
-            if (membership instanceof Reading.Known<Membership>(var present)) {
-                UndoMembers.requireRootLogins(present, files);
+            Optional<Steps> steps = undoSteps(run, entry, executor, members, session);
+            if (steps.isEmpty()) {
+                return Optional.empty();
             }
-            Optional<String> cluster = membership instanceof Reading.Known<Membership>(var known) && known.clustered()
-                    ? Optional.of(known.clusterName().orElse("without a name"))
-                    : Optional.empty();
-            return Optional.of(examined(
-                    run,
-                    entry,
-                    session,
-                    new TargetPlan(
-                            entry.target(),
-                            Stage.of(entry),
-                            entry.account(),
-                            entry.members().isEmpty()
-                                    ? Optional.empty()
-                                    : cluster.or(() -> Optional.of(entry.target())),
-                            cluster,
-                            executor,
-                            verified,
-                            membership.map(Peers::of).orElse(Peers.NONE),
-                            entry.guarded(),
-                            List.of(),
-                            files,
-                            commands,
-                            validations(entry, files),
-                            left
-                                    ? List.of()
-                                    : entry.reloads().stream()
-                                            .filter(one -> !LegacyFail2ban.replaces(one.command()))
-                                            .map(one -> new Change.Reload(
-                                                    one.command(),
-                                                    one.purpose(),
-                                                    one.command(),
-                                                    one.keepsVote(),
-                                                    Effect.reversed(one.effects())))
-                                            .toList(),
-                            List.of(),
-                            Stream.concat(notes.stream(), reverted(run, entry).stream())
-                                    .toList(),
-                            left ? Optional.of(kept) : Optional.empty(),
-                            true,
-                            access)));
+            TargetPlan undo = targetPlan(run, entry, executor, verified, session, steps.get());
+            return Optional.of(examined(run, entry, session, undo));
         }
+    }
+
+    /** Reads the outcome of an interrupted run from its node. Refuses a run that is still in progress. */
+    private ChangeState queryState(RecordedRun run, Entry.Planned entry, RootSession session)
+            throws NodeException, PlanException {
+        RootSession.ScriptResult status = session.run(
+                new NodeScript(stateDirectory(run, entry)).call("status").text(), LIMIT, OUTPUT_LIMIT);
+        if (status.output().lines().anyMatch("@guard alive"::equals)) {
+            throw new PlanException(
+                    "run %s or its rollback is still in progress on %s".formatted(run.id(), entry.node()),
+                    "wait for it to finish, then try again");
+        }
+        String outcome = NodeScript.value(status.output(), "outcome").orElse("");
+        if (outcome.equals("none")) {
+            omitted.accept("%s has none of this run's changes: they were not started".formatted(entry.target()));
+            return ChangeState.ABSENT;
+        }
+        boolean hasLaterRun = NodeScript.value(status.output(), "later").isPresent();
+        if (outcome.equals("undone") && (hasLaterRun || !isInPlace(entry, status.output()))) {
+            omitted.accept(
+                    "%s has none of this run's changes: the node has rolled them back".formatted(entry.target()));
+            return ChangeState.ABSENT;
+        }
+        requireUndoable(run, entry, status, outcome);
+        // If the node confirmed the run and only the response was lost, this is a normal undo.
+        return outcome.equals("confirmed") ? ChangeState.CONFIRMED : ChangeState.UNCONFIRMED;
+    }
+
+    /** Returns the steps that undo a confirmed change, or empty if the node already has its previous state. */
+    private Optional<Steps> undoSteps(
+            RecordedRun run, Entry.Planned entry, Assignment executor, UndoMembers members, RootSession session)
+            throws NodeException, PlanException {
+        UndoGuard guard = new UndoGuard(run.id(), entry, Stage.of(entry), executor, session);
+        guard.requireInEffect();
+        Set<String> withheldKeys = new HashSet<>();
+        List<PlannedFile> files = files(run, entry, session, members, withheldKeys);
+        List<String> withdrawn = withdrawnFileNotes(entry);
+        if (!withdrawn.isEmpty() && withdrawn.size() == entry.files().size()) {
+            throw new PlanException(withdrawn.getFirst(), "to undo an earlier run, specify its ID: holdfast undo RUN");
+        }
+        // A file whose keys are withheld only appears restored, so the run's commands must still be reversed.
+        boolean hasCommandsLeft = !withheldKeys.isEmpty() && !entry.commands().isEmpty();
+        if (isRestored(entry, files) && !hasCommandsLeft) {
+            return Optional.empty();
+        }
+        AccessSummary access = guard.access(withheldKeys);
+        List<PlannedCommand> commands = new ArrayList<>(commands(run, entry));
+        commands.addAll(LegacyFail2ban.commands(entry, stateDirectory(run, entry), session));
+        return Optional.of(new Steps(files, commands, reloads(entry), Optional.empty(), access));
+    }
+
+    /** Combines the steps with the node's current cluster membership. */
+    private static TargetPlan targetPlan(
+            RecordedRun run,
+            Entry.Planned entry,
+            Assignment executor,
+            List<Assignment> verifiedOn,
+            RootSession session,
+            Steps steps)
+            throws NodeException, PlanException {
+        Reading<Membership> membership = membership(session);
+        Optional<String> inCluster = Optional.empty();
+        if (membership instanceof Reading.Known<Membership>(var present)) {
+            UndoMembers.requireRootLogins(present, steps.files());
+            if (present.clustered()) {
+                inCluster = Optional.of(present.clusterName().orElse("without a name"));
+            }
+        }
+        Optional<String> changedCluster =
+                entry.members().isEmpty() ? Optional.empty() : Optional.of(inCluster.orElse(entry.target()));
+        List<String> notes = new ArrayList<>(withdrawnFileNotes(entry));
+        reverted(run, entry).ifPresent(notes::add);
+        return new TargetPlan(
+                entry.target(),
+                Stage.of(entry),
+                entry.account(),
+                changedCluster,
+                inCluster,
+                executor,
+                verifiedOn,
+                membership.map(Peers::of).orElse(Peers.NONE),
+                entry.guarded(),
+                /* checks= */ List.of(),
+                steps.files(),
+                steps.commands(),
+                validations(entry, steps.files()),
+                steps.reloads(),
+                /* rescues= */ List.of(),
+                notes,
+                steps.leftBy(),
+                /* isUndo= */ true,
+                steps.access());
+    }
+
+    private static List<Change.Reload> reloads(Entry.Planned entry) {
+        return entry.reloads().stream()
+                .filter(one -> !LegacyFail2ban.replaces(one.command()))
+                .map(one -> new Change.Reload(
+                        one.command(), one.purpose(), one.command(), one.keepsVote(), Effect.reversed(one.effects())))
+                .toList();
+    }
+
+    /** Returns a note for each file that is not restored, because its previous version was withdrawn. */
+    private static List<String> withdrawnFileNotes(Entry.Planned entry) {
+        return entry.files().stream()
+                .flatMap(file -> withdrawn(file.before()).map(old -> notRestored(file, old)).stream())
+                .toList();
+    }
+
+    /** The name of the directory on the node with the target's rollback data. */
+    private static String stateDirectory(RecordedRun run, Entry.Planned entry) {
+        return NodeScript.state(run.id(), Stage.of(entry));
     }
 
     /** Applies the rule for reloads, and adds the changes of access. */
     private TargetPlan examined(RecordedRun run, Entry.Planned entry, RootSession session, TargetPlan undo)
             throws NodeException, PlanException {
-        if (undo.leftBy().isPresent()) {
-            return undo;
-        }
         Map<String, String> backups = new HashMap<>();
         for (int i = 0; i < entry.files().size(); i++) {
             if (entry.files().get(i).keptOnNode()) {
@@ -384,7 +439,7 @@ public final class Undoer {
             throw new PlanException(
                     "%s did not report the outcome of run %s".formatted(entry.node(), run.id()),
                     "inspect %s/%s on the node"
-                            .formatted(NodeScript.BASE, NodeScript.state(run.id(), Stage.of(entry))));
+                            .formatted(NodeScript.BASE, stateDirectory(run, entry)));
         }
     }
 
@@ -539,7 +594,7 @@ public final class Undoer {
     /** The directory on the node with the backup of one file. */
     private static String backup(RecordedRun run, Entry.Planned entry, int file) {
         return "%s/%s/files/%s"
-                .formatted(NodeScript.BASE, NodeScript.state(run.id(), Stage.of(entry)), NodeScript.number(file));
+                .formatted(NodeScript.BASE, stateDirectory(run, entry), NodeScript.number(file));
     }
 
     static String text(String base64) {
