@@ -25,6 +25,7 @@ import holdfast.operation.observe.ObservationPlan;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -130,7 +131,7 @@ public final class FirewallObserveCommand implements Callable<Integer> {
             if (done.outcomes().isEmpty()) {
                 out.println("nothing was changed");
             } else {
-                new FixView(screen, out, List.of(), false).show(run.id(), done.outcomes());
+                new FixView(screen, out, List.of(), Optional.empty()).show(run.id(), done.outcomes());
             }
             if (done.outcomes().stream().anyMatch(outcome -> outcome.state() == State.APPLIED)) {
                 out.println(

@@ -159,7 +159,7 @@ final class ChangeReport {
      * @param isReviewed whether the plan was a saved one, which --resume would not compare
      */
     void afterFix(ChangeOperation.Result done, Run run, List<String> unread, boolean isReviewed) {
-        FixView outcomes = new FixView(screen, screen.out(), done.plan().aliases(), false);
+        FixView outcomes = new FixView(screen, screen.out(), done.plan().aliases(), Optional.empty());
         outcomes(outcomes, done, run, unread);
         // After an interrupt, show only what was done and exit.
         if (!done.declined() && !journaled.isInterrupted()) {

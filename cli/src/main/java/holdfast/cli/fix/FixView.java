@@ -32,23 +32,18 @@ public final class FixView {
     private final Terminal terminal;
     private final PrintStream out;
     private final boolean undoing;
-    private final String scan;
+    private final Optional<String> scanAfterUndo;
     private final Map<String, List<String>> aliasesByTarget;
 
     /**
      * Creates the view.
      *
      * @param aliases other inventory names of the targets
-     * @param undoing whether the run is an undo
+     * @param scanAfterUndo for an undo, the arguments of the scan that checks its result; otherwise empty
      */
-    public FixView(Terminal terminal, PrintStream out, List<Alias> aliases, boolean undoing) {
-        this(terminal, out, aliases, undoing ? Optional.of("scan") : Optional.empty());
-    }
-
-    /** A view of an undo has the arguments of the scan that checks its result. */
-    FixView(Terminal terminal, PrintStream out, List<Alias> aliases, Optional<String> scanAfterUndo) {
+    public FixView(Terminal terminal, PrintStream out, List<Alias> aliases, Optional<String> scanAfterUndo) {
         this.undoing = scanAfterUndo.isPresent();
-        this.scan = scanAfterUndo.orElse("");
+        this.scanAfterUndo = scanAfterUndo;
         this.terminal = terminal;
         this.out = out;
         this.aliasesByTarget = aliases.stream()
@@ -108,7 +103,7 @@ public final class FixView {
                         .flatMap(plan -> plan.access().nodes().stream())
                         .anyMatch(node -> !node.grants().isEmpty())) {
             out.println("to check:    %s %s   (the restored access may contradict the policy)"
-                    .formatted(RunOptions.program(), scan));
+                    .formatted(RunOptions.program(), scanAfterUndo.orElseThrow()));
         }
         editedFiles(outcomes).forEach(file -> out.println("to commit:   " + Clean.line(file)));
         PlanView.remains(applied).forEach(text -> out.println("remains:     " + Clean.line(text, 1000)));

@@ -54,7 +54,7 @@ final class AccessChangeView {
 
     void outcomes(String run, ChangeOperation.Result done) {
         if (!done.outcomes().isEmpty()) {
-            new FixView(terminal, terminal.out(), List.of(), false).show(run, done.outcomes());
+            new FixView(terminal, terminal.out(), List.of(), Optional.empty()).show(run, done.outcomes());
         } else {
             terminal.out().println("nothing was changed");
         }

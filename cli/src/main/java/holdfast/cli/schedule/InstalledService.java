@@ -150,19 +150,22 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
     }
 
     boolean hasInventoryOf(Settings settings) {
+        return sharedInventory(settings).isPresent();
+    }
+
+    /** Returns the inventory of these settings if the service scans the same files. */
+    private Optional<List<String>> sharedInventory(Settings settings) {
         return settings.get(SettingKey.INVENTORY)
-                .filter(own -> real(own.values()).equals(real(values(SettingKey.INVENTORY))))
-                .isPresent();
+                .map(Setting::values)
+                .filter(files -> real(files).equals(real(values(SettingKey.INVENTORY))));
     }
 
     /** Whether the service scans the inventory of these settings with another limit. */
     boolean hasOldLimit(Settings settings) {
-        return settings.get(SettingKey.INVENTORY)
-                .filter(own -> hasInventoryOf(settings))
-                .filter(own -> !Settings.limitOf(own.values())
-                        .map(Setting::values)
-                        .orElse(List.of())
-                        .equals(values(SettingKey.LIMIT)))
+        return sharedInventory(settings)
+                .map(inventory ->
+                        Settings.limitOf(inventory).map(Setting::values).orElse(List.of()))
+                .filter(limit -> !limit.equals(values(SettingKey.LIMIT)))
                 .isPresent();
     }
 

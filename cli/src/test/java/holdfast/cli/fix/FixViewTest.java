@@ -50,7 +50,7 @@ final class FixViewTest {
     private static String shown(Outcome... outcomes) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, UTF_8);
-        new FixView(new Terminal(out, out, false, false, false, true, 100), out, List.of(), false)
+        new FixView(new Terminal(out, out, false, false, false, true, 100), out, List.of(), Optional.empty())
                 .show("RUN", List.of(outcomes));
         return bytes.toString(UTF_8);
     }
