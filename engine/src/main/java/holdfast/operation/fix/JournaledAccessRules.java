@@ -57,7 +57,9 @@ final class JournaledAccessRules {
         return entry.access()
                         .map(nodes -> reversed(entry).size() < nodes.size())
                         .orElse(true)
-                && entry.files().stream().map(Entry.FileChange::path).anyMatch(SSHD_OR_FIREWALL_FILE.asMatchPredicate());
+                && entry.files().stream()
+                        .map(Entry.FileChange::path)
+                        .anyMatch(SSHD_OR_FIREWALL_FILE.asMatchPredicate());
     }
 
     /** Returns the change that undoes an entry, by node. */

@@ -438,8 +438,7 @@ public final class Undoer {
         if (!status.ok() || outcome.isEmpty()) {
             throw new PlanException(
                     "%s did not report the outcome of run %s".formatted(entry.node(), run.id()),
-                    "inspect %s/%s on the node"
-                            .formatted(NodeScript.BASE, stateDirectory(run, entry)));
+                    "inspect %s/%s on the node".formatted(NodeScript.BASE, stateDirectory(run, entry)));
         }
     }
 
@@ -593,8 +592,7 @@ public final class Undoer {
 
     /** The directory on the node with the backup of one file. */
     private static String backup(RecordedRun run, Entry.Planned entry, int file) {
-        return "%s/%s/files/%s"
-                .formatted(NodeScript.BASE, stateDirectory(run, entry), NodeScript.number(file));
+        return "%s/%s/files/%s".formatted(NodeScript.BASE, stateDirectory(run, entry), NodeScript.number(file));
     }
 
     static String text(String base64) {

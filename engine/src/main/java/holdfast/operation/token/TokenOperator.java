@@ -204,8 +204,8 @@ public final class TokenOperator implements AutoCloseable {
                         id -> ConfigWatch.start(id, ConfigChange.Kind.ACCESS, effects, List.of(), member.session()))
                 .map(watch -> () -> configChanges.addAll(watch.finish(member.session())));
         if (storeAccess.isEmpty()) {
-            AccountChanges.Start start =
-                    AccountChanges.Start.of(member.session(), member.assignment().policy(), /* withUsers= */ true);
+            AccountChanges.Start start = AccountChanges.Start.of(
+                    member.session(), member.assignment().policy(), /* withUsers= */ true);
             storeAccess = run.map(id -> () -> start.finish(member.session(), NodeRecord.directoryOfNote(id)));
         }
         try {

@@ -36,7 +36,8 @@ final class AccountChangesTest {
         record.before().put("account ann", "active", "yes");
         record.after().put("account ann", "active", "yes");
 
-        assertThat(AccountChanges.between(record.before(), record.after()).text()).isEqualTo(OFFBOARDING);
+        assertThat(AccountChanges.between(record.before(), record.after()).text())
+                .isEqualTo(OFFBOARDING);
     }
 
     @Test
