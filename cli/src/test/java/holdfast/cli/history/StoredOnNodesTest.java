@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every version must read what each release left on two genuine members: records, rollback data and locks. */
+/** Every version must read what each release left on genuine nodes: records, rollback data and locks. */
 @Tag("integration")
 final class StoredOnNodesTest {
 
@@ -26,8 +26,10 @@ final class StoredOnNodesTest {
 
     private static SimulatedCluster start(String release) throws IOException, InterruptedException {
         TokenNodes.assumePerl();
-        SimulatedCluster cluster = TokenNodes.start(2);
-        for (int node = 1; node <= 2; node++) {
+        // The archive of this release is from a standalone node.
+        int nodes = release.equals("0.1.1762") ? 1 : 2;
+        SimulatedCluster cluster = TokenNodes.start(nodes);
+        for (int node = 1; node <= nodes; node++) {
             Process tar = new ProcessBuilder(
                             "tar",
                             "-xzof",
@@ -49,7 +51,7 @@ final class StoredOnNodesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1.1058, 3", "0.1.1218, 4", "0.1.1449, 5", "0.1.1586, 1"})
+    @CsvSource({"0.1.1058, 3", "0.1.1218, 4", "0.1.1449, 5", "0.1.1586, 1", "0.1.1762, 1"})
     void everyRecordIsListed(String release, int runs) throws IOException, InterruptedException {
         try (SimulatedCluster cluster = start(release)) {
             assertThat(run(cluster, 0, "history --from-nodes").lines())

@@ -10,6 +10,9 @@ import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreAddress;
+import holdfast.output.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every version must read the history and the journals that each release stored for a three-node cluster. */
+/** Every version must read the history and the journals that each release stored for genuine nodes. */
+@Tag("slow")
 final class StoredRunsTest {
 
     @TempDir
@@ -41,7 +45,7 @@ final class StoredRunsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1.309, 4", "0.1.636, 4", "0.1.1058, 5", "0.1.1218, 5", "0.1.1449, 4", "0.1.1586, 2"})
+    @CsvSource({"0.1.309, 4", "0.1.636, 4", "0.1.1058, 5", "0.1.1218, 5", "0.1.1449, 4", "0.1.1586, 2", "0.1.1762, 2"})
     void everyRunIsIntactAndCanBeShown(String release, int journals) throws IOException {
         StoredState.unpack(release + ".zip", directory);
         assertThat(out("history", "verify")).contains("intact");
@@ -74,7 +78,8 @@ final class StoredRunsTest {
         "0.1.1058, 20261229T053157Z-ac58a1",
         "0.1.1218, 20261230T124332Z-ed2cc3",
         "0.1.1449, 20270101T000741Z-8911c1",
-        "0.1.1586, 20270101T201710Z-23c1bb"
+        "0.1.1586, 20270101T201710Z-23c1bb",
+        "0.1.1762, 20270102T121915Z-6e954b"
     })
     void undoOrRedoCanBePlanned(String release, String fix) throws IOException, JournalException {
         StoredState.unpack(release + ".zip", directory);
@@ -108,6 +113,9 @@ final class StoredRunsTest {
                             inventory.toString(),
                             "-F",
                             cluster.sshConfig().toString(),
+                            // An undo would otherwise use the key that the run recorded.
+                            "--private-key",
+                            cluster.directory().resolve("id_ed25519").toString(),
                             "-u",
                             "ops",
                             "-b",
@@ -153,6 +161,56 @@ final class StoredRunsTest {
             assertThat(fix.out())
                     .contains("machine pve1", "00-holdfast-root-login.conf")
                     .doesNotContain("00-holdfast-password-authentication.conf");
+        }
+    }
+
+    @Test
+    void approvedBaselineKeepsItsConfigurationItems() throws IOException, StoreException {
+        StoredState.unpack("0.1.1762.zip", directory);
+
+        assertThat(out("report", "show", "20270102T122011Z-a72122", "--since", "approved"))
+                .contains("20270102T122005Z-46b9f3", "guest 101");
+        try (Store store =
+                Store.open(StoreAddress.of(directory.resolve("history.db").toString()), directory)) {
+            String run =
+                    store.approved("holdfast-compat-cabed5da").orElseThrow().run();
+            String cluster = "3bfc49f39c144007ec6a2abccf914cc491508d2cadf340a2724db7159fd0afba solo1";
+
+            assertThat(store.configurations().at(run, cluster).orElseThrow().items())
+                    .containsKeys("vm:100", "solo1:/etc/apt/apt.conf.d/76pveconf")
+                    .doesNotContainKey("vm:101");
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void projectAndSavedPlanOfAFirstFixOpen() throws IOException, InterruptedException {
+        Path project = directory.resolve("state");
+        StoredState.unpack("0.1.1762.zip", project);
+        Launched status = Launched.in(directory, "cd state; ", "status", "--format", "json");
+        assertThat(status.output()).contains("holdfast-compat-cabed5da", "20270102T122011Z-a72122");
+
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            Path inventory = project.resolve("fleet.yml");
+            Files.writeString(inventory, Files.readString(inventory).replace("172.29.9.17", "pve1"));
+            Invocation fix = Program.in(project)
+                    .run(
+                            "fix",
+                            "--plan",
+                            project.resolve("plan.json").toString(),
+                            "--checks=host.admin-account,sshd.root-login,sshd.password-authentication",
+                            "--yes",
+                            "-i",
+                            inventory.toString(),
+                            "--policy",
+                            project.resolve("policy.yml").toString(),
+                            "-F",
+                            cluster.sshConfig().toString());
+            // The simulated node already has an account ops. Only that and the unselected checks differ.
+            assertThat(fix.code()).as(fix.out() + fix.err()).isEqualTo(1);
+            assertThat(fix.out())
+                    .contains("0.1.1762", "host.admin-account", "firewall.enabled")
+                    .doesNotContain("sshd.root-login", "sshd.password-authentication");
         }
     }
 }
