@@ -89,8 +89,11 @@ final class PerlScriptsTest {
         String before = script.endsWith("sshd/keys.pl") ? read(script.resolveSibling("effective.pl")) : "";
         String rows = script.endsWith("rows.pl") || !read(script).contains("subject(") ? "" : read(ROWS);
         String readers = name(script).contains("/readers/") ? "" : SourceReader.code(SourceReader.values());
-        String text =
-                read(COMMON) + read(FILES) + readers + rows + before + "#line 1 \"" + script + "\"\n" + read(script);
+        return written(script, read(COMMON) + read(FILES) + readers + rows + before);
+    }
+
+    private String written(Path script, String before) throws IOException {
+        String text = before + "#line 1 \"" + script + "\"\n" + read(script);
         return Files.writeString(directory.resolve(assembledName(script)), text).toString();
     }
 
@@ -112,7 +115,7 @@ final class PerlScriptsTest {
         return run("perl", "-I" + directory, "-Mstrict", "-wc", assembled(script));
     }
 
-    /** The violations in the scripts themselves. The shared code is exempt. */
+    /** Lints each script without the shared code, which would otherwise be most of the input. */
     private List<String> violations(Path... scripts) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 "perlcritic",
@@ -120,7 +123,7 @@ final class PerlScriptsTest {
                 "--profile-strictness=fatal",
                 "--verbose=%f:%l: %m [%p]\\n"));
         for (Path script : scripts) {
-            command.add(assembled(script));
+            command.add(written(script, ""));
         }
         Result result = run(command.toArray(String[]::new));
         // 2 means that there are violations; any other failure means that nothing was linted.

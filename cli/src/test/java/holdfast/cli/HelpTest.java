@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,11 +23,15 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Help has complete sentences and examples that can be pasted, and typos get suggestions. */
+@Tag("slow")
 final class HelpTest {
+
+    /** Building all commands is slow, so the tests that only read them share one tree. */
+    private static final CommandLine COMMANDS = Main.line(Environment.ofProcess());
 
     static Stream<String> verbs() {
         List<String> names = new ArrayList<>();
-        collect(Main.line(Environment.ofProcess()).getCommandSpec(), names);
+        collect(COMMANDS.getCommandSpec(), names);
         // An alias lists its command a second time.
         return names.stream().distinct();
     }
@@ -37,7 +42,7 @@ final class HelpTest {
     }
 
     private static CommandSpec find(String verb) {
-        CommandLine line = Main.line(Environment.ofProcess());
+        CommandLine line = COMMANDS;
         for (String name : verb.split(" ")) {
             line = name.equals("holdfast")
                     ? line

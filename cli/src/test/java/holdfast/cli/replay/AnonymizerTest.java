@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.remote.probe.OfferedAlgorithms;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -92,13 +95,10 @@ final class AnonymizerTest {
     }
 
     @Test
-    void certificatesGetNewKeysAndNamesButKeepDatesAndChain() throws GeneralSecurityException {
-        String output = Recording.named(Replay.PVE9).nodes().get("pve2").probes().entrySet().stream()
-                .filter(probe -> probe.getKey().startsWith("proxmox.certificates "))
-                .findFirst()
-                .orElseThrow()
-                .getValue()
-                .out();
+    void certificatesGetNewKeysAndNamesButKeepDatesAndChain() throws GeneralSecurityException, IOException {
+        // The certificates of pve2 and its CA, with short keys: replacing the 4096-bit key of a real CA takes half a
+        // minute.
+        String output = Files.readString(Path.of("src/test/resources/short-rsa-chain.pem"));
         String replaced = anonymized("pve2", output);
         X509Certificate before = certificate(output, 0);
         X509Certificate after = certificate(replaced, 0);
