@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +102,27 @@ final class LauncherTest {
             LaunchResult fresh = start("", Map.of("HOLDFAST_CACHE", "none"), option);
             assertThat(start("", cached(), option)).as(option).isEqualTo(fresh);
             assertThat(fresh.out()).isNotEmpty();
+        }
+    }
+
+    @Test
+    void jarOlderThanItsSourcesGetsANote() throws IOException, InterruptedException {
+        Path jar = checkout.toRealPath().resolve("cli/target/holdfast.jar");
+        Path source =
+                Files.createDirectories(checkout.resolve("engine/src/main")).resolve("New.java");
+        Instant built = Files.getLastModifiedTime(jar).toInstant();
+        try {
+            Files.setLastModifiedTime(Files.createFile(source), FileTime.from(built.minusSeconds(5)));
+            LaunchResult current = start("", cached(), "--version");
+            assertThat(current.err()).isEmpty();
+
+            Files.setLastModifiedTime(source, FileTime.from(built.plusSeconds(5)));
+            LaunchResult outdated = start("", cached(), "--version");
+            assertThat(outdated.err()).contains("older than its sources").endsWith("rm '" + jar + "'\n");
+            assertThat(outdated.out()).isEqualTo(current.out());
+            assertThat(outdated.code()).isZero();
+        } finally {
+            Files.delete(source);
         }
     }
 
