@@ -48,9 +48,9 @@
     <sshd.version>2.21.0</sshd.version>
     <surefire-report-parser.version>3.5.4</surefire-report-parser.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <!-- ./mvnw verify runs only untagged tests. ./verify installs the dependencies of the others and overrides this.
-         -->
-    <excludedGroups>any()</excludedGroups>
+    <!-- By default, only untagged tests and those tagged "quick" run. ./verify installs the dependencies of the others
+         and overrides this. -->
+    <excludedGroups>any() &amp; !quick</excludedGroups>
     <!-- -Dtest=NAME matches a class in only one module. ./verify fails if no tests were run at all. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <!-- The number of test processes: one per core. With more processes than cores, simulated nodes time out. -->

@@ -42,6 +42,7 @@ final class ShellScriptsTest {
                 "../holdfast",
                 "../install",
                 "../package",
+                "../verify",
                 "../.mvn/build",
                 "../.mvn/find-jdk",
                 "../.mvn/version",

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the probe with the real apt. */
+@Tag("slow")
 final class AptTest {
 
     private static AptNode healthy(Path root) {

@@ -70,6 +70,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("quick")
     void failedChecksAreFixedAndSecondRunChangesNothing() throws IOException, JournalException {
         try (SimulatedCluster cluster =
                 SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
@@ -408,6 +409,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("quick")
     void memberNeededForQuorumIsNotChanged() throws IOException, JournalException {
         try (SimulatedCluster cluster =
                 SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
@@ -525,6 +527,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("quick")
     void failedNewLoginTriggersRollbackDespiteOpenSession() throws IOException, JournalException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             cluster.node(1).fault(new Fault.While(ROOT_LOGIN, new Fault.RefuseLogins()));

@@ -365,6 +365,12 @@ final class UndoTest extends OwnState {
     }
 
     @Test
+    @Tag("quick")
+    void sshdFixIsUndone() throws InterruptedException, ExecutionException {
+        assertUndone(Case.PASSWORDS);
+    }
+
+    @Test
     void adminAccountIsUndone() throws InterruptedException, ExecutionException {
         assertUndone(Case.ADMIN_ACCOUNT);
     }

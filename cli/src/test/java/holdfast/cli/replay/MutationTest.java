@@ -12,12 +12,14 @@ import holdfast.testkit.Mutator;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs every check, or those whose id starts with {@code -Dchecks}, on mutations of the healthy recordings. */
+@Tag("slow")
 final class MutationTest {
 
     @ParameterizedTest

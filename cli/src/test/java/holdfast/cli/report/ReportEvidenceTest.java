@@ -41,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NullUnmarked
+@Tag("slow")
 final class ReportEvidenceTest {
 
     private static final String HOSTILE = "=1+1 <script>alert(1)</script>";

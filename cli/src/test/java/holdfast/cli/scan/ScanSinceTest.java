@@ -19,11 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Storing, approving and comparing scans, and sending notifications, on recorded nodes that change between scans. */
+@Tag("slow")
 class ScanSinceTest extends OwnState {
 
     private static final String CHECKS = "sshd.*,firewall.enabled,time.synchronized,cluster.quorum";

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Data encrypted by ansible-vault can be decrypted with the correct password only. */
+@Tag("slow")
 final class VaultTest {
 
     /** Created by {@code ansible-vault encrypt_string}, indented as in YAML. */

@@ -16,9 +16,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rows match exactly what Proxmox VE allows. */
+@Tag("slow")
 final class AccessMatrixTest {
 
     private static final long NOW = 1_800_000_000L;

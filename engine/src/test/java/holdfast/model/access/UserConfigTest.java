@@ -10,10 +10,12 @@ import holdfast.testkit.Property;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+@Tag("slow")
 final class UserConfigTest {
 
     private static UserConfig parse(String... lines) {

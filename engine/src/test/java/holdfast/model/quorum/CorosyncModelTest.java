@@ -17,9 +17,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares {@link Votes} with a reference model of corosync, on random clusters and histories. */
+@Tag("slow")
 final class CorosyncModelTest {
 
     // ------------------------------------------------------------------ random clusters

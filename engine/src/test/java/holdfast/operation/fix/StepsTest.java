@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs {@code steps.sh} and {@code rollback.sh} with {@code /bin/sh} as on a node, with all node directories under a
  * temporary directory and without systemd.
  */
+@Tag("slow")
 final class StepsTest {
 
     private static final String RUN = "20261122T045259Z-a1b2c3";

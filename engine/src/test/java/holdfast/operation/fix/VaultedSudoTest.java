@@ -31,12 +31,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sudo password from Ansible Vault, from the inventory to the logins of a fix. */
+@Tag("slow")
 final class VaultedSudoTest {
 
     /** Created by {@code ansible-vault encrypt}: s3cret and a newline. */

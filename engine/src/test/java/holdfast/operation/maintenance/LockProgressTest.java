@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another machine can abort a run from what its lock holds, and the run stops once its lock is gone. */
 @NullUnmarked
+@Tag("slow")
 class LockProgressTest extends SimulatedRuns {
 
     @Test

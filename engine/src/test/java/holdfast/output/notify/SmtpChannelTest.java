@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Mail over SMTP: server URL parsing, and delivery to Debian's Exim. */
+@Tag("slow")
 final class SmtpChannelTest {
 
     private static final Instant NOW = Instant.parse("2026-11-22T04:00:05Z");
