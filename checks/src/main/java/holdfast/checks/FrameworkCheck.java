@@ -41,6 +41,11 @@ final class FrameworkCheck<F> implements Check.OfNode<Function<FrameworkCheck.Mo
     }
 
     @Override
+    public boolean failsOnCachedOutput() {
+        return check.failsOnCachedOutput();
+    }
+
+    @Override
     public Probe<Function<Mode, Verdict>> probe(Policy policy) {
         List<String> releases = frameworks.stream()
                 .filter(framework -> framework.isSelectedBy(everywhere) || framework.isSelectedBy(policy.frameworks()))

@@ -9,7 +9,7 @@ reserved() {
     printf '%s\n' "$found" | sed -n 's/^\([^ :]*\):$/\1/p'
 }
 
-survey() { # HOLDFAST'S FILE
+survey() { # OWN_FILE
     for file in /etc/apt/apt.conf /etc/apt/apt.conf.d/*; do
         # apt reads only these names.
         printf '%s\n' "${file##*/}" | grep -qE '^([[:alnum:]_-]+|[[:alnum:]_.-]+\.conf)$' || continue
@@ -25,12 +25,12 @@ survey() { # HOLDFAST'S FILE
     printf '%s\n' "$names" | sort -u | sed -n 's/^./reserved &/p'
 }
 
-# Fails unless the program would use only Debian's security updates, and would leave the reserved packages alone.
+# Fails unless the program would use only Debian security updates, and would leave the reserved packages alone.
 dry_run() {
     log=$(unattended-upgrade --dry-run --verbose --no-minimal-upgrade-steps 2>&1) || { printf '%s\n' "$log" | tail -n 5; exit 1; }
     origins=$(printf '%s\n' "$log" | sed -n 's/^Allowed origins are: //p')
     if printf '%s\n' "$origins" | sed 's/, /\n/g' | grep -qv 'label=Debian-Security'; then
-        echo "unattended-upgrades is not limited to Debian's security updates: its origins are '$origins'"
+        echo "unattended-upgrades is not limited to Debian security updates: its origins are $origins"
         exit 1
     fi
     names=$(reserved) || exit

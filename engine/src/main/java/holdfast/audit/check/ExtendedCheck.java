@@ -29,6 +29,12 @@ public abstract class ExtendedCheck implements Check.OfNode<Source> {
         return conditions.definition();
     }
 
+    /** Only the fix depends on a daily probe. */
+    @Override
+    public final boolean failsOnCachedOutput() {
+        return false;
+    }
+
     @Override
     public final Probe<Source> probe(Policy policy) {
         List<Probe<?>> parts = new ArrayList<>(furtherProbes(policy));

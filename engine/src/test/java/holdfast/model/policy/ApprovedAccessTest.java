@@ -47,7 +47,7 @@ final class ApprovedAccessTest {
             firewall.require_admin_networks
             certificates.warn_days certificates.fail_days certificates.require_trusted certificates.names
             certificates.ca_file
-            host.root_password_days
+            host.root_password_days host.fail2ban host.fail2ban_exempt
             logging.max_failed_logins logging.days logging.require_forwarding logging.collector logging.transport
             logging.collector_ca logging.verify_command
             updates.channel updates.max_days updates.supported_until

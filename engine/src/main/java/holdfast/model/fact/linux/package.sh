@@ -8,7 +8,7 @@ get() {
         -o APT::Get::AutomaticRemove=false -o APT::Get::Purge=false --no-install-recommends "$@"
 }
 # Lets the next commands outlive a timeout or the unit of the rollback, because an interrupted dpkg leaves packages half
-# installed. They keep the lock of apt's daily jobs, which an undo waits for.
+# installed. They keep the lock of the daily apt jobs, which an undo waits for.
 detach() {
     detached='setsid -w'
     scope='systemd-run --quiet --no-ask-password --scope'
