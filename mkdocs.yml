@@ -30,6 +30,7 @@ nav:
       - guides/upgrade.md
       - guides/remove.md
   - Reference:
+      - reference/concepts.md
       - Commands: reference/commands.md
       - Checks: reference/checks/README.md
       - reference/policy.md
