@@ -1,7 +1,5 @@
 package holdfast.checks;
 
-import holdfast.remote.probe.Source;
-import java.util.Optional;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckDefinition;
 import holdfast.audit.check.Evaluator;
@@ -12,7 +10,9 @@ import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Source;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -20,7 +20,10 @@ import java.util.function.Function;
 final class FrameworkCheck<F> implements Check.OfNode<Function<FrameworkCheck.Mode, Verdict>> {
 
     /** Whether the result is for a scan, or verifies a fix. */
-    enum Mode { SCAN, AFTER_FIX }
+    enum Mode {
+        SCAN,
+        AFTER_FIX
+    }
 
     private static final Verdict NOT_SELECTED =
             Verdict.skip(SkipReason.NO_FRAMEWORK, "the framework is not selected for this node");
@@ -67,7 +70,8 @@ final class FrameworkCheck<F> implements Check.OfNode<Function<FrameworkCheck.Mo
     private static Optional<Verdict> otherRelease(List<String> releases, Source source) {
         return switch (NodeFacts.SOFTWARE.read(source)) {
             case Reading.Unknown<NodeFacts>(var why) -> Optional.of(new Verdict.Unknown(why));
-            case Reading.Known<NodeFacts>(var node) when node.os().isEmpty() ->
+            case Reading.Known<NodeFacts>(var node)
+            when node.os().isEmpty() ->
                 Optional.of(Verdict.unknown("the Debian release is unknown: /etc/os-release could not be read"));
             case Reading.Known<NodeFacts>(var node) ->
                 node.debianRelease().filter(releases::contains).isPresent()

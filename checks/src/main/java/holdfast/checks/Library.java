@@ -1,8 +1,5 @@
 package holdfast.checks;
 
-import holdfast.checks.updates.UnattendedUpgrades;
-import holdfast.checks.host.Microcode;
-import holdfast.checks.updates.FirmwareRepository;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.checkfile.CheckFile;
@@ -10,6 +7,9 @@ import holdfast.audit.checkfile.DataCheck;
 import holdfast.audit.framework.Framework;
 import holdfast.audit.framework.FrameworkFile;
 import holdfast.base.problem.Problems;
+import holdfast.checks.host.Microcode;
+import holdfast.checks.updates.FirmwareRepository;
+import holdfast.checks.updates.UnattendedUpgrades;
 import holdfast.remote.probe.ScriptFile;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,5 @@
 package holdfast.checks;
 
-import holdfast.checks.updates.UnattendedUpgrades;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.template.Snippet;
 import holdfast.base.template.Templates;
@@ -20,6 +19,7 @@ import holdfast.checks.time.ChronyFix;
 import holdfast.checks.time.Synchronized;
 import holdfast.checks.updates.Possible;
 import holdfast.checks.updates.RepositoryFix;
+import holdfast.checks.updates.UnattendedUpgrades;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -63,11 +63,12 @@ public final class TemplatesIndex {
             new Snippet("time/holdfast.sources", ChronyFix.FILE, new Synchronized().id(), ChronyFix.Sources.class),
             new Snippet("updates/proxmox.list", RepositoryFix.LIST, new Possible().id(), RepositoryFix.Sources.class),
             new Snippet(
-                    "updates/proxmox.sources",
-                    RepositoryFix.SOURCES,
-                    new Possible().id(),
-                    RepositoryFix.Sources.class),
-            new Snippet("updates/unattended-upgrades.conf", UnattendedUpgrades.FILE, UnattendedUpgrades.ID, UnattendedUpgrades.Settings.class));
+                    "updates/proxmox.sources", RepositoryFix.SOURCES, new Possible().id(), RepositoryFix.Sources.class),
+            new Snippet(
+                    "updates/unattended-upgrades.conf",
+                    UnattendedUpgrades.FILE,
+                    UnattendedUpgrades.ID,
+                    UnattendedUpgrades.Settings.class));
 
     private TemplatesIndex() {}
 

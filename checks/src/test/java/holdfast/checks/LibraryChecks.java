@@ -1,14 +1,14 @@
 package holdfast.checks;
 
-import holdfast.audit.check.Verdict;
-import holdfast.remote.remedy.Remedy;
-import holdfast.remote.probe.Probe;
-import holdfast.model.policy.Policy;
-import java.util.List;
-import holdfast.audit.checkfile.DataCheck;
-import holdfast.audit.check.CheckDefinition;
 import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckDefinition;
+import holdfast.audit.check.Verdict;
+import holdfast.audit.checkfile.DataCheck;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import java.util.List;
 
 /** Finds the built-in checks of check files, without the fixes that are written in Java. */
 public final class LibraryChecks {
@@ -60,9 +60,10 @@ public final class LibraryChecks {
     }
 
     public static List<String> purposes(Remedy remedy) {
-        return ((Remedy.Steps) remedy).changes().stream()
-                .filter(Change.Run.class::isInstance)
-                .map(change -> ((Change.Run) change).purpose())
-                .toList();
+        return ((Remedy.Steps) remedy)
+                .changes().stream()
+                        .filter(Change.Run.class::isInstance)
+                        .map(change -> ((Change.Run) change).purpose())
+                        .toList();
     }
 }

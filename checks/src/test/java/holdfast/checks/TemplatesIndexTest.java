@@ -2,7 +2,6 @@ package holdfast.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.audit.check.Check;
 import holdfast.base.template.Snippet;
 import holdfast.base.template.Templates;
 import java.io.IOException;
@@ -49,7 +48,9 @@ final class TemplatesIndexTest {
     void firstRenderedLineNamesHoldfastAndCheck(Snippet snippet) {
         assertThat(source(snippet).replaceAll("(?s)<#--.*?-->\n?", ""))
                 .startsWith("# Written by holdfast for the check " + snippet.check() + ".\n");
-        assertThat(Catalogue.registry().find(snippet.check()).isPresent() || Library.defines(snippet.check())).as(snippet.check()).isTrue();
+        assertThat(Catalogue.registry().find(snippet.check()).isPresent() || Library.defines(snippet.check()))
+                .as(snippet.check())
+                .isTrue();
     }
 
     /** Decisions are made in Java, where they are tested. */

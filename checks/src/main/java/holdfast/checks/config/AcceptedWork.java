@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the present state of the routine work that one scan accepts, so that later scans compare with it. */
+/** Collects the present state of the routine changes that one scan accepts, so that later scans compare with it. */
 final class AcceptedWork {
 
     private final Map<String, Optional<String>> items = new TreeMap<>();
@@ -83,7 +83,7 @@ final class AcceptedWork {
     }
 
     /** Returns what is to be stored; empty if nothing was accepted. */
-    Optional<ConfigSnapshot.Accepted> since(String approvedRun) {
+    Optional<ConfigSnapshot.Accepted> toStore(String approvedRun) {
         List<String> earlier = earlierSentences();
         Map<String, Optional<String>> all = new TreeMap<>(items);
         if (!earlier.containsAll(sentences)) {

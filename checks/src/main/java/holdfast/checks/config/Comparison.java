@@ -265,6 +265,6 @@ final class Comparison {
 
     /** The state of the work that no earlier scan has accepted. Without the approved CA, it could not be compared later. */
     Optional<ConfigSnapshot.Accepted> workToStore() {
-        return acceptsRoutine && lostBaseline.isEmpty() ? work.since(approved.run()) : Optional.empty();
+        return acceptsRoutine && lostBaseline.isEmpty() ? work.toStore(approved.run()) : Optional.empty();
     }
 }

@@ -26,14 +26,14 @@ final class LostBaseline {
     private static final int ENOUGH_DIGESTS = 4;
 
     private final ConfigSnapshot.Approved approved;
-    private final Map<String, String> now;
+    private final Map<String, String> presentItems;
     private final boolean hasOtherKey;
 
-    LostBaseline(ConfigSnapshot.Approved approved, Map<String, String> now) {
+    LostBaseline(ConfigSnapshot.Approved approved, Map<String, String> presentItems) {
         this.approved = approved;
-        this.now = now;
+        this.presentItems = presentItems;
         Set<String> old = digests(approved.items());
-        Set<String> present = digests(now);
+        Set<String> present = digests(presentItems);
         this.hasOtherKey = Math.min(old.size(), present.size()) >= ENOUGH_DIGESTS && Collections.disjoint(old, present);
     }
 
@@ -48,9 +48,9 @@ final class LostBaseline {
     /** Returns the present items, in which each line that differs only in a digest of another key has its expected text. */
     Map<String, String> comparable(Map<String, String> expected) {
         if (!hasOtherKey) {
-            return now;
+            return presentItems;
         }
-        Map<String, String> items = new HashMap<>(now);
+        Map<String, String> items = new HashMap<>(presentItems);
         items.replaceAll((key, text) -> withDigestsOf(expected.getOrDefault(key, ""), text));
         return items;
     }

@@ -1,10 +1,10 @@
 package holdfast.checks.host;
 
-import holdfast.remote.remedy.AptLock;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
 import holdfast.model.accounts.AdminSudoRule;
 import holdfast.model.accounts.KeyAccess;
+import holdfast.remote.remedy.AptLock;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;

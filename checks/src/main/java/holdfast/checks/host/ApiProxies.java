@@ -1,84 +1,99 @@
 package holdfast.checks.host;
 
-import java.util.function.Function;
-import java.util.Set;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.remedy.Remedy;
-import holdfast.model.policy.PolicyEntry;
-import holdfast.model.policy.Policy;
-import holdfast.base.text.Plural;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashSet;
-import java.util.LinkedHashMap;
 import holdfast.base.text.Cidr;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
+import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 
 /**
- * Finds the reverse proxies before the API. fail2ban blocks the address that connects, so it can only ban all clients
- * of a proxy or none.
+ * Refuses the fail2ban fix until the policy lists each possible reverse proxy before the API. fail2ban blocks the
+ * address that connects, so it can only ban all clients of a proxy or none.
  *
  * <p>The query prints {@code proxy ADDRESS} for one that pveproxy's settings name, {@code header} if pveproxy logs the
  * address from a proxy's header, and {@code client ADDRESS COUNT} for each logged address with its number of users.
+ *
+ * @param listed the policy's exemptions, which record the decision
+ * @param members the addresses of the cluster, whose members forward the requests of any user
+ * @param administrators the admin networks and the controller
  */
-record ApiProxies(Remedy.Steps fix, List<Cidr> listed, List<Cidr> exempt) implements Function<List<String>, Remedy> {
+record ApiProxies(Remedy.Steps fix, List<Cidr> listed, List<Cidr> members, List<Cidr> administrators)
+        implements Function<List<String>, Remedy> {
 
     private static final String QUERY = ScriptFile.beside(ApiProxies.class, "api-clients.sh");
 
+    private record Client(Cidr address, boolean hasSeveralUsers) {}
 
-    /**
-     * Returns the fix with a query that refuses it until the policy lists each proxy.
-     *
-     * @param listed the exemptions in the policy
-     * @param exempt all networks that are never banned
-     */
-    static Remedy guarding(Remedy.Steps fix, List<Cidr> listed, List<Cidr> exempt) {
-        return fix.given(Change.Precondition.keeps(
-                QUERY, "a reverse proxy could be banned", new ApiProxies(fix, listed, exempt)));
+    Remedy fixWithQuery() {
+        return fix.given(Change.Precondition.keeps(QUERY, "a reverse proxy could be banned", this));
     }
 
     @Override
     public Remedy apply(List<String> lines) {
         Set<Cidr> proxies = new LinkedHashSet<>();
-        Map<Cidr, Boolean> hasSeveralUsers = new LinkedHashMap<>();
+        List<Client> clients = new ArrayList<>();
+        boolean namesRange = false;
         for (String line : lines) {
-            String[] words = line.split(" ", -1);
-            Optional<Cidr> address = words.length > 1 ? Cidr.enclosing(words[1]) : Optional.empty();
-            if (address.isPresent() && words.length == 3 && !address.get().isLoopback()) {
-                hasSeveralUsers.put(address.get(), !words[2].equals("1"));
-            } else {
+            List<String> words = List.of(line.split(" ", -1));
+            Optional<Cidr> address = words.size() > 1 ? singleAddress(words.get(1)) : Optional.empty();
+            if (words.getFirst().equals("proxy")) {
                 address.ifPresent(proxies::add);
+                namesRange |= address.isEmpty();
+            } else if (words.getFirst().equals("client") && address.isPresent()) {
+                clients.add(new Client(address.get(), !words.getLast().equals("1")));
             }
         }
         boolean logsRealAddresses = lines.contains("header");
         if (!logsRealAddresses) {
-            proxies.addAll(sharedAddresses(hasSeveralUsers));
+            proxies.addAll(possibleProxies(clients));
         }
-        boolean hasUnnamedProxy = logsRealAddresses && proxies.isEmpty() && listed.isEmpty();
         List<String> unlisted = proxies.stream()
                 .filter(proxy -> !proxy.isWithin(listed))
                 .map(Cidr::shortest)
                 .toList();
-        if (unlisted.isEmpty() && !hasUnnamedProxy) {
-            return fix;
+        if (!unlisted.isEmpty()) {
+            return refusal(" at " + Plural.list(unlisted, 10), PolicyEntry.addAll(Policy.Fail2ban.EXEMPT, unlisted));
         }
-        PolicyEntry entry = hasUnnamedProxy
-                ? PolicyEntry.add(Policy.Fail2ban.EXEMPT, PolicyEntry.Placeholder.ADDRESS)
-                : PolicyEntry.addAll(Policy.Fail2ban.EXEMPT, unlisted);
-        return Remedy.refused(
-                "the API's clients appear to come through a reverse proxy%s, so fail2ban could only ban all of them or none"
-                        .formatted(hasUnnamedProxy ? "" : " at " + Plural.list(unlisted, 10)),
-                entry.step("limit failed logins on the proxy itself, and exempt it"));
+        boolean hasUnnamedProxy = namesRange || (logsRealAddresses && proxies.isEmpty());
+        return hasUnnamedProxy && listed.isEmpty()
+                ? refusal("", PolicyEntry.add(Policy.Fail2ban.EXEMPT, PolicyEntry.Placeholder.ADDRESS))
+                : fix;
     }
 
-    /** Returns the addresses whose ban would lock out several users, or the only client. */
-    private List<Cidr> sharedAddresses(Map<Cidr, Boolean> hasSeveralUsers) {
-        List<Cidr> bannable = hasSeveralUsers.keySet().stream()
-                .filter(address -> !address.isWithin(exempt))
-                .toList();
-        return hasSeveralUsers.size() == 1
-                ? bannable
-                : bannable.stream().filter(address -> hasSeveralUsers.getOrDefault(address, false)).toList();
+    private static Optional<Cidr> singleAddress(String text) {
+        return Cidr.parse(text).filter(network -> network.equals(Cidr.of(network.address())));
+    }
+
+    /** Returns the addresses on the node itself, those with several users, and the only one that could be banned. */
+    private List<Cidr> possibleProxies(List<Client> clients) {
+        List<Cidr> found = new ArrayList<>();
+        List<Cidr> bannable = new ArrayList<>();
+        for (Client client : clients) {
+            Cidr address = client.address();
+            if (address.isWithin(members)) {
+                continue;
+            }
+            if (address.isLoopback() || client.hasSeveralUsers()) {
+                found.add(address);
+            } else if (!address.isWithin(administrators)) {
+                bannable.add(address);
+            }
+        }
+        return found.isEmpty() && bannable.size() == 1 ? bannable : found;
+    }
+
+    private static Remedy refusal(String where, PolicyEntry entry) {
+        return Remedy.refused(
+                "the API's clients may come through a reverse proxy%s, and fail2ban could only ban all of them or none"
+                        .formatted(where),
+                entry.step("exempt the address; if it is a proxy, limit failed logins there"));
     }
 }

@@ -172,7 +172,8 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
         if (!isSetUp(facts) && policy.host().fail2ban().isRequired()) {
-            boolean isInstalled = facts.fail2ban().filter(Fail2banState::isInstalled).isPresent();
+            boolean isInstalled =
+                    facts.fail2ban().filter(Fail2banState::isInstalled).isPresent();
             String state = isInstalled ? "holdfast's jails are not set up" : "it is not installed";
             return fail("the policy requires fail2ban, but %s", state)
                     .comparedOn("jails-required")
@@ -263,11 +264,19 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
 
     private static Remedy setUp(Fail2banState state, List<Cidr> required, Policy policy) {
         Remedy remedy = withBannable(
-                Fail2ban.remedy(state, required, state.client(), policy.pveproxy().port()), required, policy);
+                Fail2ban.remedy(
+                        state, required, state.client(), policy.pveproxy().port()),
+                required,
+                policy);
         boolean isFirstSetUp = !state.managed() && state.outdated().isEmpty();
         if (isFirstSetUp && policy.host().fail2ban().isRequired() && remedy instanceof Remedy.Steps steps) {
-            List<Cidr> exempt = Stream.concat(required.stream(), state.client().stream()).toList();
-            return ApiProxies.guarding(steps, policy.host().fail2ban().exempt(), exempt);
+            List<Cidr> listed = policy.host().fail2ban().exempt();
+            List<Cidr> administrators = new ArrayList<>(policy.firewall().adminNetworks());
+            List<Cidr> members = new ArrayList<>(required);
+            members.removeAll(administrators);
+            members.removeAll(listed);
+            state.client().ifPresent(administrators::add);
+            return new ApiProxies(steps, listed, members, administrators).fixWithQuery();
         }
         return remedy;
     }
@@ -307,7 +316,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                 .allMatch(attacker -> isExempt(required, attacker)
                         || jails(facts, attacker).anyMatch(jail -> isExempt(jail.exempt(), attacker)))) {
             return Remedy.refused(
-                    "%s is exempt from bans because it is a cluster member, or is listed in firewall.admin_networks or fail2ban's ignoreip"
+                    "%s is exempt from bans because it is a cluster member, or is listed in firewall.admin_networks, host.fail2ban_exempt or fail2ban's ignoreip"
                             .formatted(unblocked.getFirst().address()),
                     "find and stop the client at that address: holdfast access failures");
         }

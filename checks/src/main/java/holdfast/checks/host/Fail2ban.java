@@ -1,16 +1,17 @@
 package holdfast.checks.host;
 
-import holdfast.remote.remedy.ServiceUnit;
-import holdfast.model.policy.PolicyEntry;
-import holdfast.model.policy.Policy;
-import holdfast.model.fact.linux.PackageFact;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Printable;
 import holdfast.base.text.Shell;
 import holdfast.checks.host.Fail2banState.JailState;
 import holdfast.model.access.FailedLogins;
+import holdfast.model.fact.linux.PackageFact;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.ServiceUnit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +41,19 @@ public final class Fail2ban {
 
     private static final Duration LIMIT = Duration.ofSeconds(45);
 
-    /** The package does not enable the service if it was disabled before an earlier removal. */
-    private static final ServiceUnit NEW_UNIT =
-            new ServiceUnit("fail2ban.service", "loaded", "inactive", "disabled", /* linked= */ false);
+    /** The state of the service during the installation. */
+    private static final ServiceUnit MASKED =
+            new ServiceUnit("fail2ban.service", "masked", "inactive", "masked-runtime", /* linked= */ false);
+
+    /** The package would start the service, also after a rollback has removed the exemptions. */
+    private static final Change MASK = new Change.Run(
+                    "systemctl mask -q --runtime fail2ban.service",
+                    "keep the package from starting fail2ban",
+                    "systemctl unmask -q --runtime fail2ban.service",
+                    List.of(),
+                    LIMIT)
+            .declaring(Effect.unit(MASKED.id()))
+            .manual("");
 
     /** Only an installed fail2ban can list the jails that need the exemptions. */
     private static final Change OTHER_JAILS = Change.Precondition.unused(
@@ -162,13 +173,16 @@ public final class Fail2ban {
                     state.outdated(),
                     LIMIT));
         }
-        // All files are written before the first command, so the service never runs without its exemptions.
         if (!state.isInstalled()) {
             changes.add(OTHER_JAILS);
         }
+        boolean masks = !state.isInstalled() && !state.unit().isMasked();
+        if (masks) {
+            changes.add(MASK);
+        }
         state.missing().forEach(name -> changes.addAll(PackageFact.installation(name)));
         changes.add(new Change.Run("fail2ban-client -t", "validate fail2ban's configuration", "", List.of(), LIMIT));
-        Change.Run restart = (state.isInstalled() || state.unit().isMasked() ? state.unit() : NEW_UNIT).restart(LIMIT);
+        Change.Run restart = (masks ? MASKED : state.unit()).restart(LIMIT);
         changes.add(
                 state.outdated().equals(List.of(OUTDATED_JAIL))
                         ? new Change.Run(

@@ -1,7 +1,7 @@
 package holdfast.checks.host;
 
-import holdfast.model.policy.Policy;
 import holdfast.base.text.Cidr;
+import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.UnitProperties;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
@@ -73,8 +73,8 @@ record Fail2banState(
 
     private static final String PACKAGE = "fail2ban";
 
-    /** The second one starts the service, whose jails need the first one to read the journal. */
-    private static final List<String> PACKAGES = List.of("python3-systemd", PACKAGE);
+    /** In the order of their installation. */
+    private static final List<String> PACKAGES = List.of("iptables", "nftables", "python3-systemd", PACKAGE);
 
     private static final Probe<Optional<Fail2banState>> OPTIONAL = expected(command("0"));
     private static final Probe<Optional<Fail2banState>> REQUIRED = expected(command("1"));
@@ -90,31 +90,32 @@ record Fail2banState(
 
     private static Probe<Optional<Fail2banState>> command(String required) {
         return Probe.command(
-            "host.fail2ban",
-            Perl.command(
-                    SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER)
-                            + ScriptFile.beside(Fail2banState.class, "fail2ban.pl"),
-                    Stream.concat(Stream.of(Fail2ban.JAIL, required), OUTDATED.stream()).toArray(String[]::new)),
-            Duration.ofSeconds(40),
-            output -> parse(Sections.parse(output.stdout()).finished()));
+                "host.fail2ban",
+                Perl.command(
+                        SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER)
+                                + ScriptFile.beside(Fail2banState.class, "fail2ban.pl"),
+                        Stream.concat(Stream.of(Fail2ban.JAIL, required), OUTDATED.stream())
+                                .toArray(String[]::new)),
+                Duration.ofSeconds(40),
+                output -> parse(Sections.parse(output.stdout()).finished()));
     }
 
     private static Probe<Optional<Fail2banState>> expected(Probe<Optional<Fail2banState>> state) {
         return ExpectedLines.of(
-            state,
-            "host.fail2ban",
-            Map.of(
-                    "unit",
-                    "LoadState=(?:loaded|not-found|masked)|ActiveState=(?:active|inactive|failed)|Linked=yes"
-                            + "|UnitFileState=(?:enabled|disabled|masked|static|generated|)",
-                    "managed",
-                    "yes",
-                    "outdated",
-                    "/\\S+",
-                    "running",
-                    "\\S+(?:\\t.*)?",
-                    "ssh-ports",
-                    "[0-9 ]+"));
+                state,
+                "host.fail2ban",
+                Map.of(
+                        "unit",
+                        "LoadState=(?:loaded|not-found|masked)|ActiveState=(?:active|inactive|failed)|Linked=yes"
+                                + "|UnitFileState=(?:enabled|disabled|masked|static|generated|)",
+                        "managed",
+                        "yes",
+                        "outdated",
+                        "/\\S+",
+                        "running",
+                        "\\S+(?:\\t.*)?",
+                        "ssh-ports",
+                        "[0-9 ]+"));
     }
 
     static Optional<Fail2banState> parse(Sections sections) {
@@ -128,7 +129,10 @@ record Fail2banState(
                 throw new IllegalArgumentException("systemd did not report the %s of fail2ban.service".formatted(name));
             }
         }
-        List<String> missing = words(sections.section("missing").map(section -> section.text()).orElse("")).toList();
+        List<String> missing = words(sections.section("missing")
+                        .map(section -> section.text())
+                        .orElse(""))
+                .toList();
         return Optional.of(new Fail2banState(
                 PACKAGES.stream().filter(missing::contains).toList(),
                 properties.unit("fail2ban.service", unit.contains("Linked=yes")),

@@ -1,25 +1,25 @@
 package holdfast.checks.host;
 
+import holdfast.audit.check.Check;
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.ExtendedCheck;
 import holdfast.audit.check.Verdict;
-import holdfast.remote.probe.Source;
 import holdfast.base.text.Shell;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.remedy.Remedy;
-import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.Probe;
-import holdfast.model.policy.Policy;
-import java.util.regex.Pattern;
 import holdfast.model.fact.linux.PackageFact;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
-import java.util.Map;
-import java.util.List;
-import holdfast.audit.check.ExtendedCheck;
-import holdfast.audit.check.Evaluator;
-import java.time.Duration;
-import holdfast.audit.check.Check;
-import holdfast.remote.remedy.Change;
-import java.util.ArrayList;
+import java.util.regex.Pattern;
 
 /** Limits hse.microcode to the package for the CPU's vendor, and adds its fix. */
 public final class Microcode extends ExtendedCheck {
@@ -42,11 +42,11 @@ public final class Microcode extends ExtendedCheck {
 
     /** update-initramfs writes the new file beside the old one, and Intel's microcode adds about 20 MB. */
     private static final Change HAS_SPACE = new Change.Precondition(
-            spaceTest(1, 40),
+            bootFilesTest(/* copies= */ 1, /* megabytes= */ 40),
             "the new initramfs could not be stored safely",
             "correct that; to free space, remove unused kernels: apt autoremove");
 
-    private static final Change HAS_SPACE_LEFT = new Change.Verify(spaceTest(0, 5));
+    private static final Change HAS_SPACE_LEFT = new Change.Verify(bootFilesTest(/* copies= */ 0, /* megabytes= */ 5));
 
     private final Probe<List<Change>> repository;
 
@@ -68,7 +68,8 @@ public final class Microcode extends ExtendedCheck {
         return new Cpu(line.group(1), line.group(2).equals("virtual"));
     }
 
-    private static String spaceTest(int copies, int megabytes) {
+    /** Returns a test for room for this many initramfs copies and megabytes, and for current boot partitions. */
+    private static String bootFilesTest(int copies, int megabytes) {
         return "unshare --mount sh -c %s sh %d %d"
                 .formatted(Shell.quote(ScriptFile.beside(Microcode.class, "boot-space.sh")), copies, megabytes);
     }
@@ -83,8 +84,8 @@ public final class Microcode extends ExtendedCheck {
     protected Verdict extend(Verdict verdict, Source source, Policy policy) {
         return switch (CPU.read(source)) {
             case Reading.Unknown<Cpu>(var why) -> new Verdict.Unknown(why);
-            case Reading.Known<Cpu>(var cpu) when cpu.isVirtual() ->
-                Verdict.notApplicable("a virtual machine gets its microcode from its host");
+            case Reading.Known<Cpu>(var cpu)
+            when cpu.isVirtual() -> Verdict.notApplicable("a virtual machine gets its microcode from its host");
             case Reading.Known<Cpu>(var cpu) -> forVendor(cpu.vendor(), verdict, source, policy);
         };
     }

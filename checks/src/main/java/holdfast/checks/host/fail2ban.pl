@@ -4,7 +4,12 @@
 my ($file, $required, @outdated) = @ARGV;
 my $installed = installed("fail2ban-client") && -e "/etc/fail2ban/jail.conf";
 if (!$installed && !$required) { absent("unit"); section("finished"); exit 0 }
-section("missing", join " ", (-d "/usr/lib/python3/dist-packages/systemd" ? () : "python3-systemd"), $installed ? () : "fail2ban") if $required;
+if ($required) {
+    # The package only recommends what its default ban action and its jails need.
+    my ($program, $filter) = (slurp("/etc/debian_version") // "") =~ /^12/ ? qw(iptables iptables) : qw(nft nftables);
+    my %present = ($filter => scalar installed($program), "python3-systemd" => -d "/usr/lib/python3/dist-packages/systemd" ? 1 : 0, fail2ban => $installed);
+    section("missing", join " ", grep { !$present{$_} } sort keys %present);
+}
 my ($unit, $failed) = show_units("LoadState,ActiveState,UnitFileState,Listen", "fail2ban.service", "ssh.socket");
 give_up("systemctl show fail2ban.service failed: $unit") if $failed;
 my $active = ((unit_properties($unit))[0]{ActiveState} // "") eq "active";

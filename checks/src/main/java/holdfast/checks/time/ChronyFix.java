@@ -1,6 +1,5 @@
 package holdfast.checks.time;
 
-import holdfast.remote.remedy.AptLock;
 import holdfast.base.text.HostName;
 import holdfast.base.text.Names;
 import holdfast.base.text.Plural;
@@ -10,6 +9,7 @@ import holdfast.remote.probe.ClockOffset;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.AptLock;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Change.Precondition.Identity;
 import holdfast.remote.remedy.Effect;
@@ -67,7 +67,8 @@ public final class ChronyFix {
      * Simulates the installation first, and stops if apt would remove any other package. A failed update does not stop
      * the fix: one repository without a subscription causes that, and Debian's repositories are still read.
      */
-    private static final String INSTALL_COMMAND = AptLock.WAIT + """
+    private static final String INSTALL_COMMAND =
+            AptLock.WAIT + """
             export LC_ALL=C DEBIAN_FRONTEND=noninteractive
             apt-cache policy chrony | grep -q 'Candidate: [^(]' || @APT@ update
             plan=$(@APT@ -s --no-install-recommends --no-upgrade install chrony) || exit 1

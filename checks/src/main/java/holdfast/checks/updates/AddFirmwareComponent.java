@@ -1,10 +1,10 @@
 package holdfast.checks.updates;
 
-import java.util.regex.Pattern;
+import holdfast.remote.remedy.Edit;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
-import java.util.List;
-import holdfast.remote.remedy.Edit;
+import java.util.regex.Pattern;
 
 /**
  * Adds the component non-free-firmware to the entries of a file that have Debian's component main.
@@ -29,7 +29,10 @@ record AddFirmwareComponent(List<String> sources, boolean isDeb822) implements E
         for (SourceEntry entry : SourceEntry.all(current.orElse(""), isDeb822)) {
             List<String> components = entry.target().components();
             boolean lacksIt = components.contains("main") && !components.contains(COMPONENT);
-            result.append(entry.isEnabled() && lacksIt && isListed(entry.target()) ? entry.withComponent(COMPONENT) : entry.text());
+            result.append(
+                    entry.isEnabled() && lacksIt && isListed(entry.target())
+                            ? entry.withComponent(COMPONENT)
+                            : entry.text());
         }
         return result.toString();
     }

@@ -1,18 +1,18 @@
 package holdfast.checks.updates;
 
-import holdfast.audit.check.Verdict;
-import java.util.TreeMap;
-import holdfast.remote.probe.Source;
-import holdfast.remote.remedy.Remedy;
-import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.Probe;
-import holdfast.model.policy.Policy;
-import java.util.Map;
-import java.util.List;
-import holdfast.audit.check.ExtendedCheck;
 import holdfast.audit.check.Check;
+import holdfast.audit.check.ExtendedCheck;
+import holdfast.audit.check.Verdict;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Adds the fix to hse.firmware-repository. */
 public final class FirmwareRepository extends ExtendedCheck {
@@ -35,15 +35,17 @@ public final class FirmwareRepository extends ExtendedCheck {
         if (!(verdict instanceof Verdict.Fail failure)) {
             return verdict;
         }
-        return failure.remedy(switch (Apt.PROBE.read(source).map(FirmwareRepository::changes)) {
-            case Reading.Unknown<List<Change>>(var why) ->
-                Remedy.refused("apt's sources could not be read: " + why, "show the error: apt-cache policy");
-            case Reading.Known<List<Change>>(var changes) when changes.isEmpty() ->
-                Remedy.refused(
-                        "apt has no repository of Debian with the component main",
-                        "add non-free-firmware to the components of your mirror, then run: apt-get update");
-            case Reading.Known<List<Change>>(var changes) -> Remedy.steps(changes.toArray(Change[]::new));
-        });
+        return failure.remedy(
+                switch (Apt.PROBE.read(source).map(FirmwareRepository::changes)) {
+                    case Reading.Unknown<List<Change>>(var why) ->
+                        Remedy.refused("apt's sources could not be read: " + why, "show the error: apt-cache policy");
+                    case Reading.Known<List<Change>>(var changes)
+                    when changes.isEmpty() ->
+                        Remedy.refused(
+                                "apt has no repository of Debian with the component main",
+                                "add non-free-firmware to the components of your mirror, then run: apt-get update");
+                    case Reading.Known<List<Change>>(var changes) -> Remedy.steps(changes.toArray(Change[]::new));
+                });
     }
 
     private static boolean hasList(Apt apt) {
@@ -65,9 +67,11 @@ public final class FirmwareRepository extends ExtendedCheck {
                 .toList();
         Map<String, List<String>> byFile = new TreeMap<>();
         for (Repository repository : apt.repositories()) {
-            boolean isDebian = repository.origin().equals("Debian") || repository.host().endsWith(".debian.org");
+            boolean isDebian =
+                    repository.origin().equals("Debian") || repository.host().endsWith(".debian.org");
             if (isDebian && repository.component().equals("main") && !complete.contains(source(repository))) {
-                byFile.computeIfAbsent(repository.file(), file -> new ArrayList<>()).add(source(repository));
+                byFile.computeIfAbsent(repository.file(), file -> new ArrayList<>())
+                        .add(source(repository));
             }
         }
         if (byFile.isEmpty() && complete.isEmpty()) {

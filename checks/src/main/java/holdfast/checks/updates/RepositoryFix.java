@@ -1,7 +1,7 @@
 package holdfast.checks.updates;
 
-import holdfast.remote.remedy.AptLock;
 import holdfast.base.text.Printable;
+import holdfast.remote.remedy.AptLock;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.RemoveFile;
@@ -168,8 +168,13 @@ public final class RepositoryFix {
     /** Returns the step that updates the package lists. After changed sources, its undo does that too. */
     static Change.Run update(boolean changesSources) {
         return new Change.Run(
-                        UPDATE, "update apt's package lists", changesSources ? UPDATE : "", List.of(), Duration.ofMinutes(5))
-                .keepingVote().manual("apt-get update");
+                        UPDATE,
+                        "update apt's package lists",
+                        changesSources ? UPDATE : "",
+                        List.of(),
+                        Duration.ofMinutes(5))
+                .keepingVote()
+                .manual("apt-get update");
     }
 
     private boolean isUpdateDue() {

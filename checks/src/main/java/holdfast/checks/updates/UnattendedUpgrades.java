@@ -1,24 +1,24 @@
 package holdfast.checks.updates;
 
-import holdfast.audit.check.Verdict;
-import holdfast.remote.probe.Source;
-import holdfast.remote.remedy.ServiceUnit;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.remedy.Remedy;
-import holdfast.remote.probe.Probe;
-import holdfast.base.text.Printable;
-import holdfast.model.policy.Policy;
-import holdfast.base.text.Plural;
-import holdfast.model.fact.linux.PackageFact;
-import java.util.Optional;
-import java.util.List;
-import holdfast.audit.check.ExtendedCheck;
-import holdfast.remote.remedy.Effect;
-import java.time.Duration;
 import holdfast.audit.check.Check;
-import holdfast.remote.remedy.Change;
-import java.util.ArrayList;
+import holdfast.audit.check.ExtendedCheck;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Printable;
+import holdfast.model.fact.linux.PackageFact;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.AptLock;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Effect;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.ServiceUnit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Adds the fix to hse.unattended-upgrades. The plan queries the node, which prints these lines:
@@ -44,20 +44,45 @@ public final class UnattendedUpgrades extends ExtendedCheck {
 
     /** The starts of names, which also cover packages and library versions that the node does not know yet. */
     private static final List<String> PREFIXES = List.of(
-            "proxmox-", "libproxmox-", "pve-", "libpve-", "qemu-server", "linux-",
-            "corosync", "libcorosync", "libcfg", "libcmap", "libcpg", "libquorum", "libvotequorum", "libknet", "libnozzle", "libqb",
-            "ceph", "libceph", "librados", "librbd", "librgw",
-            "zfs", "libzfs", "libzpool", "libnvpair", "libuutil",
-            "openvswitch", "frr");
+            "proxmox-",
+            "libproxmox-",
+            "pve-",
+            "libpve-",
+            "qemu-server",
+            "linux-",
+            "intel-microcode",
+            "amd64-microcode",
+            "corosync",
+            "libcorosync",
+            "libcfg",
+            "libcmap",
+            "libcpg",
+            "libquorum",
+            "libvotequorum",
+            "libknet",
+            "libnozzle",
+            "libqb",
+            "ceph",
+            "libceph",
+            "librados",
+            "librbd",
+            "librgw",
+            "zfs",
+            "libzfs",
+            "libzpool",
+            "libnvpair",
+            "libuutil",
+            "openvswitch",
+            "frr");
 
-    private static final String IS_KNOWN = "dpkg -s %s >/dev/null 2>&1".formatted(PACKAGE);
+    private static final String HAS_PACKAGE_STATE = "dpkg -s %s >/dev/null 2>&1".formatted(PACKAGE);
 
     /** Only holdfast's file then enables the runs. A rollback removes it first, so the defaults never apply. */
     private static final Change NO_DEFAULT_RUNS = new Change.Run(
-                    AptLock.WAIT + IS_KNOWN
+                    AptLock.WAIT + HAS_PACKAGE_STATE
                             + " || echo 'unattended-upgrades unattended-upgrades/enable_auto_updates boolean false' | debconf-set-selections",
                     "keep the package from enabling its default settings",
-                    IS_KNOWN + " || echo PURGE | debconf-communicate unattended-upgrades >/dev/null",
+                    HAS_PACKAGE_STATE + " || echo PURGE | debconf-communicate unattended-upgrades >/dev/null",
                     List.of(),
                     Duration.ofMinutes(3))
             .manual("");
@@ -71,8 +96,8 @@ public final class UnattendedUpgrades extends ExtendedCheck {
             .manual("unattended-upgrade --dry-run --verbose");
 
     /** A package name or its start, as a regular expression. */
-    public record Word(String text) implements Printable {
-        public Word {
+    public record NamePattern(String text) implements Printable {
+        public NamePattern {
             if (!text.matches("[a-z0-9.-]+")) {
                 throw new IllegalArgumentException("not a valid pattern for package names");
             }
@@ -90,10 +115,10 @@ public final class UnattendedUpgrades extends ExtendedCheck {
      * @param prefixes the starts of the names of packages that must not be upgraded
      * @param packages the names of further such packages
      */
-    public record Settings(List<Word> prefixes, List<Word> packages) {
+    public record Settings(List<NamePattern> prefixes, List<NamePattern> packages) {
         public Settings {
             prefixes = List.copyOf(prefixes);
-packages = List.copyOf(packages);
+            packages = List.copyOf(packages);
         }
     }
 
@@ -123,7 +148,8 @@ packages = List.copyOf(packages);
         List<String> files = values(lines, "settings");
         if (!files.isEmpty()) {
             reasons.add("the fix could override your own settings for automatic updates in " + Plural.list(files, 10));
-            advice.add("remove their settings APT::Periodic and Unattended-Upgrade; you can add options such as Mail again after the fix");
+            advice.add(
+                    "in these files, remove the settings of APT::Periodic and Unattended-Upgrade, except for Package-Blacklist and those for mail");
         }
         List<ServiceUnit> timers = timers(lines);
         for (ServiceUnit timer : timers) {
@@ -164,8 +190,9 @@ packages = List.copyOf(packages);
         changes.add(new Change.WriteFile(
                 FILE,
                 "updates/unattended-upgrades.conf",
-                new Settings(PREFIXES.stream().map(Word::new).toList(), withoutPrefix(reserved))));
+                new Settings(PREFIXES.stream().map(NamePattern::new).toList(), withoutPrefix(reserved))));
         changes.add(new Change.Validate("apt-config dump >/dev/null", "apt's configuration").manual(""));
+        changes.add(RepositoryFix.update(/* changesSources= */ false));
         if (!isInstalled) {
             changes.add(PackageFact.installable(PACKAGE));
             changes.add(NO_DEFAULT_RUNS);
@@ -183,14 +210,16 @@ packages = List.copyOf(packages);
         }
         changes.replaceAll(Change::keepingVote);
         return Remedy.steps(changes.toArray(Change[]::new))
-                .noting("Debian's security updates are then installed every day, and can restart their services; an undo does not revert them");
+                .noting(
+                        "Debian's security updates are then installed every day, and can restart their services; an undo does not revert them");
     }
 
-    private static List<Word> withoutPrefix(List<String> reserved) {
-        List<Word> patterns = new ArrayList<>();
+    private static List<NamePattern> withoutPrefix(List<String> reserved) {
+        List<NamePattern> patterns = new ArrayList<>();
         for (String name : reserved) {
             if (name.matches("[a-z0-9][a-z0-9+.-]*") && PREFIXES.stream().noneMatch(name::startsWith)) {
-                patterns.add(new Word(name.replace('+', '.')));
+                // In a regular expression, a dot also matches a plus sign.
+                patterns.add(new NamePattern(name.replace('+', '.')));
             }
         }
         return patterns;

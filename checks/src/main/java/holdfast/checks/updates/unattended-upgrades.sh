@@ -14,7 +14,10 @@ survey() { # OWN_FILE
         # apt reads only these names.
         printf '%s\n' "${file##*/}" | grep -qE '^([[:alnum:]_-]+|[[:alnum:]_.-]+\.conf)$' || continue
         if [ "$file" = "$1" ] || cmp -s "$file" "/usr/share/unattended-upgrades/${file##*/}"; then continue; fi
-        if grep -qsiE '^[^/#]*(Unattended-Upgrade|Periodic)' "$file"; then echo "settings $file"; fi
+        # The fix adds to a blacklist, and leaves the settings for mail alone.
+        if grep -siE '^[^/#]*(Unattended-Upgrade|Periodic)' "$file" | grep -qviE '^[[:space:]]*Unattended-Upgrade::(Package-Blacklist|Mail|Sender)'; then
+            echo "settings $file"
+        fi
     done
     for timer in apt-daily.timer apt-daily-upgrade.timer; do
         echo "timer $timer $(systemctl is-active "$timer") $(systemctl is-enabled "$timer")"
@@ -27,7 +30,11 @@ survey() { # OWN_FILE
 
 # Fails unless the program would use only Debian security updates, and would leave the reserved packages alone.
 dry_run() {
-    log=$(unattended-upgrade --dry-run --verbose --no-minimal-upgrade-steps 2>&1) || { printf '%s\n' "$log" | tail -n 5; exit 1; }
+    # The program also fails if it holds back a package whose configuration file was edited.
+    if ! log=$(unattended-upgrade --dry-run --verbose --no-minimal-upgrade-steps 2>&1) && ! printf '%s\n' "$log" | grep -q 'has conffile prompt'; then
+        printf '%s\n' "$log" | tail -n 5
+        exit 1
+    fi
     origins=$(printf '%s\n' "$log" | sed -n 's/^Allowed origins are: //p')
     if printf '%s\n' "$origins" | sed 's/, /\n/g' | grep -qv 'label=Debian-Security'; then
         echo "unattended-upgrades is not limited to Debian security updates: its origins are $origins"

@@ -1,6 +1,5 @@
 package holdfast.checks.host;
 
-import holdfast.checks.LibraryChecks;
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.finished;
@@ -8,6 +7,7 @@ import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.text.Cidr;
+import holdfast.checks.LibraryChecks;
 import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
@@ -150,7 +150,11 @@ final class BruteForceTest {
                 .under(policy)
                 .fails("the policy requires fail2ban, but it is not installed")
                 .fixedBy(steps -> {
-                    assertThat(LibraryChecks.purposes(steps)).startsWith("install python3-systemd", "install fail2ban");
+                    assertThat(LibraryChecks.purposes(steps))
+                            .startsWith(
+                                    "keep the package from starting fail2ban",
+                                    "install python3-systemd",
+                                    "install fail2ban");
                     assertThat(((Fail2ban.Jail) steps.written().getLast().model()).exempt())
                             .extracting(Cidr::shortest)
                             .containsExactly("203.0.113.50", "192.0.2.7");
@@ -158,7 +162,8 @@ final class BruteForceTest {
         bench(new BruteForce(), source("", STOPPED, LogPathOutput.HEALTHY))
                 .under(policy)
                 .fails("holdfast's jails are not set up")
-                .fixedBy(steps -> assertThat(LibraryChecks.purposes(steps)).noneMatch(step -> step.startsWith("install")));
+                .fixedBy(steps ->
+                        assertThat(LibraryChecks.purposes(steps)).noneMatch(step -> step.startsWith("install")));
         bench(new BruteForce(), source("", SET_UP, LogPathOutput.HEALTHY))
                 .under(policy)
                 .fails("does not exempt 203.0.113.50");

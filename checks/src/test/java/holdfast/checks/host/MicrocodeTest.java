@@ -1,27 +1,28 @@
 package holdfast.checks.host;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import holdfast.audit.check.Verdict;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import holdfast.testkit.ScriptNode;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.remedy.Remedy;
-import holdfast.remote.probe.ProbeCommand;
-import holdfast.remote.probe.Probe;
-import java.nio.file.Path;
-import holdfast.remote.probe.Output;
-import java.util.List;
-import holdfast.checks.LibraryChecks;
-import holdfast.testkit.FakeSource;
-import holdfast.testkit.FactBench;
-import holdfast.audit.check.Evaluator;
-import java.time.Duration;
-import holdfast.audit.checkfile.DataCheck;
-import holdfast.audit.check.Check;
-import holdfast.remote.remedy.Change;
 import static holdfast.checks.LibraryChecks.purposes;
 import static holdfast.checks.LibraryChecks.remedy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.audit.check.Check;
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.Verdict;
+import holdfast.audit.checkfile.DataCheck;
+import holdfast.checks.LibraryChecks;
+import holdfast.remote.probe.Output;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import holdfast.testkit.FactBench;
+import holdfast.testkit.FakeSource;
+import holdfast.testkit.ScriptNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class MicrocodeTest {
 
@@ -57,7 +58,8 @@ final class MicrocodeTest {
         assertThat(scan(INTEL, "intel-microcode")).isInstanceOf(Verdict.Pass.class);
         assertThat(scan("AuthenticAMD physical\n", "amd64-microcode")).isInstanceOf(Verdict.Pass.class);
         assertThat(purposes(remedy(scan(INTEL, "amd64-microcode")))).containsExactly("install intel-microcode");
-        assertThat(purposes(remedy(scan("AuthenticAMD physical\n", "bash")))).containsExactly("install amd64-microcode");
+        assertThat(purposes(remedy(scan("AuthenticAMD physical\n", "bash"))))
+                .containsExactly("install amd64-microcode");
     }
 
     @Test
@@ -77,7 +79,8 @@ final class MicrocodeTest {
     @Test
     void componentIsEnabledBeforeTheInstallation() {
         preparation = List.of(new Change.Run("true", "update the lists", "", List.of(), Duration.ofSeconds(1)));
-        assertThat(purposes(remedy(scan(INTEL, "bash")))).containsExactly("update the lists", "install intel-microcode");
+        assertThat(purposes(remedy(scan(INTEL, "bash"))))
+                .containsExactly("update the lists", "install intel-microcode");
     }
 
     @Test
@@ -98,7 +101,9 @@ final class MicrocodeTest {
                 .file("/etc/kernel/proxmox-boot-uuids", "1111-AAAA\n")
                 .file("/dev/disk/by-uuid/1111-AAAA", "")
                 .program("findmnt", "echo @ROOT@/esp")
-                .program("df", "echo; case $4 in */esp) echo x 1 1 %d ;; *) echo x 1 1 900 ;; esac".formatted(partitionFree));
+                .program(
+                        "df",
+                        "echo; case $4 in */esp) echo x 1 1 %d ;; *) echo x 1 1 900 ;; esac".formatted(partitionFree));
         String script = ScriptFile.beside(Microcode.class, "boot-space.sh")
                 .replaceAll("(?<=[ <=])/(?=boot|etc|dev)", root + "/");
         return node.run(new ProbeCommand("test", "set -- 1 40\n" + script, Duration.ofSeconds(20)));

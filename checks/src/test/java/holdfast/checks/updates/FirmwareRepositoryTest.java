@@ -1,19 +1,20 @@
 package holdfast.checks.updates;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.Verdict;
-import org.junit.jupiter.params.provider.ValueSource;
+import holdfast.checks.LibraryChecks;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import holdfast.testkit.FactBench;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import holdfast.remote.remedy.Remedy;
-import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Optional;
-import java.util.List;
-import holdfast.checks.LibraryChecks;
-import holdfast.testkit.FactBench;
-import holdfast.audit.check.Evaluator;
-import holdfast.remote.remedy.Change;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class FirmwareRepositoryTest {
 

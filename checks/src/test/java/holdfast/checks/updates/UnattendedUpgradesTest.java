@@ -1,23 +1,24 @@
 package holdfast.checks.updates;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import holdfast.audit.check.Verdict;
-import org.junit.jupiter.api.Test;
-import holdfast.checks.TemplatesIndex;
-import org.junit.jupiter.api.io.TempDir;
-import holdfast.testkit.ScriptNode;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.remedy.Remedy;
-import holdfast.remote.probe.ProbeCommand;
-import java.nio.file.Path;
-import holdfast.remote.probe.Output;
-import java.util.Optional;
-import holdfast.checks.LibraryChecks;
-import holdfast.testkit.FakeSource;
-import holdfast.testkit.FactBench;
+
 import holdfast.audit.check.Evaluator;
-import java.time.Duration;
+import holdfast.audit.check.Verdict;
+import holdfast.checks.LibraryChecks;
+import holdfast.checks.TemplatesIndex;
+import holdfast.remote.probe.Output;
+import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import holdfast.testkit.FactBench;
+import holdfast.testkit.FakeSource;
+import holdfast.testkit.ScriptNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class UnattendedUpgradesTest {
 
@@ -31,7 +32,9 @@ final class UnattendedUpgradesTest {
 
     private static Remedy plan(String survey) {
         Verdict verdict = Evaluator.node(
-                new UnattendedUpgrades(LibraryChecks.failing("unattended-upgrades")), new FakeSource(), FactBench.POLICY);
+                new UnattendedUpgrades(LibraryChecks.failing("unattended-upgrades")),
+                new FakeSource(),
+                FactBench.POLICY);
         return LibraryChecks.planned(LibraryChecks.remedy(verdict), survey);
     }
 
@@ -43,10 +46,10 @@ final class UnattendedUpgradesTest {
     @Test
     void timerStartsOnlyAfterTheDryRun() {
         assertThat(LibraryChecks.purposes(plan(READY)))
-                .hasSize(4)
+                .hasSize(5)
                 .contains("install unattended-upgrades")
                 .endsWith("enable and start apt-daily-upgrade.timer");
-        assertThat(LibraryChecks.purposes(plan(READY + "installed\n"))).hasSize(2);
+        assertThat(LibraryChecks.purposes(plan(READY + "installed\n"))).hasSize(3);
     }
 
     @Test
@@ -59,8 +62,12 @@ final class UnattendedUpgradesTest {
     void aptReadsOnlyTheSecurityOriginAndTheReservedNames() {
         AptNode apt = new AptNode(root);
         apt.node
-                .file("/etc/apt/apt.conf.d/50unattended-upgrades", "Unattended-Upgrade::Origins-Pattern { \"origin=Debian\"; };\n")
-                .file(UnattendedUpgrades.FILE, file(plan(READY + "reserved grub-pc\nreserved librados2\nreserved a\";b\n")));
+                .file(
+                        "/etc/apt/apt.conf.d/50unattended-upgrades",
+                        "Unattended-Upgrade::Origins-Pattern { \"origin=Debian\"; };\n")
+                .file(
+                        UnattendedUpgrades.FILE,
+                        file(plan(READY + "reserved grub-pc\nreserved librados2\nreserved a\";b\n")));
         String list = "apt-config dump --no-empty --format '%v%n' Unattended-Upgrade::";
         assertThat(apt.sh(list + "Origins-Pattern").lines())
                 .containsExactly("origin=Debian,codename=${distro_codename}-security,label=Debian-Security");
@@ -89,7 +96,7 @@ final class UnattendedUpgradesTest {
                 .file("/etc/apt/apt.conf.d/20auto-upgrades", setting)
                 .file("/etc/apt/apt.conf.d/52own", setting)
                 .file("/etc/apt/apt.conf.d/52own.bak", setting)
-                .file("/etc/apt/apt.conf.d/53comment", "// " + setting);
+                .file("/etc/apt/apt.conf.d/53comment", "// " + setting + "Unattended-Upgrade::Mail \"root\";\n");
         String script = FUNCTIONS.replaceAll("(?<=[ \"])/(?=etc|usr)", root + "/") + "survey none";
         assertThat(apt.sh(script).lines().filter(line -> line.startsWith("settings")))
                 .containsExactly("settings " + root + "/etc/apt/apt.conf.d/52own");
@@ -98,7 +105,10 @@ final class UnattendedUpgradesTest {
     private Output dryRun(String origins, String packages) {
         return new ScriptNode(root)
                 .program("apt-cache", "echo 'libknet1:'")
-                .program("unattended-upgrade", "echo 'Allowed origins are: %s'; echo 'Packages that will be upgraded: %s'".formatted(origins, packages))
+                .program(
+                        "unattended-upgrade",
+                        "echo 'Allowed origins are: %s'; echo 'Packages that will be upgraded: %s'"
+                                .formatted(origins, packages))
                 .run(new ProbeCommand("test", FUNCTIONS + "dry_run", Duration.ofSeconds(20)));
     }
 

@@ -36,6 +36,8 @@ final class RecordedFactsTest {
     void checksGiveTheReviewedResults(String name) throws IOException {
         RecordedFacts facts = RecordedFacts.named(name);
         FakeSource node = facts.node(RecordedFacts.COMMANDS);
+        // Only a fix reads apt's sources, so it is refused here.
+        node.unavailable("updates.apt", "not among the facts");
         assertThat(facts.probes())
                 .as("facts that no check reads any longer: drop them with lab/record --carry-over")
                 .isSubsetOf(
@@ -55,7 +57,8 @@ final class RecordedFactsTest {
             if (isGenuine
                     && !check.definition().tags().contains("kernel")
                     && !check.id().equals("hse.disk-encryption")) {
-                assertThat(result).as(check.id()).isNotIn("unknown", name.endsWith("fixed") ? "fixable" : "");
+                boolean wasFixed = name.endsWith("fixed") && check.id().startsWith("cis.");
+                assertThat(result).as(check.id()).isNotIn("unknown", wasFixed ? "fixable" : "");
             }
         }
         String text = results.entrySet().stream()

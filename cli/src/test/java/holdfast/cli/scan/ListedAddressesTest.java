@@ -40,7 +40,7 @@ final class ListedAddressesTest {
         "[2001:db8::2]:22,pve2,",
         "192.0.2.1:2202,nat2,",
         "192.0.2.1,192.0.2.1,",
-        "root@pve1,root@pve1,"
+        "root@pve1,pve1,root"
     })
     void addressStandsForItsHost(String argument, String name, @Nullable String user) {
         ListedAddresses listed = ListedAddresses.in(hosts, List.of(argument), true);

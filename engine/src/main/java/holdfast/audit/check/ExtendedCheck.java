@@ -1,14 +1,14 @@
 package holdfast.audit.check;
 
-import holdfast.remote.probe.Source;
-import holdfast.remote.probe.Probe;
 import holdfast.model.policy.Policy;
-import java.util.List;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Source;
 import java.util.ArrayList;
+import java.util.List;
 
 /**
- * A built-in check of a check file whose fix needs more than the file's steps can express. The file keeps the
- * definition and the conditions, so that fingerprints and waivers do not depend on the fix.
+ * A built-in check of a check file that needs more than a file can express, usually for its fix. The file keeps the
+ * definition and the conditions, so that their fingerprints and waivers stay valid.
  */
 public abstract class ExtendedCheck implements Check.OfNode<Source> {
 
@@ -29,7 +29,7 @@ public abstract class ExtendedCheck implements Check.OfNode<Source> {
         return conditions.definition();
     }
 
-    /** Only the fix depends on a daily probe. */
+    /** A subclass may read a cached probe to plan its fix, but not to find a failure. */
     @Override
     public final boolean failsOnCachedOutput() {
         return false;

@@ -1,6 +1,5 @@
 package holdfast.audit.checkfile;
 
-import java.util.Optional;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckDefinition;
 import holdfast.audit.check.Member;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -119,7 +119,8 @@ public final class DataCheck {
         Lockout.cautioned(header.definition().id(), header.definition().tags(), defaults.advice())
                 .forEach(step -> text.append(Clean.block(step)).append("\n\n"));
         if (source.get("fix").isEmpty()) {
-            return text.append(otherFix.orElse("The check has no automatic fix.\n")).toString();
+            return text.append(otherFix.orElse("The check has no automatic fix.\n"))
+                    .toString();
         }
         text.append("`holdfast fix` applies the check's fix, guarded by the rollback timer.");
         if (defaults.fixesAutomatically()) {

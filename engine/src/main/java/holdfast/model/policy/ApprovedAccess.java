@@ -134,7 +134,7 @@ public record ApprovedAccess(String key, Object value) {
                         host.adminKeys(),
                         host.admins(),
                         host.rootPasswordDays(),
- host.fail2ban(),
+                        host.fail2ban(),
                         host.held()),
                 policy.access());
     }

@@ -261,7 +261,8 @@ public record Policy(
                 Optional<String> adminUser,
                 List<PublicKeyLine> adminKeys,
                 List<Admin> admins,
-                int rootPasswordDays, Fail2ban fail2ban) {
+                int rootPasswordDays,
+                Fail2ban fail2ban) {
             this(rootUsers, acceptedSudoCommands, adminUser, adminKeys, admins, rootPasswordDays, fail2ban, Set.of());
         }
 

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  */
 public final class PolicyEditor {
 
-    /** Stands for a host that is added to the inventory later. */
+    /** Stands for a host that is added to the inventory later. No real host name starts with a space. */
     private static final String NEW_HOST = " new host";
 
     private final List<List<String>> inventory;

@@ -662,7 +662,9 @@ public final class PolicyKeys {
                     Policy.Fail2ban.EXEMPT,
                     Scope.CLUSTER,
                     new Type.ListOf(Item.NETWORK),
-                    p -> p.host().fail2ban().exempt().stream().map(Cidr::toString).toList(),
+                    p -> p.host().fail2ban().exempt().stream()
+                            .map(Cidr::toString)
+                            .toList(),
                     "The addresses that fail2ban never bans, such as a reverse proxy. Members and admin networks are always exempt."),
             new Key(
                     "logging.max_failed_logins",

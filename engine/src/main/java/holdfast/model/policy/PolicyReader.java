@@ -434,7 +434,8 @@ final class PolicyReader {
                                 .map(admin -> new Admin(admin.text("name"), keys(admin.texts("keys"))))
                                 .toList(),
                         number(s, "host.root_password_days"),
- new Policy.Fail2ban(flag(s, Policy.Fail2ban.REQUIRED), networks(texts(s, Policy.Fail2ban.EXEMPT)))),
+                        new Policy.Fail2ban(
+                                flag(s, Policy.Fail2ban.REQUIRED), networks(texts(s, Policy.Fail2ban.EXEMPT)))),
                 logging(s),
                 new Policy.Cluster(
                         flag(s, "cluster.require_quorum"),

@@ -6,7 +6,7 @@ package holdfast.remote.remedy;
  */
 public final class AptLock {
 
-    /** Precedes a command that uses apt. If the wait expires, apt itself reports the process that holds its lock. */
+    /** Precedes a command that uses apt, and takes the lock. If the wait expires, the command runs without it. */
     public static final String WAIT = take(120) + "\n";
 
     private AptLock() {}

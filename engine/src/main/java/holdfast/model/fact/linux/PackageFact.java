@@ -1,7 +1,5 @@
 package holdfast.model.fact.linux;
 
-import holdfast.remote.probe.Source;
-import holdfast.remote.remedy.AptLock;
 import holdfast.base.text.Shell;
 import holdfast.model.fact.Attribute;
 import holdfast.model.fact.Condition;
@@ -17,6 +15,8 @@ import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.AptLock;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
@@ -52,8 +52,8 @@ public final class PackageFact implements Fact<Rows> {
     private static final String FUNCTIONS = ScriptFile.beside(PackageFact.class, "package.sh");
 
     /** An undo must not decide what to remove while the step that it reverts is still running. */
-    private static final String AWAIT_APT = AptLock.take(200)
-            + " || { echo 'apt is still running; when it has finished, run the rollback or undo again'; exit 1; }\n";
+    private static final String AWAIT_APT = "await_apt() { %s || fail '%s'; }\n"
+            .formatted(AptLock.take(200), "apt is still running; when it has finished, run the rollback or undo again");
 
     private static final String USERS = ScriptFile.beside(PackageFact.class, "package-users.sh");
 
@@ -238,7 +238,8 @@ public final class PackageFact implements Fact<Rows> {
         return PROBE.reading(name)
                 .read(source)
                 .then(state -> state.of(name))
-                .map(rows -> rows.stream().anyMatch(row -> COMPLETE.contains(Installed.of(row).status())));
+                .map(rows -> rows.stream()
+                        .anyMatch(row -> COMPLETE.contains(Installed.of(row).status())));
     }
 
     /** Returns the changes that install a missing package. The undo removes it with the dependencies that it added. */

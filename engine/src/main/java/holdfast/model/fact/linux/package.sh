@@ -1,4 +1,4 @@
-# Installs and removes packages. What an undo needs is kept in $kept.
+# Installs and removes packages. What an undo needs is kept in $kept. An undo requires the function await_apt.
 export LC_ALL=C DEBIAN_FRONTEND=noninteractive
 umask 022
 kept="/var/lib/holdfast/.packages"
@@ -50,6 +50,7 @@ install_package() {
 undo_install() {
     list=$kept/$1.added
     [ -e "$list" ] || return 0
+    await_apt
     set --
     while read -r one _; do absent "$one" || set -- "$@" "$one"; done <"$list"
     detach
@@ -98,6 +99,7 @@ undo_remove() {
     set --
     for one in $names; do
         file=$(echo "$kept/$one.removed"/*.deb)
+        if [ -f "$file" ]; then await_apt; fi
         if [ -f "$file" ] && absent "$one"; then set -- "$@" "$file"; fi
     done
     detach
