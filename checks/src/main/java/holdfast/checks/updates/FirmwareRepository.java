@@ -2,6 +2,7 @@ package holdfast.checks.updates;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.ExtendedCheck;
+import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Adds the fix to hse.firmware-repository. */
 public final class FirmwareRepository extends ExtendedCheck {
@@ -20,6 +22,9 @@ public final class FirmwareRepository extends ExtendedCheck {
     /** The changes that let apt install a package of the component; none if it has its list, or no source to extend. */
     public static final Probe<List<Change>> PREPARATION =
             new Probe.Excerpt<>(Apt.PROBE, apt -> hasList(apt) ? List.of() : changes(apt));
+
+    private static final String RELEASED_COMMAND =
+            "'apt-get indextargets --format \"\\$(COMPONENT)\" \"Component: non-free-firmware\"'";
 
     public FirmwareRepository(Check.OfNode<?> conditions) {
         super(conditions);
@@ -35,17 +40,35 @@ public final class FirmwareRepository extends ExtendedCheck {
         if (!(verdict instanceof Verdict.Fail failure)) {
             return verdict;
         }
-        return failure.remedy(
-                switch (Apt.PROBE.read(source).map(FirmwareRepository::changes)) {
-                    case Reading.Unknown<List<Change>>(var why) ->
-                        Remedy.refused("apt's sources could not be read: " + why, "show the error: apt-cache policy");
-                    case Reading.Known<List<Change>>(var changes)
-                    when changes.isEmpty() ->
-                        Remedy.refused(
-                                "apt has no repository of Debian with the component main",
-                                "add non-free-firmware to the components of your mirror, then run: apt-get update");
-                    case Reading.Known<List<Change>>(var changes) -> Remedy.steps(changes.toArray(Change[]::new));
-                });
+        return withReleasedIdentity(failure)
+                .remedy(
+                        switch (Apt.PROBE.read(source).map(FirmwareRepository::changes)) {
+                            case Reading.Unknown<List<Change>>(var why) ->
+                                Remedy.refused(
+                                        "apt's sources could not be read: " + why, "show the error: apt-cache policy");
+                            case Reading.Known<List<Change>>(var changes)
+                            when changes.isEmpty() ->
+                                Remedy.refused(
+                                        "apt has no repository of Debian with the component main",
+                                        "add non-free-firmware to the components of your mirror, then run: apt-get update");
+                            case Reading.Known<List<Change>>(var changes) ->
+                                Remedy.steps(changes.toArray(Change[]::new));
+                        });
+    }
+
+    /** The identity contains the command, and waivers store it as it was before the command had options. */
+    private static Verdict.Fail withReleasedIdentity(Verdict.Fail fail) {
+        return FaultId.addTo(
+                new Verdict.Fail(
+                        fail.because(),
+                        fail.expected(),
+                        fail.actual(),
+                        fail.evidence(),
+                        fail.severity(),
+                        fail.advice(),
+                        fail.remedy(),
+                        List.of()),
+                Stream.of(FaultId.of("deviation", "command", RELEASED_COMMAND, "output", "")));
     }
 
     private static boolean hasList(Apt apt) {

@@ -2,12 +2,17 @@ package holdfast.checks.updates;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.Verdict;
+import holdfast.audit.checkfile.DataCheck;
 import holdfast.checks.LibraryChecks;
+import holdfast.model.fact.linux.CommandFact;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.FactBench;
+import holdfast.testkit.FakeSource;
+import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -81,5 +86,19 @@ final class FirmwareRepositoryTest {
                     assertThat(change.edit().apply(Optional.of("deb file:/repo trixie main\n")))
                             .isEqualTo("deb file:/repo trixie main non-free-firmware\n");
                 });
+    }
+
+    @Test
+    void failureKeepsTheFingerprintOfTheReleasedCommand(@TempDir Path root) {
+        ScriptNode node = new ScriptNode(root).program("apt-get", "");
+        Verdict released = new FactBench(new CommandFact()).run("""
+                {command: 'apt-get indextargets --format "\\$(COMPONENT)" "Component: non-free-firmware"', contains: non-free}""", node::run);
+        DataCheck file = LibraryChecks.hse("firmware-repository");
+        FakeSource source = FactBench.collect(file, FactBench.POLICY, node::run).unavailable("updates.apt", "not read");
+
+        Verdict present =
+                Evaluator.node(new FirmwareRepository((Check.OfNode<?>) file.check()), source, FactBench.POLICY);
+
+        assertThat(((Verdict.Fail) present).identity()).isEqualTo(((Verdict.Fail) released).identity());
     }
 }

@@ -34,8 +34,8 @@ hse.disk-encryption:
   - {then: fail, given: [{command: 'source=$(findmnt -nvo SOURCE /) && case $source in /dev/*) lsblk -nlso TYPE "$source" ;; *) zfs get -Ho value encryption "$source" && zpool status -P "$(echo "$source" | cut -d/ -f1)" | grep -o "/dev/[^ ]*" | xargs lsblk -nlso TYPE ;; esac', output: "off\npart\ndisk"}]}
 
 hse.firmware-repository:
-  - {then: pass, given: [{command: 'apt-get indextargets --format "\$(COMPONENT)" "Component: non-free-firmware"', output: "non-free-firmware\nnon-free-firmware"}]}
-  - {then: fail, given: [{command: 'apt-get indextargets --format "\$(COMPONENT)" "Component: non-free-firmware"', output: ""}]}
+  - {then: pass, given: [{command: 'apt-get -o Dir::Cache=/proc/none -o Dir::Cache::pkgcache=none -o Dir::Cache::srcpkgcache=/var/cache/apt/srcpkgcache.bin indextargets --format "\$(COMPONENT)" "Component: non-free-firmware"', output: "non-free-firmware\nnon-free-firmware"}]}
+  - {then: fail, given: [{command: 'apt-get -o Dir::Cache=/proc/none -o Dir::Cache::pkgcache=none -o Dir::Cache::srcpkgcache=/var/cache/apt/srcpkgcache.bin indextargets --format "\$(COMPONENT)" "Component: non-free-firmware"', output: ""}]}
 
 hse.secure-boot:
   - {then: pass, given: [{command: 'set -- /sys/firmware/efi/efivars/SecureBoot-8be4df61-93ca-11d2-aa0d-00e098032b8c; if [ -e "$1" ]; then od -An -tu1 "$1"; else echo no Secure Boot variable; fi', output: "6   0   0   0   1"}]}

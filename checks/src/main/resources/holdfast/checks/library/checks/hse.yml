@@ -66,7 +66,9 @@
   severity: low
   why: It contains the updates of CPU microcode.
   require:
-    - command: 'apt-get indextargets --format "\$(COMPONENT)" "Component: non-free-firmware"'
+    # Without these options, apt rewrites an outdated cache, which exceeds the file size limit of a scan.
+    - command: 'apt-get -o Dir::Cache=/proc/none -o Dir::Cache::pkgcache=none -o Dir::Cache::srcpkgcache=/var/cache/apt/srcpkgcache.bin indextargets --format "\$(COMPONENT)" "Component: non-free-firmware"'
+      timeout: 30s
       matches: {pattern: '^non-free-firmware$', meaning: the component non-free-firmware}
       failure: no source of apt has the component non-free-firmware
   advice: "add non-free-firmware to the components of Debian's repositories, then run: apt-get update"
