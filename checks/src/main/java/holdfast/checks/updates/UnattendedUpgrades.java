@@ -77,12 +77,16 @@ public final class UnattendedUpgrades extends ExtendedCheck {
 
     private static final String HAS_PACKAGE_STATE = "dpkg -s %s >/dev/null 2>&1".formatted(PACKAGE);
 
+    /** The removal of the package leaves its service running. */
+    private static final String STOP_HELPER =
+            "! systemctl is-active -q unattended-upgrades.service || systemctl stop unattended-upgrades.service";
+
     /** Only holdfast's file then enables the runs. A rollback removes it first, so the defaults never apply. */
     private static final Change NO_DEFAULT_RUNS = new Change.Run(
                     AptLock.WAIT + HAS_PACKAGE_STATE
                             + " || echo 'unattended-upgrades unattended-upgrades/enable_auto_updates boolean false' | debconf-set-selections",
                     "keep the package from enabling its default settings",
-                    HAS_PACKAGE_STATE + " || echo PURGE | debconf-communicate unattended-upgrades >/dev/null",
+                    HAS_PACKAGE_STATE + " || { echo PURGE | debconf-communicate unattended-upgrades >/dev/null; " + STOP_HELPER + "; }",
                     List.of(),
                     Duration.ofMinutes(3))
             .manual("");
@@ -93,6 +97,8 @@ public final class UnattendedUpgrades extends ExtendedCheck {
                     "",
                     List.of(),
                     Duration.ofMinutes(5))
+            // The program creates this file empty if it is missing.
+            .declaring(Effect.Kind.FILE.of(RepositoryFix.LIST))
             .manual("unattended-upgrade --dry-run --verbose");
 
     /** A package name or its start, as a regular expression. */

@@ -54,7 +54,9 @@ undo_install() {
     set --
     while read -r one _; do absent "$one" || set -- "$@" "$one"; done <"$list"
     detach
-    if [ $# -gt 0 ]; then only_these_go "$@"; get remove "$@" || exit; fi
+    # A separate purge would run the triggers twice, and rewrite the initramfs each time.
+    if grep -q ' remove$' "$list"; then action=remove; else action=purge; fi
+    if [ $# -gt 0 ]; then only_these_go "$@"; get "$action" "$@" || exit; fi
     # shellcheck disable=SC2086 # several words
     awk '$2 == "purge" { print $1 }' "$list" | xargs -r $detached dpkg --purge && rm "$list"
 }
