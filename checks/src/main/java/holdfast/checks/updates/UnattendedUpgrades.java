@@ -86,7 +86,8 @@ public final class UnattendedUpgrades extends ExtendedCheck {
                     AptLock.WAIT + HAS_PACKAGE_STATE
                             + " || echo 'unattended-upgrades unattended-upgrades/enable_auto_updates boolean false' | debconf-set-selections",
                     "keep the package from enabling its default settings",
-                    HAS_PACKAGE_STATE + " || { echo PURGE | debconf-communicate unattended-upgrades >/dev/null; " + STOP_HELPER + "; }",
+                    HAS_PACKAGE_STATE + " || { echo PURGE | debconf-communicate unattended-upgrades >/dev/null; "
+                            + STOP_HELPER + "; }",
                     List.of(),
                     Duration.ofMinutes(3))
             .manual("");

@@ -280,7 +280,8 @@ class RealNodesTest {
     void configNotLoadedBySshdMakesResultUnknown() {
         try {
             node(1).writeFile("/etc/ssh/sshd_config.d/00-c-late.conf", "# touched\n");
-            node(1).sh("touch -d '+5 seconds' /etc/ssh/sshd_config.d/00-c-late.conf");
+            // An edit within a second of an earlier test's reload counts as loaded.
+            node(1).sh("sleep 3; touch /etc/ssh/sshd_config.d/00-c-late.conf");
             Invocation run = scan("ops", "-t", "sshd", "-l", "pve1");
             assertThat(run.with("unknown"))
                     .containsExactlyInAnyOrder(
