@@ -12,6 +12,7 @@ import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.ServiceUnit;
+import holdfast.remote.remedy.UndoScript;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ public final class Fail2ban {
     private static final Change MASK = new Change.Run(
                     "systemctl mask -q --runtime fail2ban.service",
                     "keep the package from starting fail2ban",
-                    "systemctl unmask -q --runtime fail2ban.service",
+                    new UndoScript("unmask fail2ban.service", "systemctl unmask -q --runtime fail2ban.service").text(),
                     List.of(),
                     LIMIT)
             .declaring(Effect.unit(MASKED.id()))

@@ -121,12 +121,16 @@ public final class Microcode extends ExtendedCheck {
                     "resolve that first: holdfast scan --checks host.boots");
         }
         List<Change> changes = new ArrayList<>(repository.read(source).orElse(List.of()));
+        String effect =
+                changes.isEmpty() ? "rewrites the initramfs" : "enables non-free-firmware and rewrites the initramfs";
         if (changes.isEmpty()) {
             changes.add(PackageFact.installable(name));
         }
         changes.addAll(List.of(HAS_SPACE, PackageFact.install(name).keepingVote(), HAS_SPACE_LEFT));
         return Remedy.steps(changes.toArray(Change[]::new))
-                .noting("the microcode update applies at the next boot of the newest kernel; the fix does not reboot");
+                .noting(
+                        "the fix %s, but does not reboot; the microcode update applies at the next boot of the newest kernel",
+                        effect);
     }
 
     /** After the fix, the node must still be set up for its next boot. */

@@ -5,6 +5,7 @@ import holdfast.remote.remedy.AptLock;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.RemoveFile;
+import holdfast.remote.remedy.UndoScript;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,7 +171,7 @@ public final class RepositoryFix {
         return new Change.Run(
                         UPDATE,
                         "update apt's package lists",
-                        changesSources ? UPDATE : "",
+                        changesSources ? new UndoScript("update apt's package lists", UPDATE).text() : "",
                         List.of(),
                         Duration.ofMinutes(5))
                 .keepingVote()

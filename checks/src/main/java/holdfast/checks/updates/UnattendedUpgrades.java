@@ -15,6 +15,7 @@ import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.ServiceUnit;
+import holdfast.remote.remedy.UndoScript;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,8 +87,12 @@ public final class UnattendedUpgrades extends ExtendedCheck {
                     AptLock.WAIT + HAS_PACKAGE_STATE
                             + " || echo 'unattended-upgrades unattended-upgrades/enable_auto_updates boolean false' | debconf-set-selections",
                     "keep the package from enabling its default settings",
-                    HAS_PACKAGE_STATE + " || { echo PURGE | debconf-communicate unattended-upgrades >/dev/null; "
-                            + STOP_HELPER + "; }",
+                    new UndoScript(
+                                    "reset the settings of the package, and stop its service",
+                                    HAS_PACKAGE_STATE
+                                            + " || { echo PURGE | debconf-communicate unattended-upgrades >/dev/null; "
+                                            + STOP_HELPER + "; }")
+                            .text(),
                     List.of(),
                     Duration.ofMinutes(3))
             .manual("");

@@ -115,8 +115,11 @@
     - command: 'pvesh get /nodes/localhost/firewall/options --output-format json'
       timeout: 20s
       matches: {pattern: '"nftables":"?1', meaning: the option nftables}
+      failure: the host firewall does not use nftables
+    - command: 'pvesh get /nodes/localhost/firewall/options --output-format json'
+      timeout: 20s
       not_matches: {pattern: '"enable":"?0', meaning: a disabled host firewall}
-      failure: the host firewall is disabled, or does not use nftables
+      failure: the host firewall is disabled
     - {unit: proxmox-firewall.service, active: true}
   advice: first add the admin networks, the members and your own address to the IP set 'management'; switch the node to the nftables firewall, add rules for the forwarded traffic that you need, and then set the datacenter's forward policy to DROP; keep your session open until a new login works
 
