@@ -517,7 +517,7 @@ final class SynchronizedTest {
                                     + " && systemctl enable -q systemd-timesyncd.service"
                                     + " && systemctl start systemd-timesyncd.service");
                     assertThat(run.undo()).contains("dpkg --force-confold --configure -a && apt-get");
-                    assertThat(run.limit()).isEqualTo(Duration.ofMinutes(4));
+                    assertThat(run.limit()).isEqualTo(Duration.ofMinutes(6));
                 });
     }
 
