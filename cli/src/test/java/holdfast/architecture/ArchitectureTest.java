@@ -23,6 +23,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.Architectures;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.ExtendedCheck;
 import holdfast.checks.Catalogue;
 import holdfast.checks.Pages;
 import holdfast.checks.host.NextKernel;
@@ -38,6 +39,8 @@ final class ArchitectureTest {
 
     private static final DescribedPredicate<JavaClass> JAVA_CHECKS = assignableTo(Check.class)
             .and(not(INTERFACES))
+            // Their check files define them.
+            .and(not(assignableTo(ExtendedCheck.class)))
             .and(not(resideInAnyPackage("holdfast.audit.checkfile", "holdfast.checks")));
 
     /** Excludes test directories and test JARs. */
