@@ -21,12 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The lines that a fix has marked follow the policy and the members. */
+@Tag("slow")
 final class MarkedLinesTest {
     private static final String OFFICE = "203.0.113.0/24";
     private static final List<String> NETWORKS =
