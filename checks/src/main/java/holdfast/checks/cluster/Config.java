@@ -48,7 +48,9 @@ public final class Config implements Check.OfCluster<Config.Facts> {
 
     private static final Probe<Facts> PROBE = Probe.both(
             ExpectedLines.of(
-                    Views.CONFIGURATIONS, "cluster.corosync-conf", Map.of("corosync.conf", CorosyncConf.FILE_LINES)),
+                    MemberProbes.CONFIGURATIONS,
+                    "cluster.corosync-conf",
+                    Map.of("corosync.conf", CorosyncConf.FILE_LINES)),
             Probe.attempt(CorosyncStart.PROBE),
             Facts::new);
 
@@ -65,7 +67,7 @@ public final class Config implements Check.OfCluster<Config.Facts> {
             states.add(new Member<>(member.node(), member.reading().map(Facts::state)));
             starts.put(member.node(), member.reading().then(Facts::start));
         }
-        ClusterState cluster = Views.of(states);
+        ClusterState cluster = MemberProbes.of(states);
         Rejoin rejoin = Rejoin.of(cluster, starts);
         List<String> faults = rejoin.describeWithDifferences(rejoin.faults(), cluster, Set.of());
         return faults.isEmpty() ? withoutFault(cluster, rejoin) : failure(cluster, rejoin, faults);
@@ -136,7 +138,7 @@ public final class Config implements Check.OfCluster<Config.Facts> {
         return unread.isEmpty() && version.isPresent()
                 ? pass(
                                 "corosync.conf version %d is loaded and matches both files on every member that was checked%s",
-                                version.get(), Views.former(cluster))
+                                version.get(), MemberProbes.former(cluster))
                         .evidence(
                                 "config_version " + version.get(),
                                 "corosync-cmapctl totem.config_version; /etc/corosync/corosync.conf; /etc/pve/corosync.conf")

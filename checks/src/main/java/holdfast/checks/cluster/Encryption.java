@@ -35,12 +35,12 @@ public final class Encryption implements Check.OfCluster<MemberState> {
 
     @Override
     public Probe<MemberState> probe(Policy policy) {
-        return Views.RUNNING;
+        return MemberProbes.RUNNING;
     }
 
     @Override
     public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
-        ClusterState cluster = Views.of(members);
+        ClusterState cluster = MemberProbes.of(members);
         List<String> unencrypted = new ArrayList<>();
         List<String> evidence = new ArrayList<>();
         List<String> unread = new ArrayList<>();

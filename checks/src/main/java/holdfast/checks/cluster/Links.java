@@ -52,7 +52,7 @@ public final class Links implements Check.OfCluster<MemberState> {
     }
 
     private static final Probe<MemberState> PROBE = ExpectedLines.of(
-            Views.COUNT_AND_RUNNING, "cluster.corosync", Map.of("links", holdfast.model.proxmox.Links.LINES));
+            MemberProbes.COUNT_AND_RUNNING, "cluster.corosync", Map.of("links", holdfast.model.proxmox.Links.LINES));
 
     @Override
     public Probe<MemberState> probe(Policy policy) {
@@ -61,7 +61,7 @@ public final class Links implements Check.OfCluster<MemberState> {
 
     @Override
     public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
-        ClusterState cluster = Views.of(members);
+        ClusterState cluster = MemberProbes.of(members);
         List<View> views = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         for (ClusterState.RespondingMember responder : cluster.responding()) {
@@ -74,8 +74,8 @@ public final class Links implements Check.OfCluster<MemberState> {
         int wanted = policy.cluster().minLinks();
         return Faults.all(List.of(isolated(cluster, views), down(cluster, views), tooFew(cluster, views, wanted)))
                 .or(() -> unread.isEmpty() ? Optional.empty() : Optional.of(unknown("%s", String.join("; ", unread))))
-                .or(() -> Views.noResponse(cluster))
-                .or(() -> Views.unreachable(cluster))
+                .or(() -> MemberProbes.noResponse(cluster))
+                .or(() -> MemberProbes.unreachable(cluster))
                 .or(() -> unreadLinks(cluster, views))
                 .orElseGet(() -> pass(
                                 "every member that was checked reaches all others over at least %s",
@@ -102,7 +102,7 @@ public final class Links implements Check.OfCluster<MemberState> {
         return Optional.of(FaultId.addTo(
                         fail(
                                 "%s %s no other member over any corosync link",
-                                Views.names(isolatedMembers), one ? "reaches" : "reach"),
+                                MemberProbes.names(isolatedMembers), one ? "reaches" : "reach"),
                         ids(
                                 cluster,
                                 views,
@@ -111,12 +111,12 @@ public final class Links implements Check.OfCluster<MemberState> {
                                         .map(ClusterState.RespondingMember::node)
                                         .toList()))
                 .expected("all links up between all online members")
-                .actual("all links down on " + Views.names(isolatedMembers))
+                .actual("all links down on " + MemberProbes.names(isolatedMembers))
                 .evidence(evidence(cluster, views))
                 .remedy(Remedy.refused(
                         "holdfast cannot repair the network from a node, and restarting corosync may fence the node",
                         "on %s, ping the other members and check the links: corosync-cfgtool -s; ip -s link"
-                                .formatted(Views.names(isolatedMembers)),
+                                .formatted(MemberProbes.names(isolatedMembers)),
                         "check the node's cables, switch ports, VLANs, MTU and firewalls; its guests may still be running",
                         "scan again after the repair: corosync reconnects automatically")));
     }

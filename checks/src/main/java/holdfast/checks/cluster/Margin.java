@@ -41,15 +41,15 @@ public final class Margin implements Check.OfCluster<MemberState> {
 
     @Override
     public Probe<MemberState> probe(Policy policy) {
-        return Views.COUNT_AND_RUNNING;
+        return MemberProbes.COUNT_AND_RUNNING;
     }
 
     @Override
     public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
-        ClusterState cluster = Views.of(members);
+        ClusterState cluster = MemberProbes.of(members);
         Optional<ClusterState.RespondingMember> reference = cluster.referenceMember();
         if (reference.isEmpty()) {
-            return Views.noResponse(cluster).orElseThrow();
+            return MemberProbes.noResponse(cluster).orElseThrow();
         }
         ClusterState.RespondingMember responder = reference.get();
         if (responder.count().quorate()
@@ -59,7 +59,7 @@ public final class Margin implements Check.OfCluster<MemberState> {
         }
         int wanted = policy.cluster().minMargin();
         int margin = cluster.margin(responder, Set.of());
-        String voteSummary = Views.votes(responder.count());
+        String voteSummary = MemberProbes.votes(responder.count());
         String shared = cluster.deviceMember()
                 .map(member -> "; " + VoteAdvice.deviceOn(member))
                 .orElse("");
@@ -70,8 +70,8 @@ public final class Margin implements Check.OfCluster<MemberState> {
                         .map(later -> FaultId.withFurther(first, later))
                         .orElse(first))
                 .or(() -> wanted > 0 ? criticalVoters(cluster, voteSummary) : Optional.empty())
-                .or(() -> Views.unreachable(cluster))
-                .or(() -> Views.configUnread(cluster))
+                .or(() -> MemberProbes.unreachable(cluster))
+                .or(() -> MemberProbes.configUnread(cluster))
                 .or(() -> cluster.votes() instanceof Reading.Unknown<?>(var why)
                         ? Optional.of(Verdict.unknown("%s", why))
                         : Optional.empty())
@@ -92,12 +92,12 @@ public final class Margin implements Check.OfCluster<MemberState> {
                                         .comparedOn("margin-too-small", margin)
                                 : fail("the cluster has no quorum, and therefore no spare votes: %s", voteSummary)
                                         .comparedOn("no-quorum"),
-                        Views.ids(cluster))
+                        MemberProbes.ids(cluster))
                 .comparedOn("min-margin", wanted)
                 .expected(Plural.count(wanted, "spare vote"))
                 .actual("%d".formatted(margin))
-                .evidence(Views.evidence(cluster))
-                .remedy(Views.refused(
+                .evidence(MemberProbes.evidence(cluster))
+                .remedy(MemberProbes.refused(
                         "another member or a QDevice is needed to gain %s"
                                 .formatted(Plural.count(Math.max(1, wanted - margin), "more spare vote")),
                         advice(cluster).toArray(String[]::new))));
@@ -133,8 +133,8 @@ public final class Margin implements Check.OfCluster<MemberState> {
                 .comparedOn("two-node", members)
                 .expected("at most one partition has quorum")
                 .actual("two_node: 1")
-                .evidence(Views.evidence(cluster))
-                .remedy(Views.refused(
+                .evidence(MemberProbes.evidence(cluster))
+                .remedy(MemberProbes.refused(
                         "a third vote from another machine is needed",
                         advice(cluster).toArray(String[]::new))));
     }
@@ -151,7 +151,7 @@ public final class Margin implements Check.OfCluster<MemberState> {
                         fail(
                                 "%s, but the cluster would lose quorum if %s alone failed: %s",
                                 voteSummary, names, criticalVoters.get(0).because()),
-                        Views.ids(cluster))
+                        MemberProbes.ids(cluster))
                 .comparedOn(
                         "critical-voter",
                         criticalVoters.stream()
@@ -162,8 +162,8 @@ public final class Margin implements Check.OfCluster<MemberState> {
                                 .toList())
                 .expected("quorum survives the loss of any single member or QDevice")
                 .actual("quorum depends on " + names)
-                .evidence(Views.evidence(cluster))
-                .remedy(Views.refused(
+                .evidence(MemberProbes.evidence(cluster))
+                .remedy(MemberProbes.refused(
                         "an administrator must decide how many votes each member gets",
                         "restore the missing votes: see cluster.votes",
                         "or balance quorum_votes in /etc/pve/corosync.conf (see the Administration Guide)")));

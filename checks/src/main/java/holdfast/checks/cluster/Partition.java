@@ -35,15 +35,15 @@ public final class Partition implements Check.OfCluster<MemberState> {
 
     @Override
     public Probe<MemberState> probe(Policy policy) {
-        return Views.COUNT;
+        return MemberProbes.COUNT;
     }
 
     @Override
     public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
-        ClusterState cluster = Views.of(members);
-        return Views.noResponse(cluster)
+        ClusterState cluster = MemberProbes.of(members);
+        return MemberProbes.noResponse(cluster)
                 .or(() -> split(cluster))
-                .or(() -> Views.unreachable(cluster))
+                .or(() -> MemberProbes.unreachable(cluster))
                 .or(() -> unseen(cluster))
                 .or(() -> singleMember(cluster))
                 .orElseGet(() -> {
@@ -54,10 +54,10 @@ public final class Partition implements Check.OfCluster<MemberState> {
                                     .evidence("members", cluster.names().values(), "pvecm nodes")
                             : pass(
                                             "%s see the same %d members (ring %s)%s",
-                                            Views.names(cluster.responding()),
+                                            MemberProbes.names(cluster.responding()),
                                             first.sees().size(),
                                             first.count().ringId(),
-                                            Views.former(cluster))
+                                            MemberProbes.former(cluster))
                                     .evidence("members", cluster.names().values(), "pvecm nodes");
                 });
     }
@@ -73,15 +73,15 @@ public final class Partition implements Check.OfCluster<MemberState> {
                                 fail(
                                         "members disagree on the cluster membership: %s; the cluster is split, or the membership has just changed",
                                         String.join("; ", views)),
-                                Views.ids(cluster))
+                                MemberProbes.ids(cluster))
                         .comparedOn("split")
                         .expected("the same membership on all members")
                         .actual("%d different memberships".formatted(partitions.size()))
-                        .evidence(Views.evidence(cluster))
+                        .evidence(MemberProbes.evidence(cluster))
                         .remedy(
-                                Views.refused(
+                                MemberProbes.refused(
                                         "the corosync links between %s must be restored"
-                                                .formatted(Views.names(cluster.responding())),
+                                                .formatted(MemberProbes.names(cluster.responding())),
                                         "scan again in a few seconds",
                                         "if the split persists, check the links on each member: corosync-cfgtool -s",
                                         "do not run 'pvecm expected' while the other partition may be running: it causes split-brain")));

@@ -38,7 +38,7 @@ public final class Quorum implements Check.OfCluster<MemberState> {
 
     @Override
     public Probe<MemberState> probe(Policy policy) {
-        return Views.COUNT_AND_FILES;
+        return MemberProbes.COUNT_AND_FILES;
     }
 
     @Override
@@ -47,18 +47,18 @@ public final class Quorum implements Check.OfCluster<MemberState> {
             return notConfigured("the policy does not require quorum")
                     .exempting("cluster.require_quorum", List.of(false));
         }
-        ClusterState cluster = Views.of(members);
+        ClusterState cluster = MemberProbes.of(members);
         List<String> evidence = evidence(cluster);
         return Faults.all(List.of(lost(cluster, evidence), stopped(cluster, evidence), pmxcfs(cluster, evidence)))
-                .or(() -> Views.noResponse(cluster))
-                .or(() -> Views.unreachable(cluster))
+                .or(() -> MemberProbes.noResponse(cluster))
+                .or(() -> MemberProbes.unreachable(cluster))
                 .or(() -> pmxcfsUnread(cluster))
                 .orElseGet(() -> pass(
                                 "quorate, %s",
-                                Views.votes(cluster.responding().get(0).count()))
+                                MemberProbes.votes(cluster.responding().get(0).count()))
                         .evidence(
                                 "quorate, "
-                                        + Views.votes(
+                                        + MemberProbes.votes(
                                                 cluster.responding().get(0).count()),
                                 "pvecm status"));
     }
@@ -80,7 +80,7 @@ public final class Quorum implements Check.OfCluster<MemberState> {
                                         lost.size() == cluster.responding().size()
                                                 ? "the cluster has no quorum"
                                                 : "quorum is lost on %s but not on the other members"
-                                                        .formatted(Views.names(lost)),
+                                                        .formatted(MemberProbes.names(lost)),
                                         count.total(),
                                         count.expected(),
                                         count.needed(),
@@ -90,7 +90,7 @@ public final class Quorum implements Check.OfCluster<MemberState> {
                                                         && count.flags().contains("WaitForAll")
                                                 ? ", and wait_for_all requires every member to have joined once"
                                                 : ""),
-                                Views.ids(cluster))
+                                MemberProbes.ids(cluster))
                         .expected("quorate on every member")
                         .comparedOn(
                                 "no-quorum",
@@ -98,10 +98,10 @@ public final class Quorum implements Check.OfCluster<MemberState> {
                                         .map(ClusterState.RespondingMember::node)
                                         .toList())
                         .comparedOn("wait-for-all", count.flags().contains("WaitForAll"))
-                        .actual("not quorate on " + Views.names(lost))
+                        .actual("not quorate on " + MemberProbes.names(lost))
                         .evidence(evidence)
                         .remedy(
-                                Views.refused(
+                                MemberProbes.refused(
                                         "the cluster needs %s%s"
                                                 .formatted(
                                                         Plural.count(
@@ -129,12 +129,12 @@ public final class Quorum implements Check.OfCluster<MemberState> {
         String names = String.join(", ", stopped);
         return Optional.of(FaultId.addTo(
                         fail("corosync is stopped on %s, where quorum is lost and /etc/pve is read-only", names),
-                        Views.ids(cluster))
+                        MemberProbes.ids(cluster))
                 .expected("quorate on every member")
                 .comparedOn("corosync-stopped", stopped)
                 .actual("corosync is stopped on " + names)
                 .evidence(evidence)
-                .remedy(Views.refused(
+                .remedy(MemberProbes.refused(
                         "corosync must be running on %s".formatted(names),
                         "on %s: systemctl start corosync".formatted(names),
                         "if corosync stops again, check its log: journalctl -u corosync")));
@@ -152,12 +152,12 @@ public final class Quorum implements Check.OfCluster<MemberState> {
         String names = String.join(", ", nodes);
         return Optional.of(FaultId.addTo(
                         fail("corosync is quorate, but pmxcfs on %s is not: /etc/pve is read-only there", names),
-                        Views.ids(cluster))
+                        MemberProbes.ids(cluster))
                 .comparedOn("pmxcfs-not-quorate", nodes)
                 .expected("quorate in /etc/pve/.members")
                 .actual("\"quorate\": 0")
                 .evidence(evidence)
-                .remedy(Views.refused(
+                .remedy(MemberProbes.refused(
                         "the votes are present, but pmxcfs on %s has not registered them".formatted(names),
                         "scan again in a few seconds",
                         "if the problem persists, check on that node: systemctl status pve-cluster")));
@@ -175,7 +175,7 @@ public final class Quorum implements Check.OfCluster<MemberState> {
     }
 
     private static List<String> evidence(ClusterState cluster) {
-        List<String> lines = new ArrayList<>(Views.evidence(cluster));
+        List<String> lines = new ArrayList<>(MemberProbes.evidence(cluster));
         for (ClusterState.RespondingMember responder : cluster.responding()) {
             lines.add("%s: pmxcfs: %s"
                     .formatted(

@@ -41,19 +41,19 @@ public final class Votes implements Check.OfCluster<MemberState> {
 
     @Override
     public Probe<MemberState> probe(Policy policy) {
-        return Views.COUNT_AND_RUNNING;
+        return MemberProbes.COUNT_AND_RUNNING;
     }
 
     @Override
     public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
-        ClusterState cluster = Views.of(members);
-        return Views.noResponse(cluster)
+        ClusterState cluster = MemberProbes.of(members);
+        return MemberProbes.noResponse(cluster)
                 .or(() -> Stream.concat(
                                 lowered(cluster).stream(),
                                 Faults.all(List.of(missing(cluster), overridden(cluster))).stream())
                         .reduce(FaultId::withFurther))
-                .or(() -> Views.unreachable(cluster))
-                .or(() -> Views.configUnread(cluster))
+                .or(() -> MemberProbes.unreachable(cluster))
+                .or(() -> MemberProbes.configUnread(cluster))
                 .orElseGet(() -> {
                     Quorum count = cluster.responding().get(0).count();
                     return pass(
@@ -61,7 +61,7 @@ public final class Votes implements Check.OfCluster<MemberState> {
                                     count.total(),
                                     count.expected(),
                                     count.deviceVotes() > 0 ? ", including the QDevice" : "")
-                            .evidence(Views.votes(count), "pvecm status");
+                            .evidence(MemberProbes.votes(count), "pvecm status");
                 });
     }
 
@@ -77,8 +77,10 @@ public final class Votes implements Check.OfCluster<MemberState> {
         return Optional.of(FaultId.addTo(
                         fail(
                                 "corosync on %s expects %s, but %d are configured: 'pvecm expected' was used, so this may be one half of a split cluster",
-                                Views.names(lowered), Plural.count(first.count().expected(), "vote"), configured),
-                        Views.ids(cluster))
+                                MemberProbes.names(lowered),
+                                Plural.count(first.count().expected(), "vote"),
+                                configured),
+                        MemberProbes.ids(cluster))
                 .comparedOn(
                         "expected-votes-lowered",
                         lowered.stream()
@@ -87,9 +89,9 @@ public final class Votes implements Check.OfCluster<MemberState> {
                 .comparedOn("configured-votes", configured)
                 .expected("%d expected votes".formatted(configured))
                 .actual("%d".formatted(first.count().expected()))
-                .evidence(Views.evidence(cluster))
+                .evidence(MemberProbes.evidence(cluster))
                 .severity(Severity.CRITICAL)
-                .remedy(Views.refused(
+                .remedy(MemberProbes.refused(
                         "%d votes are configured, and the expected vote count cannot be raised again until all of them are present"
                                 .formatted(configured),
                         "make sure that no other partition of the cluster is running",
@@ -118,9 +120,9 @@ public final class Votes implements Check.OfCluster<MemberState> {
                         .comparedOn("expected-votes-overridden", nodes)
                         .expected("no expected_votes in corosync.conf")
                         .actual("expected_votes is set")
-                        .evidence(Views.evidence(cluster))
+                        .evidence(MemberProbes.evidence(cluster))
                         .remedy(
-                                Views.refused(
+                                MemberProbes.refused(
                                         "corosync.conf must be edited manually",
                                         "while all members are online, remove expected_votes from a copy of /etc/pve/corosync.conf, increase config_version, and move the copy into place")));
     }
@@ -159,7 +161,7 @@ public final class Votes implements Check.OfCluster<MemberState> {
                                     .map(responder -> responder.node() + deviceNote(responder))
                                     .collect(Collectors.joining(", "))));
             advice.add("on %s: systemctl status corosync-qdevice; corosync-qdevice-tool -sv"
-                    .formatted(Views.names(without)));
+                    .formatted(MemberProbes.names(without)));
             advice.add("if the client is stopped, start it: systemctl enable --now corosync-qdevice");
             advice.add("on the QDevice host: systemctl status corosync-qnetd; corosync-qnetd-tool -l");
         }
@@ -173,13 +175,13 @@ public final class Votes implements Check.OfCluster<MemberState> {
                                 "%s %d of %d votes %s: %s",
                                 everywhere
                                         ? "only"
-                                        : Views.names(incomplete) + Plural.of(incomplete.size(), " counts", " count")
-                                                + " only",
+                                        : MemberProbes.names(incomplete)
+                                                + Plural.of(incomplete.size(), " counts", " count") + " only",
                                 first.count().total(),
                                 first.wanted(),
                                 everywhere ? "are present" : "as present",
                                 String.join("; ", why)),
-                        Views.ids(cluster))
+                        MemberProbes.ids(cluster))
                 .comparedOn("configured-votes", first.wanted())
                 .comparedOn("missing-member", absent)
                 .comparedOn(
@@ -190,8 +192,8 @@ public final class Votes implements Check.OfCluster<MemberState> {
                                 .toList())
                 .expected("%d votes".formatted(first.wanted()))
                 .actual(Plural.count(first.count().total(), "vote"))
-                .evidence(Views.evidence(cluster))
-                .remedy(Views.refused(
+                .evidence(MemberProbes.evidence(cluster))
+                .remedy(MemberProbes.refused(
                         "%d of the votes must be restored: %s"
                                 .formatted(first.wanted() - first.count().total(), String.join("; ", why)),
                         advice.toArray(String[]::new))));

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class AcceptedWork {
 
     private final Map<String, Optional<String>> items = new TreeMap<>();
-    private final Set<String> sentences = new LinkedHashSet<>();
+    private final Set<String> descriptions = new LinkedHashSet<>();
     private final ExpectedConfig expected;
 
     AcceptedWork(ExpectedConfig expected) {
@@ -33,8 +33,8 @@ final class AcceptedWork {
         items.put(key, Optional.ofNullable(text));
     }
 
-    void describe(String sentence) {
-        sentences.add(sentence);
+    void describe(String description) {
+        descriptions.add(description);
     }
 
     /**
@@ -77,17 +77,17 @@ final class AcceptedWork {
         }
     }
 
-    /** The sentences of the work that earlier scans have accepted. */
-    List<String> earlierSentences() {
+    /** One line for each change that earlier scans have accepted, as reports show it. */
+    List<String> earlierDescriptions() {
         return ItemChange.lines(expected.items().get(ConfigSnapshot.ACCEPTED));
     }
 
     /** Returns what is to be stored; empty if nothing was accepted. */
     Optional<ConfigSnapshot.Accepted> toStore(String approvedRun) {
-        List<String> earlier = earlierSentences();
+        List<String> earlier = earlierDescriptions();
         Map<String, Optional<String>> all = new TreeMap<>(items);
-        if (!earlier.containsAll(sentences)) {
-            List<String> lines = Stream.concat(earlier.stream(), sentences.stream())
+        if (!earlier.containsAll(descriptions)) {
+            List<String> lines = Stream.concat(earlier.stream(), descriptions.stream())
                     .distinct()
                     .toList();
             List<String> latest = lines.subList(Math.max(0, lines.size() - ConfigNotes.KEPT), lines.size());

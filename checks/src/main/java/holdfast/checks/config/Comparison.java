@@ -35,7 +35,7 @@ final class Comparison {
 
     private final OwnTimers timers;
     private final GuestChanges guests;
-    private final Routine rules;
+    private final RoutineChanges rules;
     private final Optional<Difference> lostBaseline;
     private final List<Difference> unexplained = new ArrayList<>();
     private final List<Difference> routine = new ArrayList<>();
@@ -53,14 +53,14 @@ final class Comparison {
         this.now = lost.comparable(expected.items());
         this.timers = new OwnTimers(now, UserEntry.all(now.getOrDefault(ConfigSnapshot.USERS, "")));
         this.guests = new GuestChanges(approved, expected, now, presentGuests);
-        this.rules = new Routine(guests, policy);
+        this.rules = new RoutineChanges(guests, policy);
         this.work = new AcceptedWork(expected);
     }
 
     /** Compares the items for which {@code wasRead} holds. */
     void compare(Predicate<ConfigItem> wasRead, OwnRuns runs) {
         if (acceptsRoutine) {
-            routineWork.addAll(work.earlierSentences());
+            routineWork.addAll(work.earlierDescriptions());
             listAccessCommands();
         }
         Set<String> changed =

@@ -106,7 +106,7 @@ public final class Drift implements Check.OfConfig<Drift.Facts> {
     private static Optional<ConfigSnapshot.Approved> approved(List<Facts> read) {
         return read.getFirst()
                 .approved()
-                .filter(run -> !run.items().isEmpty() || run.moved().isPresent());
+                .filter(run -> !run.items().isEmpty() || run.changedIdentity().isPresent());
     }
 
     /** A member that the approved run could not read has nothing to be compared with. */

@@ -78,18 +78,19 @@ final class LostBaseline {
 
     /** Returns the one difference that says what has changed, and what can no longer be compared. */
     Optional<Difference> difference() {
-        Optional<ConfigIdentity> moved = approved.moved();
-        if (moved.isEmpty() && !hasOtherKey) {
+        Optional<ConfigIdentity> changedIdentity = approved.changedIdentity();
+        if (changedIdentity.isEmpty() && !hasOtherKey) {
             return Optional.empty();
         }
-        String cause = moved.map(LostBaseline::cause).orElse("the key of the Proxmox VE CA changed or is missing");
+        String cause =
+                changedIdentity.map(LostBaseline::cause).orElse("the key of the Proxmox VE CA changed or is missing");
         String rest = "";
         if (approved.items().isEmpty()) {
             rest = ", so nothing can be compared";
         } else if (hasOtherKey) {
             rest = ", so edits of cron jobs, units, apt files, keys and passwords cannot be compared";
         }
-        String state = moved.map(ConfigIdentity::present).orElse("") + (hasOtherKey ? " other key" : "");
+        String state = changedIdentity.map(ConfigIdentity::present).orElse("") + (hasOtherKey ? " other key" : "");
         return Optional.of(
                 new Difference(CA, "", new Difference.Plain(), "", state, Difference.Rank.BASELINE, cause + rest));
     }

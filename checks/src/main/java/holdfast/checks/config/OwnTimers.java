@@ -10,8 +10,14 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognizes what the units do that holdfast leaves on a node: they end a grant, roll back a fix, or start a scan. */
-record OwnTimers(Map<String, String> now, Map<UserEntry, String> users) {
+/**
+ * Recognizes the configuration changes that holdfast's own systemd units cause, so that they are not reported as drift.
+ * These units end a temporary grant, roll back a fix, or start a scheduled scan.
+ *
+ * @param presentItems the text of each item of the present configuration, by key
+ * @param users the present entries of {@code user.cfg}
+ */
+record OwnTimers(Map<String, String> presentItems, Map<UserEntry, String> users) {
 
     private static final Pattern UNIT = Pattern.compile(
             "/etc/systemd/system/(?:multi-user\\.target\\.wants/)?holdfast-(grant|rollback)-([\\w-]+)\\.service");
@@ -22,7 +28,10 @@ record OwnTimers(Map<String, String> now, Map<UserEntry, String> users) {
     /** The first line of a file of {@code schedule install} that still matches the digest in its last line. */
     private static final String UNMODIFIED = "unmodified unit of holdfast\n";
 
-    /** Explains a change of {@code schedule install} or {@code schedule remove} on a controller that is a node. */
+    /**
+     * Describes a change that {@code schedule install} or {@code schedule remove} made on a controller that is a node.
+     * Returns empty for any other change.
+     */
     Optional<String> schedule(ItemChange change) {
         Matcher unit = SCHEDULE.matcher(change.path());
         if (!unit.matches()) {
@@ -30,18 +39,21 @@ record OwnTimers(Map<String, String> now, Map<UserEntry, String> users) {
         }
         String directory = change.node() + ":" + unit.group(1);
         String timer = "/holdfast-%s.timer".formatted(unit.group(2));
-        String presentTimer = now.get(directory + timer);
-        String text = change.after() == null ? change.before() : change.after();
-        boolean isOwn = text != null
-                && (text.startsWith(UNMODIFIED) || text.equals("link to " + unit.group(1) + timer + "\n"))
-                && (change.after() == null
-                        ? presentTimer == null
-                        : presentTimer != null
-                                && presentTimer.startsWith(UNMODIFIED)
-                                && now.containsKey(directory + "/timers.target.wants" + timer));
-        return Optional.of("schedule %s %s on %s"
-                        .formatted(unit.group(2), change.after() == null ? "removed" : "installed", change.node()))
-                .filter(sentence -> isOwn);
+        String presentTimer = presentItems.get(directory + timer);
+        boolean isRemoved = change.after() == null;
+        String text = isRemoved ? change.before() : change.after();
+        String linkToTimer = "link to " + unit.group(1) + timer + "\n";
+        boolean isOwnFile = text != null && (text.startsWith(UNMODIFIED) || text.equals(linkToTimer));
+        boolean isTimerEnabled = presentTimer != null
+                && presentTimer.startsWith(UNMODIFIED)
+                && presentItems.containsKey(directory + "/timers.target.wants" + timer);
+        // A single file that appears or disappears without its timer is drift.
+        boolean agreesWithTimer = isRemoved ? presentTimer == null : isTimerEnabled;
+        if (!isOwnFile || !agreesWithTimer) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "schedule %s %s on %s".formatted(unit.group(2), isRemoved ? "removed" : "installed", change.node()));
     }
 
     /** Whether a changed item is a unit that has removed itself when its work was done, or that guards a running fix. */
@@ -51,16 +63,23 @@ record OwnTimers(Map<String, String> now, Map<UserEntry, String> users) {
             return false;
         }
         String id = unit.group(2);
+        boolean isRemoved = !presentItems.containsKey(item.key());
         if (unit.group(1).equals("rollback")) {
-            return !now.containsKey(item.key())
-                    || runs.byNode().getOrDefault(item.node(), List.of()).stream()
-                            .anyMatch(run -> run.state() == NodeRecord.State.OPEN && id.equals(run.run() + run.part()));
+            return isRemoved || isFixOpen(runs, item.node(), id);
         }
-        return !now.containsKey(item.key())
-                && users.keySet().stream()
-                        .filter(entry -> entry.kind() == UserEntry.Kind.ROLE)
-                        .flatMap(role -> TemporaryRole.parse(role.subject()).stream())
-                        .noneMatch(role -> role.id().equals(id));
+        return isRemoved && !hasRoleOfGrant(id);
+    }
+
+    private static boolean isFixOpen(OwnRuns runs, String node, String id) {
+        return runs.byNode().getOrDefault(node, List.of()).stream()
+                .anyMatch(run -> run.state() == NodeRecord.State.OPEN && id.equals(run.run() + run.part()));
+    }
+
+    private boolean hasRoleOfGrant(String id) {
+        return users.keySet().stream()
+                .filter(entry -> entry.kind() == UserEntry.Kind.ROLE)
+                .flatMap(role -> TemporaryRole.parse(role.subject()).stream())
+                .anyMatch(role -> role.id().equals(id));
     }
 
     /** Whether a changed entry has disappeared with the role of a grant. */

@@ -5,7 +5,7 @@ import holdfast.base.text.Clean;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.accounts.KeptAccess;
-import holdfast.model.accounts.Origins;
+import holdfast.model.accounts.SourceAddresses;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Connection;
 import holdfast.model.netfilter.IncomingPaths;
@@ -131,10 +131,10 @@ record NodeTraffic(
 
     /** If any address can use a service now, its clients are unknown, and the entry proposes the admin networks. */
     private Optional<String> entry(Listener service, List<Loss> losses) {
-        Origins lost = losses.stream()
-                .map(loss -> Origins.of(loss.lost()))
-                .reduce(Origins.NONE, Origins::or)
-                .minus(Origins.of(AddressSet.LINK_LOCAL));
+        SourceAddresses lost = losses.stream()
+                .map(loss -> SourceAddresses.of(loss.lost()))
+                .reduce(SourceAddresses.NONE, SourceAddresses::or)
+                .minus(SourceAddresses.of(AddressSet.LINK_LOCAL));
         if (lost.isWide()
                 && access.policy().firewall().privateServices().stream()
                         .anyMatch(listed -> service.port() == 0
@@ -144,12 +144,12 @@ record NodeTraffic(
             return Optional.empty();
         }
         // The node's own addresses would split a network into many.
-        Origins complete = lost.or(
-                Origins.of(losses.stream().map(loss -> Cidr.of(loss.to())).toList()));
+        SourceAddresses complete = lost.or(SourceAddresses.of(
+                losses.stream().map(loss -> Cidr.of(loss.to())).toList()));
         List<Cidr> from = (lost.isWide() ? access.administrators() : complete.networks())
                 .stream()
                         .filter(network ->
-                                !lost.and(Origins.of(List.of(network))).isEmpty())
+                                !lost.and(SourceAddresses.of(List.of(network))).isEmpty())
                         .toList();
         return Optional.of(KeptAccess.service(service.protocol(), service.port(), from.size() > 20 ? List.of() : from)
                 .command());

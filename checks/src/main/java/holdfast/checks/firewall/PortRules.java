@@ -5,7 +5,7 @@ import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.model.accounts.AccessEffect;
 import holdfast.model.accounts.AccessPath;
 import holdfast.model.accounts.AccessRule;
-import holdfast.model.accounts.Origins;
+import holdfast.model.accounts.SourceAddresses;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.PrivateService;
 import java.util.ArrayList;
@@ -65,10 +65,10 @@ record PortRules(
             rules.add(new AccessRule(
                     AccessRule.Layer.FIREWALL,
                     new AccessPath("", "every port without a firewall rule", ""),
-                    Origins.ALL,
-                    Origins.NONE));
+                    SourceAddresses.ALL,
+                    SourceAddresses.NONE));
         }
-        return new AccessEffect(rules, Origins.of(access.memberList()), AccessEffect.Keys.UNKNOWN, isItemized);
+        return new AccessEffect(rules, SourceAddresses.of(access.memberList()), AccessEffect.Keys.UNKNOWN, isItemized);
     }
 
     private static List<Rule> without(List<Rule> rules, List<Rule> others) {
@@ -104,19 +104,19 @@ record PortRules(
         // A removed rule counts even if it is only for one interface.
         boolean closes =
                 before.stream().flatMap(reach -> reach.naming(protocol, port)).anyMatch(removed::contains);
-        Origins now = open.stream()
+        SourceAddresses now = open.stream()
                 .filter(one -> one.port() == port && one.transport().word().equals(protocol))
-                .map(one -> Origins.of(one.untrusted()))
+                .map(one -> SourceAddresses.of(one.untrusted()))
                 .reduce(
                         before.map(reach -> reach.admitted(protocol, port, List.of(), true))
-                                .orElse(Origins.ALL),
-                        Origins::or);
-        Origins possible = before.map(reach -> reach.admitted(protocol, port, List.of(), false))
-                .orElse(Origins.ALL);
-        Origins then = after.admitted(protocol, port, added, true);
-        Origins possibleThen = after.admitted(protocol, port, added, false);
+                                .orElse(SourceAddresses.ALL),
+                        SourceAddresses::or);
+        SourceAddresses possible = before.map(reach -> reach.admitted(protocol, port, List.of(), false))
+                .orElse(SourceAddresses.ALL);
+        SourceAddresses then = after.admitted(protocol, port, added, true);
+        SourceAddresses possibleThen = after.admitted(protocol, port, added, false);
         // proxmox-firewall may admit the node's subnet by itself.
-        Origins subnet = Origins.of(
+        SourceAddresses subnet = SourceAddresses.of(
                 access
                         .ownAddress()
                         .filter(own -> access.nftables())

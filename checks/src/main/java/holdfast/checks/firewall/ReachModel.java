@@ -3,7 +3,7 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Cidr;
 import holdfast.checks.firewall.FirewallFile.Entry;
 import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.model.accounts.Origins;
+import holdfast.model.accounts.SourceAddresses;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.PrivateService;
@@ -109,11 +109,11 @@ record ReachModel(
      * @param added further entries of the IP set 'management'
      * @param surely false to include those that only may be able to
      */
-    Origins admitted(String protocol, int port, List<Cidr> added, boolean surely) {
-        Origins management = origins(management()).or(Origins.of(added));
-        Origins managed = protocol.equals("tcp") && managed(port) ? management : Origins.NONE;
+    SourceAddresses admitted(String protocol, int port, List<Cidr> added, boolean surely) {
+        SourceAddresses management = origins(management()).or(SourceAddresses.of(added));
+        SourceAddresses managed = protocol.equals("tcp") && managed(port) ? management : SourceAddresses.NONE;
         // Backwards, so that an earlier rule overrides a later one.
-        Origins allowed = policy == InputPolicy.ACCEPT ? Origins.ALL : managed;
+        SourceAddresses allowed = policy == InputPolicy.ACCEPT ? SourceAddresses.ALL : managed;
         for (Rule outer : Stream.concat(host.rules().stream(), cluster.rules().stream())
                 .toList()
                 .reversed()) {
@@ -126,19 +126,21 @@ record ReachModel(
                         || !rule.action().matches("ACCEPT|DROP|REJECT")) {
                     continue;
                 }
-                Optional<Origins> from = isForManagement(rule)
+                Optional<SourceAddresses> from = isForManagement(rule)
                         ? Optional.of(management)
                         : sources(rule, false)
-                                .flatMap(ipv4 -> sources(rule, true).map(ipv6 -> new Origins(ipv4, ipv6)));
+                                .flatMap(ipv4 -> sources(rule, true).map(ipv6 -> new SourceAddresses(ipv4, ipv6)));
                 boolean accepts = rule.action().equals("ACCEPT");
                 if ((fit == Fit.FULLY && from.isPresent()) || accepts != surely) {
-                    allowed = accepts ? allowed.or(from.orElse(Origins.ALL)) : allowed.minus(from.orElse(Origins.ALL));
+                    allowed = accepts
+                            ? allowed.or(from.orElse(SourceAddresses.ALL))
+                            : allowed.minus(from.orElse(SourceAddresses.ALL));
                 }
             }
         }
         List<Entry> banned = cluster.sets().getOrDefault(BLACKLIST, List.of());
-        return allowed.or(nftables ? managed : Origins.NONE)
-                .minus(banned.size() > MAX_BANS ? Origins.NONE : origins(banned));
+        return allowed.or(nftables ? managed : SourceAddresses.NONE)
+                .minus(banned.size() > MAX_BANS ? SourceAddresses.NONE : origins(banned));
     }
 
     boolean isForManagement(Rule rule) {
@@ -147,9 +149,9 @@ record ReachModel(
                 .isPresent();
     }
 
-    private static Origins origins(List<Entry> entries) {
-        return new Origins(addresses(entries, false, false), addresses(entries, false, true))
-                .minus(new Origins(addresses(entries, true, false), addresses(entries, true, true)));
+    private static SourceAddresses origins(List<Entry> entries) {
+        return new SourceAddresses(addresses(entries, false, false), addresses(entries, false, true))
+                .minus(new SourceAddresses(addresses(entries, true, false), addresses(entries, true, true)));
     }
 
     /** Returns the first decision that does not allow a part of the opening. It can change only next to a rule's port. */

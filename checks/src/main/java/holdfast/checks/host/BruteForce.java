@@ -20,7 +20,7 @@ import holdfast.model.access.FailedLogins;
 import holdfast.model.access.FailedLogins.Guesser;
 import holdfast.model.access.FailedLogins.LoginMethod;
 import holdfast.model.access.LogPath;
-import holdfast.model.accounts.Origins;
+import holdfast.model.accounts.SourceAddresses;
 import holdfast.model.accounts.SshFilter;
 import holdfast.model.netfilter.KernelRules;
 import holdfast.model.netfilter.PacketFilter;
@@ -95,7 +95,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
 
     /** A tool with an outdated password locks itself out, although every setting allows its login. */
     private static Optional<Verdict> bannedSources(Facts facts, Policy policy) {
-        Origins listed = Origins.of(policy.sshd().exceptions().sources());
+        SourceAddresses listed = SourceAddresses.of(policy.sshd().exceptions().sources());
         if (listed.isEmpty()) {
             return Optional.empty();
         }

@@ -22,7 +22,7 @@ import holdfast.model.accounts.AccessEffect;
 import holdfast.model.accounts.AccessPath;
 import holdfast.model.accounts.AccessRule;
 import holdfast.model.accounts.Accounts;
-import holdfast.model.accounts.Origins;
+import holdfast.model.accounts.SourceAddresses;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.Membership;
@@ -505,11 +505,12 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .map(failing -> new AccessRule(
                         AccessRule.Layer.KEYS,
                         AccessPath.login(failing.user(), failing.key().fingerprint()),
-                        Origins.ALL,
-                        Origins.NONE))
+                        SourceAddresses.ALL,
+                        SourceAddresses.NONE))
                 .toList();
         return (needsAll ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps)
-                .describing(new AccessEffect(removed, Origins.NONE, sshd.keys().forPlan(), false));
+                .describing(new AccessEffect(
+                        removed, SourceAddresses.NONE, sshd.keys().forPlan(), false));
     }
 
     private static boolean isWithoutQuorum(Membership membership) {

@@ -6,7 +6,7 @@ import holdfast.model.accounts.AccessEffect;
 import holdfast.model.accounts.AccessPath;
 import holdfast.model.accounts.AccessRule;
 import holdfast.model.accounts.AccessRule.Layer;
-import holdfast.model.accounts.Origins;
+import holdfast.model.accounts.SourceAddresses;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ final class LoginRules {
     private final Sshd sshd;
     private final Layer changed;
     private final UnaryOperator<Sshd.Caller> fixed;
-    private final Map<Cidr, Origins> parts;
+    private final Map<Cidr, SourceAddresses> parts;
 
     /**
      * Prepares the comparison.
@@ -41,7 +41,7 @@ final class LoginRules {
         Stream<Cidr> written = Stream.concat(sshd.written().matches().stream(), sshd.written().lines().stream())
                 .flatMap(line -> Stream.of(line.value().split("[\\s,!@=]+")))
                 .flatMap(word -> network(word).stream());
-        this.parts = Origins.partition(
+        this.parts = SourceAddresses.partition(
                 Stream.of(listed.stream(), written, sshd.callers().stream().flatMap(caller -> caller.source().stream()))
                         .flatMap(part -> part)
                         .toList());
@@ -80,10 +80,10 @@ final class LoginRules {
         // Only some members of a group are queried, so any other user may have the login that they lose.
         if (sshd.written().matches().stream()
                 .anyMatch(line -> line.value().matches("(?i).*\\b(group\\b|user\\W+\\S*[*?]).*"))) {
-            Origins lost = rules.stream()
+            SourceAddresses lost = rules.stream()
                     .filter(rule -> !rule.path().user().equals("root"))
                     .map(AccessRule::lost)
-                    .reduce(Origins.NONE, Origins::or);
+                    .reduce(SourceAddresses.NONE, SourceAddresses::or);
             rules.replaceAll(rule -> rule.path().user().equals(AccessPath.OTHERS)
                     ? new AccessRule(
                             rule.layer(),
@@ -94,7 +94,7 @@ final class LoginRules {
                     : rule);
         }
         AccessEffect change =
-                new AccessEffect(rules, Origins.of(members), sshd.keys().forPlan(), false);
+                new AccessEffect(rules, SourceAddresses.of(members), sshd.keys().forPlan(), false);
         // A block for a host name has no addresses.
         for (Sshd.Caller caller : sshd.callers()) {
             if (caller.source().isEmpty() && losesLogin(caller)) {
@@ -116,10 +116,10 @@ final class LoginRules {
     }
 
     private AccessRule rule(Layer layer, String user, String method, Predicate<Sshd.Caller> admits) {
-        Origins before = Origins.NONE;
-        Origins after = Origins.NONE;
-        Origins doubtful = Origins.NONE;
-        for (Map.Entry<Cidr, Origins> part : parts.entrySet()) {
+        SourceAddresses before = SourceAddresses.NONE;
+        SourceAddresses after = SourceAddresses.NONE;
+        SourceAddresses doubtful = SourceAddresses.NONE;
+        for (Map.Entry<Cidr, SourceAddresses> part : parts.entrySet()) {
             List<Sshd.Caller> callers = sshd.from(user, part.getKey(), Sshd.Kind.OUTSIDE);
             boolean now = callers.stream().anyMatch(admits);
             boolean then = callers.stream().map(fixed).anyMatch(admits);

@@ -28,7 +28,7 @@ import java.util.Optional;
  *   <li>{@code settings FILE} for each file with the owner's settings
  *   <li>{@code timer NAME ACTIVE ENABLED} for apt's two timers
  *   <li>{@code installed} if the package is, and {@code security} if apt has Debian's security repository
- *   <li>{@code reserved NAME} for each package that must stay with a maintenance
+ *   <li>{@code excluded NAME} for each package that an unattended run must not upgrade
  * </ul>
  */
 public final class UnattendedUpgrades extends ExtendedCheck {
@@ -175,7 +175,7 @@ public final class UnattendedUpgrades extends ExtendedCheck {
             advice.add("enable Debian's security repository, then run: apt-get update");
         }
         return reasons.isEmpty()
-                ? steps(values(lines, "reserved"), timers, lines.contains("installed"))
+                ? steps(values(lines, "excluded"), timers, lines.contains("installed"))
                 : new Remedy.Refused(reasons, advice, Optional.empty(), Optional.empty());
     }
 
@@ -197,12 +197,12 @@ public final class UnattendedUpgrades extends ExtendedCheck {
         return timers;
     }
 
-    private static Remedy.Steps steps(List<String> reserved, List<ServiceUnit> timers, boolean isInstalled) {
+    private static Remedy.Steps steps(List<String> excluded, List<ServiceUnit> timers, boolean isInstalled) {
         List<Change> changes = new ArrayList<>();
         changes.add(new Change.WriteFile(
                 FILE,
                 "updates/unattended-upgrades.conf",
-                new Settings(PREFIXES.stream().map(NamePattern::new).toList(), withoutPrefix(reserved))));
+                new Settings(PREFIXES.stream().map(NamePattern::new).toList(), withoutPrefix(excluded))));
         changes.add(new Change.Validate("apt-config dump >/dev/null", "apt's configuration").manual(""));
         changes.add(RepositoryFix.update(/* changesSources= */ false));
         if (!isInstalled) {
@@ -226,9 +226,9 @@ public final class UnattendedUpgrades extends ExtendedCheck {
                         "Debian's security updates are then installed every day, and can restart their services; an undo does not revert them");
     }
 
-    private static List<NamePattern> withoutPrefix(List<String> reserved) {
+    private static List<NamePattern> withoutPrefix(List<String> excluded) {
         List<NamePattern> patterns = new ArrayList<>();
-        for (String name : reserved) {
+        for (String name : excluded) {
             if (name.matches("[a-z0-9][a-z0-9+.-]*") && PREFIXES.stream().noneMatch(name::startsWith)) {
                 // In a regular expression, a dot also matches a plus sign.
                 patterns.add(new NamePattern(name.replace('+', '.')));

@@ -3,7 +3,7 @@ export LC_ALL=C
 
 # Prints the packages that need a maintenance although Debian offers them: those of the cluster, storage and network
 # stack by their source package, and those that Proxmox builds itself.
-reserved() {
+excluded() {
     stack='?source-package("^(ceph|corosync|corosync-qdevice|kronosnet|libqb|zfs-linux|openvswitch|frr)$")'
     found=$(apt-cache policy "$stack" '?origin("^Proxmox$") ?origin("^Debian$")' '?narrow(?installed,?version("pve|pmx"))') || exit
     printf '%s\n' "$found" | sed -n 's/^\([^ :]*\):$/\1/p'
@@ -24,11 +24,11 @@ survey() { # OWN_FILE
     done
     if dpkg-query -W -f '${db:Status-Status}' unattended-upgrades 2>/dev/null | grep -qx installed; then echo installed; fi
     if apt-cache policy | grep -q '^ *release .*\bl=Debian-Security\b'; then echo security; fi
-    names=$(reserved) || exit
-    printf '%s\n' "$names" | sort -u | sed -n 's/^./reserved &/p'
+    names=$(excluded) || exit
+    printf '%s\n' "$names" | sort -u | sed -n 's/^./excluded &/p'
 }
 
-# Fails unless the program would use only Debian security updates, and would leave the reserved packages alone.
+# Fails unless the program would use only Debian security updates, and would leave the excluded packages alone.
 dry_run() {
     # The program also fails if it holds back a package whose configuration file was edited.
     if ! log=$(unattended-upgrade --dry-run --verbose --no-minimal-upgrade-steps 2>&1) && ! printf '%s\n' "$log" | grep -q 'has conffile prompt'; then
@@ -40,7 +40,7 @@ dry_run() {
         echo "unattended-upgrades is not limited to Debian security updates: its origins are $origins"
         exit 1
     fi
-    names=$(reserved) || exit
+    names=$(excluded) || exit
     for name in $(printf '%s\n' "$log" | sed -n 's/^Packages that will be upgraded: //p'); do
         if printf '%s\n' "$names" | grep -qxF "$name" || printf '%s\n' "$name" | grep -qE '^(linux|proxmox|pve)-'; then
             echo "unattended-upgrades would upgrade $name, which needs a maintenance"

@@ -210,7 +210,8 @@ final class VotesTest {
                 .count(text -> text.replaceFirst("(Flags: +Quorate)", "$1 Qdevice")
                         + "         0          0            Qdevice (votes 0)\n");
         bench(new Votes(), removed.source()).passes("3 of 3 votes are present");
-        assertThat(Views.votes(Quorum.PROBE.read(removed.source()).orThrow())).isEqualTo("3 of 3 votes, 2 needed");
+        assertThat(MemberProbes.votes(Quorum.PROBE.read(removed.source()).orThrow()))
+                .isEqualTo("3 of 3 votes, 2 needed");
     }
 
     @Test

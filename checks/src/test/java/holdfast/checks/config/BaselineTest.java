@@ -43,7 +43,7 @@ final class BaselineTest {
     @Test
     void newCaIsNamedOnceAndTheOtherItemsAreStillCompared() {
         changeKey();
-        node.moved = Optional.of(new ConfigIdentity("old pve1", "new pve1"));
+        node.changedIdentity = Optional.of(new ConfigIdentity("old pve1", "new pve1"));
         assertThat(node.fails()).matches("the Proxmox VE CA changed, so edits of [^;]*");
         node.edit(AUTH, "auth required", "auth sufficient pam_permit.so\nauth required");
         node.append("pve1:/etc/cron.d/new", "(hidden, b000000000000005)");
@@ -59,14 +59,15 @@ final class BaselineTest {
 
     @Test
     void digestsAreComparedWhileTheKeyIsTheSame() {
-        node.moved = Optional.of(new ConfigIdentity("ca pve1", "ca lab"));
+        node.changedIdentity = Optional.of(new ConfigIdentity("ca pve1", "ca lab"));
         node.edit("pve1:/etc/crontab", "03", "99");
         assertThat(node.fails()).contains("changed from pve1 to lab", "/etc/crontab changed");
     }
 
     @Test
     void unreadableCaNeverPasses() {
-        node.moved = Optional.of(new ConfigIdentity("ca pve1", ConfigIdentity.withoutCa("fleet.yml", "pve1")));
+        node.changedIdentity =
+                Optional.of(new ConfigIdentity("ca pve1", ConfigIdentity.withoutCa("fleet.yml", "pve1")));
         node.edit(SSHD, "22", "23");
         assertThat(node.fails()).startsWith("the Proxmox VE CA cannot be read").contains("'Port 23' added");
     }
@@ -74,7 +75,7 @@ final class BaselineTest {
     @Test
     void ambiguousBaselineFailsWithoutComparing() {
         node.approved.clear();
-        node.moved = Optional.of(new ConfigIdentity("", "new pve1"));
+        node.changedIdentity = Optional.of(new ConfigIdentity("", "new pve1"));
         assertThat(node.fails()).isEqualTo("the Proxmox VE CA changed, so nothing can be compared (author unknown)");
     }
 

@@ -28,7 +28,7 @@ final class DriftBench {
     final Map<String, String> approved;
     final Map<String, String> now;
     String mode = "accept";
-    Optional<ConfigIdentity> moved = Optional.empty();
+    Optional<ConfigIdentity> changedIdentity = Optional.empty();
 
     private final List<ConfigChange> changes = new ArrayList<>();
 
@@ -51,7 +51,7 @@ final class DriftBench {
                 new ConfigFiles("pve1", true, Map.of(), now, guests, guests),
                 List.of(),
                 List.of(),
-                Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, approved, changes, moved)));
+                Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, approved, changes, changedIdentity)));
         return List.of(new Member<>("pve1", Reading.known(facts)));
     }
 

@@ -67,7 +67,7 @@ final class UnattendedUpgradesTest {
                         "Unattended-Upgrade::Origins-Pattern { \"origin=Debian\"; };\n")
                 .file(
                         UnattendedUpgrades.FILE,
-                        file(plan(READY + "reserved grub-pc\nreserved librados2\nreserved a\";b\n")));
+                        file(plan(READY + "excluded grub-pc\nexcluded librados2\nexcluded a\";b\n")));
         String list = "apt-config dump --no-empty --format '%v%n' Unattended-Upgrade::";
         assertThat(apt.sh(list + "Origins-Pattern").lines())
                 .containsExactly("origin=Debian,codename=${distro_codename}-security,label=Debian-Security");
@@ -83,7 +83,7 @@ final class UnattendedUpgradesTest {
                 .repository("pve", "trixie", "pve-no-subscription", "Proxmox", "grub-pc")
                 .installed("bash", "grub-pc");
         apt.sh("apt-get -qq update");
-        assertThat(apt.sh(FUNCTIONS + "reserved").lines()).containsOnly("frr", "grub-pc");
+        assertThat(apt.sh(FUNCTIONS + "excluded").lines()).containsOnly("frr", "grub-pc");
     }
 
     @Test

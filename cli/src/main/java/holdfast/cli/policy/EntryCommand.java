@@ -103,7 +103,7 @@ abstract class EntryCommand implements Callable<Integer> {
         if (!after.equals(before)) {
             environment.terminal().out().println("next: %s fix".formatted(RunOptions.program()));
         }
-        if (editor.hasMovedAnItem()) {
+        if (editor.hasKeptItemForOtherHosts()) {
             notices.accept(
                     "the other hosts keep the item through an override that names them, so a new host will not have it");
         }

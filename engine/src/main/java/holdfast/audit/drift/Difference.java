@@ -56,7 +56,7 @@ public record Difference(
         return improved() ? "improved" : kind.displayName();
     }
 
-    /** The type of change, worst first. Differences are reported in this order. */
+    /** The type of change, worst first. Differences are reported in this order, and reports contain these names. */
     public enum Kind {
         /** The check fails now, and did not fail or was waived before. */
         FAILING("newly failing", true),

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 public final class DifferenceCauses {
 
     private final Map<String, List<String>> hosts = new HashMap<>();
+    private final Map<String, Difference> lostNodes;
+    private final Map<String, Difference> returnedNodes;
     private final List<Difference> independent = new ArrayList<>();
     private final IdentityHashMap<Difference, List<Difference>> byCause = new IdentityHashMap<>();
 
@@ -25,21 +27,36 @@ public final class DifferenceCauses {
         later.clusters()
                 .forEach(cluster -> hosts.computeIfAbsent(cluster.name(), name -> new ArrayList<>())
                         .addAll(cluster.members()));
-        Map<String, Difference> lost = byNode(drift, Difference.Kind.LOST);
-        Map<String, Difference> back = byNode(drift, Difference.Kind.BACK);
+        lostNodes = byNode(drift, Difference.Kind.LOST);
+        returnedNodes = byNode(drift, Difference.Kind.BACK);
         Map<String, List<Difference>> bySubject =
                 drift.differences().stream().collect(Collectors.groupingBy(Difference::where));
         for (Difference difference : drift.differences()) {
-            Optional<Difference> cause = member(difference, difference.after(), lost)
-                    .or(() ->
-                            difference.kind() == Difference.Kind.FAILING || difference.kind() == Difference.Kind.UNTOLD
-                                    ? Optional.empty()
-                                    : member(difference, difference.before(), back))
-                    .or(() -> check(difference, bySubject.getOrDefault(difference.where(), List.of())));
-            cause.map(found -> byCause.computeIfAbsent(found, first -> new ArrayList<>()))
-                    .orElse(independent)
-                    .add(difference);
+            Optional<Difference> cause = causeOf(difference, bySubject.getOrDefault(difference.where(), List.of()));
+            if (cause.isPresent()) {
+                byCause.computeIfAbsent(cause.get(), first -> new ArrayList<>()).add(difference);
+            } else {
+                independent.add(difference);
+            }
         }
+    }
+
+    /** Looks for a member that became unreachable, then for one that returned, and then for another check. */
+    private Optional<Difference> causeOf(Difference difference, List<Difference> ofSameSubject) {
+        Optional<Difference> lostMember = absentMember(difference, difference.after(), lostNodes);
+        if (lostMember.isPresent()) {
+            return lostMember;
+        }
+        boolean isNewFailure = difference.kind() == Difference.Kind.FAILING;
+        boolean isNowUnknown = difference.kind() == Difference.Kind.UNTOLD;
+        // A member's return never explains a new problem.
+        if (!isNewFailure && !isNowUnknown) {
+            Optional<Difference> returnedMember = absentMember(difference, difference.before(), returnedNodes);
+            if (returnedMember.isPresent()) {
+                return returnedMember;
+            }
+        }
+        return causingCheck(difference, ofSameSubject);
     }
 
     /** The differences that no other one explains. */
@@ -60,23 +77,30 @@ public final class DifferenceCauses {
                         Difference::subject, difference -> difference, (first, other) -> first, LinkedHashMap::new));
     }
 
-    private Optional<Difference> member(
+    /** Returns the difference of the node whose absence explains a finding of its cluster, if it is one of these nodes. */
+    private Optional<Difference> absentMember(
             Difference difference, Optional<Finding> finding, Map<String, Difference> nodes) {
-        return finding.filter(found -> difference.cluster())
-                .flatMap(found ->
-                        Causes.absentMember(found, hosts.getOrDefault(difference.subject(), List.of()), nodes.keySet()))
-                .map(nodes::get);
+        if (!difference.cluster() || finding.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> members = hosts.getOrDefault(difference.subject(), List.of());
+        return Causes.absentMember(finding.get(), members, nodes.keySet()).map(nodes::get);
     }
 
     /** Failures that begin or end together have the same cause if one explains the other while both fail. */
-    private static Optional<Difference> check(Difference difference, List<Difference> others) {
-        return failure(difference)
-                .flatMap(finding -> others.stream()
-                        .filter(other -> other.kind() == difference.kind())
-                        .filter(other -> Causes.causeOf(
-                                        finding, failure(other).stream().toList())
-                                .isPresent())
-                        .findFirst());
+    private static Optional<Difference> causingCheck(Difference difference, List<Difference> others) {
+        Optional<Finding> failure = failure(difference);
+        if (failure.isEmpty()) {
+            return Optional.empty();
+        }
+        for (Difference other : others) {
+            List<Finding> otherFailure = failure(other).stream().toList();
+            if (other.kind() == difference.kind()
+                    && Causes.causeOf(failure.get(), otherFailure).isPresent()) {
+                return Optional.of(other);
+            }
+        }
+        return Optional.empty();
     }
 
     private static Optional<Finding> failure(Difference difference) {

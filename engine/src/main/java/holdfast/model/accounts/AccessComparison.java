@@ -61,7 +61,7 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                     rest));
         }
         losses.addAll(general(
-                rule -> change.isItemized() && rule.layer() == Layer.FIREWALL ? Origins.NONE : rule.lost(),
+                rule -> change.isItemized() && rule.layer() == Layer.FIREWALL ? SourceAddresses.NONE : rule.lost(),
                 followsPolicy));
         if (restricts() && change.has(Layer.FIREWALL) && !use.hasConnections()) {
             losses.add(new PlannedLoss(
@@ -124,9 +124,9 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
     /** Returns what limits the other lines. */
     public List<String> notes(boolean followsPolicy) {
         List<String> notes = new ArrayList<>();
-        Origins blocked = change.newLogins()
+        SourceAddresses blocked = change.newLogins()
                 .and(filter.blocked())
-                .minus(run.firewall(AccessPath.SSH).map(AccessRule::gained).orElse(Origins.NONE));
+                .minus(run.firewall(AccessPath.SSH).map(AccessRule::gained).orElse(SourceAddresses.NONE));
         if (!blocked.isEmpty() && !blocked.isWide()) {
             notes.add("the granted login from %s does not work yet, because the firewall of %s blocks it%s"
                     .formatted(
@@ -164,7 +164,7 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
     }
 
     private Stream<RecentClient> kept() {
-        Origins blocked = filter.blocked().minus(filter.banned());
+        SourceAddresses blocked = filter.blocked().minus(filter.banned());
         return present()
                 .filter(client -> !client.isSshLogin() || client.isLocal() || !blocked.contains(client.from()))
                 .filter(client -> !run.ends(client) && !run.keys().lacks(client.path()));
@@ -193,10 +193,10 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
     }
 
     /** Paths of one kind with the same sources share a line. */
-    private List<PlannedLoss> general(Function<AccessRule, Origins> difference, boolean withEntries) {
+    private List<PlannedLoss> general(Function<AccessRule, SourceAddresses> difference, boolean withEntries) {
         Map<List<Object>, List<AccessRule>> groups = new LinkedHashMap<>();
         for (AccessRule rule : change.effective()) {
-            Origins from = difference.apply(rule);
+            SourceAddresses from = difference.apply(rule);
             if (!from.isEmpty()) {
                 groups.computeIfAbsent(
                                 List.of(
@@ -213,7 +213,7 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                 .toList();
     }
 
-    private PlannedLoss line(List<AccessRule> same, Origins origins, boolean withEntries) {
+    private PlannedLoss line(List<AccessRule> same, SourceAddresses origins, boolean withEntries) {
         List<AccessPath> all = same.stream().map(AccessRule::path).toList();
         List<AccessPath> paths = all.stream()
                 .filter(path -> path.user().matches("root|\\*")

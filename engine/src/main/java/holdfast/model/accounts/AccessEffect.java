@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param members the addresses of the cluster's members
  * @param isItemized whether the comparison of the kernel's rules already names the ports that close
  */
-public record AccessEffect(List<AccessRule> rules, Origins members, Keys keys, boolean isItemized)
+public record AccessEffect(List<AccessRule> rules, SourceAddresses members, Keys keys, boolean isItemized)
         implements Change.Description {
     public static final AccessEffect NONE = of(List.of());
 
@@ -40,12 +40,13 @@ public record AccessEffect(List<AccessRule> rules, Origins members, Keys keys, b
     }
 
     public static AccessEffect of(List<AccessRule> rules) {
-        return new AccessEffect(rules, Origins.NONE, Keys.UNKNOWN, false);
+        return new AccessEffect(rules, SourceAddresses.NONE, Keys.UNKNOWN, false);
     }
 
     /** Declares a new access that does not depend on an address. */
     public static AccessEffect granting(String access) {
-        return of(List.of(new AccessRule(Layer.OTHER, new AccessPath("", access, ""), Origins.NONE, Origins.ALL)));
+        return of(List.of(new AccessRule(
+                Layer.OTHER, new AccessPath("", access, ""), SourceAddresses.NONE, SourceAddresses.ALL)));
     }
 
     /** Combines the declarations among a fix's steps. */
@@ -85,16 +86,16 @@ public record AccessEffect(List<AccessRule> rules, Origins members, Keys keys, b
                         .filter(same ->
                                 same.layer() == rule.layer() && same.path().equals(rule.path()))
                         .map(AccessRule::gained)
-                        .reduce(rule.gained(), Origins::minus)
+                        .reduce(rule.gained(), SourceAddresses::minus)
                         .isEmpty());
     }
 
     /** Returns the sources that get a new SSH login. */
-    public Origins newLogins() {
+    public SourceAddresses newLogins() {
         return effective().stream()
                 .filter(rule -> rule.path().isLogin())
                 .map(AccessRule::gained)
-                .reduce(Origins.NONE, Origins::or);
+                .reduce(SourceAddresses.NONE, SourceAddresses::or);
     }
 
     /** Returns one rule for each path, with all its layers. The fix that removes a key names it itself. */

@@ -5,7 +5,8 @@ package holdfast.model.accounts;
  *
  * @param doubtful the sources that it may also allow, as with a rule for one interface
  */
-public record AccessRule(Layer layer, AccessPath path, Origins before, Origins after, Origins doubtful) {
+public record AccessRule(
+        Layer layer, AccessPath path, SourceAddresses before, SourceAddresses after, SourceAddresses doubtful) {
     /** A client needs all layers. Journals store these names. */
     public enum Layer {
         FIREWALL,
@@ -16,15 +17,15 @@ public record AccessRule(Layer layer, AccessPath path, Origins before, Origins a
         OTHER
     }
 
-    public AccessRule(Layer layer, AccessPath path, Origins before, Origins after) {
-        this(layer, path, before, after, Origins.NONE);
+    public AccessRule(Layer layer, AccessPath path, SourceAddresses before, SourceAddresses after) {
+        this(layer, path, before, after, SourceAddresses.NONE);
     }
 
-    public Origins lost() {
+    public SourceAddresses lost() {
         return before.minus(after);
     }
 
-    public Origins gained() {
+    public SourceAddresses gained() {
         return after.minus(before);
     }
 
@@ -38,7 +39,7 @@ public record AccessRule(Layer layer, AccessPath path, Origins before, Origins a
 
     /** Combines two changes of the same layer. */
     AccessRule with(AccessRule other) {
-        Origins present = before.or(other.before);
+        SourceAddresses present = before.or(other.before);
         return new AccessRule(
                 layer,
                 path,

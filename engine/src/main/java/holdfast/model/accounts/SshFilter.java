@@ -11,8 +11,9 @@ import java.util.stream.Stream;
  * @param configured those that the Proxmox VE firewall blocks
  * @param banned those that fail2ban blocks
  */
-public record SshFilter(Origins blocked, Origins configured, Origins banned) {
-    public static final SshFilter UNKNOWN = new SshFilter(Origins.NONE, Origins.NONE, Origins.NONE);
+public record SshFilter(SourceAddresses blocked, SourceAddresses configured, SourceAddresses banned) {
+    public static final SshFilter UNKNOWN =
+            new SshFilter(SourceAddresses.NONE, SourceAddresses.NONE, SourceAddresses.NONE);
 
     public static SshFilter of(PacketFilter filter) {
         List<Reachability> results = filter.sockets().stream()
@@ -25,13 +26,15 @@ public record SshFilter(Origins blocked, Origins configured, Origins banned) {
                 blockedBy(results, ".*(f2b-|@addr6?-set-).*"));
     }
 
-    private static Origins blockedBy(List<Reachability> results, String rule) {
-        Origins decided = results.stream()
+    private static SourceAddresses blockedBy(List<Reachability> results, String rule) {
+        SourceAddresses decided = results.stream()
                 .flatMap(result -> result.decisions().stream()
                         .filter(decision -> decision.effect() == Reachability.Effect.DROPPED
                                 && result.rule(decision.addresses()).orElse("").matches(rule)))
-                .map(decision -> Origins.of(decision.addresses()))
-                .reduce(Origins.NONE, Origins::or);
-        return results.stream().map(result -> Origins.of(result.possible())).reduce(decided, Origins::minus);
+                .map(decision -> SourceAddresses.of(decision.addresses()))
+                .reduce(SourceAddresses.NONE, SourceAddresses::or);
+        return results.stream()
+                .map(result -> SourceAddresses.of(result.possible()))
+                .reduce(decided, SourceAddresses::minus);
     }
 }

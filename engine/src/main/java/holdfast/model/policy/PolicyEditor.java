@@ -28,7 +28,7 @@ public final class PolicyEditor {
     private static final String NEW_HOST = " new host";
 
     private final List<List<String>> inventory;
-    private boolean hasMovedAnItem;
+    private boolean hasKeptItemForOtherHosts;
 
     /** Takes the name and then the groups of each host of the inventory. */
     public PolicyEditor(List<List<String>> inventory) {
@@ -55,9 +55,9 @@ public final class PolicyEditor {
         return edited;
     }
 
-    /** Whether a removal has left its item to other hosts through an override that names them. */
-    public boolean hasMovedAnItem() {
-        return hasMovedAnItem;
+    /** Whether a removal wrote an override, so that the hosts which it did not name still have the item. */
+    public boolean hasKeptItemForOtherHosts() {
+        return hasKeptItemForOtherHosts;
     }
 
     /** Reports a value that the key does not accept. A relative path is resolved like one in the last file. */
@@ -186,7 +186,7 @@ public final class PolicyEditor {
             }
         }
         List<String> others = hostsThatLost(files, edited, entry, item);
-        hasMovedAnItem |= !others.isEmpty();
+        hasKeptItemForOtherHosts |= !others.isEmpty();
         PolicyEntry kept =
                 new PolicyEntry(PolicyEntry.Operation.ADD, entry.key(), entry.values(), PolicyTarget.hosts(others));
         return (others.isEmpty() ? Optional.of(edited) : add(edited, kept, item))

@@ -5,7 +5,7 @@ import holdfast.model.accounts.AccessEffect;
 import holdfast.model.accounts.AccessPath;
 import holdfast.model.accounts.AccessRule;
 import holdfast.model.accounts.AccessRule.Layer;
-import holdfast.model.accounts.Origins;
+import holdfast.model.accounts.SourceAddresses;
 import holdfast.operation.journal.Entry;
 import java.util.HashMap;
 import java.util.List;
@@ -89,12 +89,12 @@ final class JournaledAccessRules {
         }
     }
 
-    private static List<String> texts(Origins origins) {
+    private static List<String> texts(SourceAddresses origins) {
         return origins.networks().stream().map(Cidr::text).toList();
     }
 
-    private static Origins origins(List<String> texts) {
-        return Origins.of(texts.stream()
+    private static SourceAddresses origins(List<String> texts) {
+        return SourceAddresses.of(texts.stream()
                 .map(text -> Cidr.parse(text).orElseThrow(() -> new IllegalArgumentException("not a network")))
                 .toList());
     }

@@ -31,8 +31,9 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The files of earlier fixes that differ from what the policy and the custom templates give now, although no fix of a
- * failed check rewrites them. Every {@code fix} names them, and {@code fix --reconcile} plans their steps.
+ * Compares the files that earlier fixes wrote on the nodes with what the present policy and templates would write. It
+ * does not compare two policies. A file that the fix of a failed check rewrites anyway is omitted. Every {@code fix}
+ * names the files that differ, and {@code fix --reconcile} plans their steps.
  */
 public final class PolicyDifferences {
     /**
@@ -156,17 +157,23 @@ public final class PolicyDifferences {
         if (remedy == null || (finding.failing() && present.byPath().isEmpty())) {
             return Optional.empty();
         }
-        Optional<Remedy.Refused> refusal =
-                remedy instanceof Remedy.Refused refused ? Optional.of(refused) : Optional.empty();
-        if (refusal.isPresent() && refusal.get().then().isEmpty()) {
-            if (finding.failing()) {
-                return Optional.empty();
+        Optional<Remedy.Refused> refusal = Optional.empty();
+        Remedy.Steps steps;
+        if (remedy instanceof Remedy.Refused refused) {
+            // A refusal can include the steps that would run once its reasons are resolved. They still show what
+            // differs.
+            Optional<Remedy.Steps> postponedSteps = refused.then();
+            if (postponedSteps.isEmpty()) {
+                if (finding.failing()) {
+                    return Optional.empty();
+                }
+                throw new PlanException(RefusalReason.of(refused));
             }
-            throw new PlanException(RefusalReason.of(refusal.get()));
+            refusal = Optional.of(refused);
+            steps = postponedSteps.get();
+        } else {
+            steps = (Remedy.Steps) remedy;
         }
-        Remedy.Steps steps = remedy instanceof Remedy.Steps own
-                ? own
-                : refusal.flatMap(Remedy.Refused::then).orElseThrow();
         Map<String, String> changes = new FileComparison(check.ownFiles(), present, templates).differences(steps);
         changes.replaceAll((path, change) -> Clean.line(change, 900));
         Optional<Remedy.Steps> fix = Reconciliation.fixOf(finding);
@@ -194,21 +201,21 @@ public final class PolicyDifferences {
      * Returns a scan in which the findings have the steps that reconcile their files.
      *
      * @param overwritten the files whose manual edits the operator discards
-     * @param dispute returns why the policy of a node may not be the one that is meant for it
+     * @param refusalOfNode returns a refusal if a node's records contradict its policy (a dispute), so that its files must stay
      */
     public Scan.Result addTo(
-            Scan.Result scan, Set<String> overwritten, Function<String, Optional<Remedy.Refused>> dispute) {
+            Scan.Result scan, Set<String> overwritten, Function<String, Optional<Remedy.Refused>> refusalOfNode) {
         List<NodeResult> nodes = new ArrayList<>();
         for (NodeResult node : scan.nodes()) {
             List<Finding> findings = new ArrayList<>(node.findings());
             for (Reconciliation one :
                     Objects.requireNonNull(byNode.get(node.name())).reconciliations()) {
-                // The nodes can have been scanned again, and a dispute can have refused the check's own fix.
+                // Find the finding by its check: since the comparison, a new scan or a dispute can have replaced it.
                 int index = findings.stream()
                         .map(Finding::check)
                         .toList()
                         .indexOf(one.finding().check());
-                Optional<Remedy.Refused> refusal = dispute.apply(node.name());
+                Optional<Remedy.Refused> refusal = refusalOfNode.apply(node.name());
                 if (refusal.isEmpty()
                         && findings.get(index).fixable() != one.finding().fixable()) {
                     refusal = Optional.of(Remedy.refused("the result changed while the plan was made", "try again"));

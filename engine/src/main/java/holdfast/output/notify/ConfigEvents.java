@@ -30,12 +30,12 @@ public final class ConfigEvents {
             return event.with(news, event.message(), event.detail());
         }
         if (!news.fresh().isEmpty()) {
-            return event.with(news, news.message(), Notification.Detail.NONE);
+            return event.with(news, news.followUpSummary(), Notification.Detail.NONE);
         }
         // Without a change that has ended, the event is about something else, such as the end of a waiver.
         boolean hasFewer =
                 news.received().size() < FailureState.changes(notified).size();
-        return hasFewer ? event.with(news, news.message(), Notification.Detail.IMPROVED) : event;
+        return hasFewer ? event.with(news, news.followUpSummary(), Notification.Detail.IMPROVED) : event;
     }
 
     /** Whether there are events, and all say that the configuration equals the approved one again. */

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The changes of a {@code config.drift} finding, as one channel is to read them.
+ * The changes of a {@code config.drift} finding, divided into those that one notification channel has received and new ones.
  *
  * @param fresh those that the channel has not received, the worst first
  * @param diff the API calls and the changed lines of the items with fresh changes
@@ -22,12 +22,16 @@ public record DriftNews(List<Change> fresh, List<Change> received, List<String> 
 
     private static final int SHOWN_FRESH = 40;
     private static final int SHOWN_RECEIVED = 10;
-    private static final int HEADLINE_LENGTH = 120;
+    private static final int SUBJECT_LENGTH = 120;
 
-    /** Takes the channel's state of this check, which is empty if it has received no failure. */
-    static DriftNews of(Finding finding, String notified) {
+    /**
+     * Divides the open changes of a finding.
+     *
+     * @param channelState what was stored after the channel's last notification of this check; empty if there was none
+     */
+    static DriftNews of(Finding finding, String channelState) {
         List<Change> all = ConfigFindings.notes(finding).open();
-        Set<String> known = FailureState.changes(notified);
+        Set<String> known = FailureState.changes(channelState);
         List<Change> fresh =
                 all.stream().filter(change -> !known.contains(change.id())).toList();
         List<Change> received =
@@ -50,27 +54,27 @@ public record DriftNews(List<Change> fresh, List<Change> received, List<String> 
         return fresh.isEmpty() && received.isEmpty();
     }
 
-    /** The message of an event that follows an earlier one. */
-    String message() {
+    /** Summarizes the new changes and counts the earlier ones, for a notification that is not the first. */
+    String followUpSummary() {
         String earlier = Plural.count(received.size(), "change") + " reported earlier";
         return fresh.isEmpty() ? "still open: " + earlier : ConfigNotes.sentence(fresh) + "; also " + earlier;
     }
 
-    /** What the subject adds to the check and its cluster. */
-    String headline() {
+    /** Names the worst new change. A mail's subject has it after the check and its cluster. */
+    String subjectSuffix() {
         if (fresh.isEmpty()) {
             return "";
         }
-        return ": " + Clean.line(fresh.getFirst().text(), HEADLINE_LENGTH)
+        return ": " + Clean.line(fresh.getFirst().text(), SUBJECT_LENGTH)
                 + (fresh.size() == 1 ? "" : ", and %d more".formatted(fresh.size() - 1));
     }
 
-    /** The text in the event's own line. */
-    String lead() {
-        return fresh.isEmpty() ? message() : fresh.getFirst().withAuthor();
+    /** The first line about the finding in the body: the worst new change, or the summary if none is new. */
+    String firstLine() {
+        return fresh.isEmpty() ? followUpSummary() : fresh.getFirst().withAuthor();
     }
 
-    /** The lines below it. */
+    /** The lines below {@link #firstLine}: the other new changes, the earlier ones, and the diff. */
     List<String> lines(boolean withDiff) {
         List<String> lines = new ArrayList<>(first(fresh.stream().skip(1).toList(), "also new: ", SHOWN_FRESH));
         lines.addAll(first(received, "reported earlier: ", SHOWN_RECEIVED));

@@ -157,7 +157,7 @@ record EventLines(List<Event> events, Map<Event, Event> causes, TextFormat forma
                 .distinct()
                 .toList();
         boolean isExample = same.stream().anyMatch(one -> !key(root(one), false).equals(key(event, false)));
-        String message = event.news().isEmpty() ? event.message() : event.news().lead();
+        String message = event.news().isEmpty() ? event.message() : event.news().firstLine();
         boolean isComplete =
                 event.change() == Notification.Change.CHANGED || !event.news().isEmpty();
         return "%s%s: %s%s%s%s"

@@ -190,7 +190,7 @@ public record Notice(
                         ? ""
                         : ": " + (worst.check().isEmpty() ? "" : Clean.line(worst.check(), 80) + " on ")
                                 + Plural.list(names, 2))
-                + worst.news().headline()
+                + worst.news().subjectSuffix()
                 + (others.isEmpty()
                         ? ""
                         : others.entrySet().stream()

@@ -28,14 +28,14 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
      *
      * @param items empty if none was stored by then
      * @param changes what confirmed fixes and undos have changed since, and what scans have accepted, in order
-     * @param moved present if the hosts had another key in the history then
+     * @param changedIdentity present if the cluster's CA or name is not that of the approved run
      */
     public record Approved(
             String run,
             Instant at,
             Map<String, String> items,
             List<ConfigChange> changes,
-            Optional<ConfigIdentity> moved) {
+            Optional<ConfigIdentity> changedIdentity) {
         public Approved(String run, Instant at, Map<String, String> items) {
             this(run, at, items, List.of());
         }
@@ -50,7 +50,7 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
                     at,
                     items,
                     changes.stream().filter(change -> change.kind() != kind).toList(),
-                    moved);
+                    changedIdentity);
         }
     }
 

@@ -12,23 +12,23 @@ final class AccessComparisonTest {
     private static final RecentClient OWN = root("10.0.0.1");
     private static final NodeUse USE =
             new NodeUse(List.of(OWN, root("10.0.0.2")), Optional.of(OWN), Optional.empty(), true, false);
-    private static final Origins TOOL = from("10.0.0.2");
+    private static final SourceAddresses TOOL = from("10.0.0.2");
 
     private static RecentClient root(String address) {
         return new RecentClient(
                 AccessPath.login("root", "SHA256:deploy"), Cidr.parse(address).orElseThrow(), Optional.empty(), false);
     }
 
-    private static Origins from(String network) {
-        return Origins.of(Cidr.parse(network).stream().toList());
+    private static SourceAddresses from(String network) {
+        return SourceAddresses.of(Cidr.parse(network).stream().toList());
     }
 
-    private static AccessEffect sshd(Origins before, Origins after) {
+    private static AccessEffect sshd(SourceAddresses before, SourceAddresses after) {
         return AccessEffect.of(
                 List.of(new AccessRule(Layer.ROOT_LOGIN, AccessPath.login("root", AccessPath.KEY), before, after)));
     }
 
-    private static AccessEffect firewall(Origins before, Origins after) {
+    private static AccessEffect firewall(SourceAddresses before, SourceAddresses after) {
         return AccessEffect.of(
                 List.of(new AccessRule(Layer.FIREWALL, new AccessPath("", AccessPath.SSH, "tcp 22"), before, after)));
     }
@@ -41,8 +41,8 @@ final class AccessComparisonTest {
     void rootPasswordOfTheSetupIsInUseOnlyIfAnsibleHasRun() {
         RecentClient setup = OWN.as("root", AccessPath.PASSWORD);
         RecentClient admin = OWN.as("anna", "SHA256:anna");
-        AccessEffect closed =
-                AccessEffect.of(List.of(new AccessRule(Layer.ROOT_LOGIN, setup.path(), Origins.ALL, Origins.NONE)));
+        AccessEffect closed = AccessEffect.of(
+                List.of(new AccessRule(Layer.ROOT_LOGIN, setup.path(), SourceAddresses.ALL, SourceAddresses.NONE)));
         for (boolean hasAnsible : List.of(false, true)) {
             NodeUse use = new NodeUse(List.of(setup, admin), Optional.of(admin), Optional.empty(), true, hasAnsible);
             assertThat(new AccessComparison("pve1", closed, closed, use, SshFilter.UNKNOWN).ends(true))
@@ -57,8 +57,8 @@ final class AccessComparisonTest {
 
     @Test
     void ownKeyFromAnotherAddressIsAnotherClient() {
-        List<PlannedLoss> ends =
-                compared(sshd(Origins.ALL, Origins.NONE), SshFilter.UNKNOWN).ends(true);
+        List<PlannedLoss> ends = compared(sshd(SourceAddresses.ALL, SourceAddresses.NONE), SshFilter.UNKNOWN)
+                .ends(true);
         assertThat(ends).extracting(PlannedLoss::isOwn).containsExactly(false, false, true);
         assertThat(ends.getFirst().text()).endsWith("policy add sshd.root_login_from 10.0.0.2");
         assertThat(ends.getLast().text()).doesNotContain("to keep it");
@@ -66,10 +66,10 @@ final class AccessComparisonTest {
 
     @Test
     void clientThatIsShutOutAlreadyLosesNothing() {
-        AccessComparison access = compared(firewall(Origins.NONE, from("10.9.0.0/24")), SshFilter.UNKNOWN);
+        AccessComparison access = compared(firewall(SourceAddresses.NONE, from("10.9.0.0/24")), SshFilter.UNKNOWN);
         assertThat(access.ends(true)).isEmpty();
         assertThat(access.keeps()).isEmpty();
-        assertThat(compared(sshd(TOOL, Origins.NONE), new SshFilter(TOOL, TOOL, Origins.NONE))
+        assertThat(compared(sshd(TOOL, SourceAddresses.NONE), new SshFilter(TOOL, TOOL, SourceAddresses.NONE))
                         .ends(true))
                 .noneMatch(PlannedLoss::isUrgent);
     }
@@ -77,16 +77,20 @@ final class AccessComparisonTest {
     @Test
     void uncertainRuleHidesNoLoss() {
         AccessEffect perInterface = AccessEffect.of(List.of(new AccessRule(
-                Layer.FIREWALL, new AccessPath("", AccessPath.SSH, "tcp 22"), Origins.NONE, Origins.NONE, TOOL)));
-        assertThat(sshd(TOOL, Origins.NONE).with(perInterface).ends(root("10.0.0.2")))
+                Layer.FIREWALL,
+                new AccessPath("", AccessPath.SSH, "tcp 22"),
+                SourceAddresses.NONE,
+                SourceAddresses.NONE,
+                TOOL)));
+        assertThat(sshd(TOOL, SourceAddresses.NONE).with(perInterface).ends(root("10.0.0.2")))
                 .isTrue();
 
         AccessEffect ofGroup = AccessEffect.of(List.of(new AccessRule(
                 Layer.PASSWORDS,
                 AccessPath.login(AccessPath.OTHERS, AccessPath.PASSWORD),
-                Origins.NONE,
-                Origins.NONE,
-                Origins.ALL)));
+                SourceAddresses.NONE,
+                SourceAddresses.NONE,
+                SourceAddresses.ALL)));
         assertThat(ofGroup.ends(OWN.as("sftp9", AccessPath.PASSWORD))).isTrue();
     }
 
@@ -97,7 +101,7 @@ final class AccessComparisonTest {
                 Cidr.parse("203.0.113.9").orElseThrow(),
                 Optional.empty(),
                 false);
-        AccessEffect closed = firewall(Origins.ALL, Origins.NONE);
+        AccessEffect closed = firewall(SourceAddresses.ALL, SourceAddresses.NONE);
         NodeUse use = new NodeUse(List.of(scanner), Optional.empty(), Optional.empty(), false, false);
 
         assertThat(new AccessComparison("pve1", closed, closed, use, SshFilter.UNKNOWN).ends(true))
@@ -109,7 +113,10 @@ final class AccessComparisonTest {
     @Test
     void otherUsersAreNotNamedWithoutAFirstUser() {
         AccessEffect passwords = AccessEffect.of(List.of(new AccessRule(
-                Layer.PASSWORDS, AccessPath.login(AccessPath.OTHERS, AccessPath.PASSWORD), Origins.ALL, Origins.NONE)));
+                Layer.PASSWORDS,
+                AccessPath.login(AccessPath.OTHERS, AccessPath.PASSWORD),
+                SourceAddresses.ALL,
+                SourceAddresses.NONE)));
         PlannedLoss loss = compared(passwords, SshFilter.UNKNOWN).ends(true).getFirst();
 
         assertThat(loss.text()).isEqualTo("SSH login as non-root users with a password from any address");
@@ -119,31 +126,33 @@ final class AccessComparisonTest {
 
     @Test
     void banHidesNoLoss() {
-        assertThat(compared(sshd(TOOL, Origins.NONE), new SshFilter(TOOL, Origins.NONE, TOOL))
+        assertThat(compared(sshd(TOOL, SourceAddresses.NONE), new SshFilter(TOOL, SourceAddresses.NONE, TOOL))
                         .ends(true))
                 .anyMatch(PlannedLoss::isUrgent);
     }
 
     @Test
     void clientIsKeptOnlyIfAllTargetsKeepIt() {
-        AccessComparison access = compared(sshd(Origins.ALL, TOOL), SshFilter.UNKNOWN);
+        AccessComparison access = compared(sshd(SourceAddresses.ALL, TOOL), SshFilter.UNKNOWN);
         assertThat(access.keeps()).singleElement().asString().contains("10.0.0.2");
-        assertThat(access.within(access.change().with(firewall(Origins.ALL, Origins.NONE)))
+        assertThat(access.within(access.change().with(firewall(SourceAddresses.ALL, SourceAddresses.NONE)))
                         .keeps())
                 .isEmpty();
     }
 
     @Test
     void grantBehindTheFirewallNamesTheFixUnlessTheRunHasIt() {
-        AccessComparison access = compared(sshd(Origins.NONE, TOOL), new SshFilter(TOOL, TOOL, Origins.NONE));
+        AccessComparison access =
+                compared(sshd(SourceAddresses.NONE, TOOL), new SshFilter(TOOL, TOOL, SourceAddresses.NONE));
         assertThat(access.notes(true)).singleElement().asString().endsWith("--checks firewall.admin-networks");
-        assertThat(access.within(access.change().with(firewall(Origins.NONE, TOOL)))
+        assertThat(access.within(access.change().with(firewall(SourceAddresses.NONE, TOOL)))
                         .notes(true))
                 .isEmpty();
     }
 
     @Test
     void networkWithoutOneHostHasAShortName() {
-        assertThat(from("10.0.0.0/16").minus(TOOL).describe(Origins.NONE)).isEqualTo("10.0.0.0/16 except 10.0.0.2");
+        assertThat(from("10.0.0.0/16").minus(TOOL).describe(SourceAddresses.NONE))
+                .isEqualTo("10.0.0.0/16 except 10.0.0.2");
     }
 }

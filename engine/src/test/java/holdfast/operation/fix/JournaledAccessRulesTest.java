@@ -2,7 +2,7 @@ package holdfast.operation.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.model.accounts.Origins;
+import holdfast.model.accounts.SourceAddresses;
 import holdfast.operation.journal.Entry;
 import java.time.Instant;
 import java.util.List;
@@ -50,7 +50,7 @@ final class JournaledAccessRulesTest {
         assertThat(JournaledAccessRules.reversed(stored("/etc/ssh/sshd_config", Optional.of("10.5.0.40"))))
                 .hasEntrySatisfying(
                         "pve1",
-                        undo -> assertThat(undo.newLogins().describe(Origins.NONE))
+                        undo -> assertThat(undo.newLogins().describe(SourceAddresses.NONE))
                                 .isEqualTo("10.5.0.40"));
     }
 

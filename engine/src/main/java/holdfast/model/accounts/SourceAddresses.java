@@ -12,43 +12,43 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Source addresses of both IP versions. */
-public record Origins(AddressSet ipv4, AddressSet ipv6) {
-    public static final Origins NONE = of(List.of());
-    public static final Origins ALL = new Origins(AddressSet.all(false), AddressSet.all(true));
+public record SourceAddresses(AddressSet ipv4, AddressSet ipv6) {
+    public static final SourceAddresses NONE = of(List.of());
+    public static final SourceAddresses ALL = new SourceAddresses(AddressSet.all(false), AddressSet.all(true));
 
-    public static Origins of(Collection<Cidr> networks) {
-        return new Origins(AddressSet.of(false, networks), AddressSet.of(true, networks));
+    public static SourceAddresses of(Collection<Cidr> networks) {
+        return new SourceAddresses(AddressSet.of(false, networks), AddressSet.of(true, networks));
     }
 
-    public static Origins of(AddressSet set) {
-        return set.isIpv6() ? new Origins(NONE.ipv4, set) : new Origins(set, NONE.ipv6);
+    public static SourceAddresses of(AddressSet set) {
+        return set.isIpv6() ? new SourceAddresses(NONE.ipv4, set) : new SourceAddresses(set, NONE.ipv6);
     }
 
     /** Divides all addresses into parts that none of these networks splits, each with one of its addresses. */
-    public static Map<Cidr, Origins> partition(Collection<Cidr> networks) {
-        Map<Cidr, Origins> parts = new LinkedHashMap<>();
-        Origins rest = ALL;
+    public static Map<Cidr, SourceAddresses> partition(Collection<Cidr> networks) {
+        Map<Cidr, SourceAddresses> parts = new LinkedHashMap<>();
+        SourceAddresses rest = ALL;
         for (Cidr network : Stream.concat(networks.stream(), ALL.networks().stream())
                 .distinct()
                 .sorted(Comparator.comparingInt(Cidr::prefix).reversed())
                 .toList()) {
-            Origins part = rest.and(of(List.of(network)));
+            SourceAddresses part = rest.and(of(List.of(network)));
             part.ipv4.first().or(part.ipv6::first).ifPresent(first -> parts.put(Cidr.of(first), part));
             rest = rest.minus(part);
         }
         return parts;
     }
 
-    public Origins or(Origins other) {
-        return new Origins(ipv4.or(other.ipv4), ipv6.or(other.ipv6));
+    public SourceAddresses or(SourceAddresses other) {
+        return new SourceAddresses(ipv4.or(other.ipv4), ipv6.or(other.ipv6));
     }
 
-    public Origins and(Origins other) {
-        return new Origins(ipv4.and(other.ipv4), ipv6.and(other.ipv6));
+    public SourceAddresses and(SourceAddresses other) {
+        return new SourceAddresses(ipv4.and(other.ipv4), ipv6.and(other.ipv6));
     }
 
-    public Origins minus(Origins other) {
-        return new Origins(ipv4.minus(other.ipv4), ipv6.minus(other.ipv6));
+    public SourceAddresses minus(SourceAddresses other) {
+        return new SourceAddresses(ipv4.minus(other.ipv4), ipv6.minus(other.ipv6));
     }
 
     public boolean isEmpty() {
@@ -71,9 +71,10 @@ public record Origins(AddressSet ipv4, AddressSet ipv6) {
     }
 
     /** Names the addresses, as networks with exceptions where that is shorter. */
-    public String describe(Origins members) {
-        Origins wide = new Origins(ipv4.isMajority() ? ALL.ipv4 : NONE.ipv4, ipv6.isMajority() ? ALL.ipv6 : NONE.ipv6);
-        Origins narrow = minus(wide).filled();
+    public String describe(SourceAddresses members) {
+        SourceAddresses wide =
+                new SourceAddresses(ipv4.isMajority() ? ALL.ipv4 : NONE.ipv4, ipv6.isMajority() ? ALL.ipv6 : NONE.ipv6);
+        SourceAddresses narrow = minus(wide).filled();
         List<String> names = narrow.names(members);
         if (isWide()) {
             names.add(wide.equals(ALL) ? "any address" : ipv4.isMajority() ? "any IPv4 address" : "any IPv6 address");
@@ -83,14 +84,14 @@ public record Origins(AddressSet ipv4, AddressSet ipv6) {
     }
 
     /** A network without one host would otherwise take a name for each bit. */
-    private Origins filled() {
-        Origins filled = this;
+    private SourceAddresses filled() {
+        SourceAddresses filled = this;
         for (Cidr network : networks().stream()
                 .sorted(Comparator.comparingInt(Cidr::prefix))
                 .limit(20)
                 .toList()) {
             for (int bits = 1; bits <= 2; bits++) {
-                Origins wider = filled.or(of(
+                SourceAddresses wider = filled.or(of(
                         Cidr.enclosing(Cidr.of(network.address()).text() + "/" + Math.max(0, network.prefix() - bits))
                                 .stream()
                                 .toList()));
@@ -102,12 +103,12 @@ public record Origins(AddressSet ipv4, AddressSet ipv6) {
         return filled;
     }
 
-    private int namesWithin(Origins outer) {
+    private int namesWithin(SourceAddresses outer) {
         return outer.networks().size() + outer.minus(this).networks().size();
     }
 
     /** Adjacent hosts form a small network that no administrator has configured, so they are named separately. */
-    private List<String> names(Origins members) {
+    private List<String> names(SourceAddresses members) {
         boolean hasMembers = !members.isEmpty()
                 && members.minus(this).isEmpty()
                 && minus(members).networks().size() <= networks().size();

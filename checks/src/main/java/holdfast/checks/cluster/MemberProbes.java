@@ -20,10 +20,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The members' views, as {@code holdfast quorum} compares them. Each check probes only the parts that it evaluates, so
+ * The probes for a member's state, as {@code holdfast quorum} compares it. Each check probes only the parts that it evaluates, so
  * that a hung {@code /etc/pve} does not hide corosync's state.
  */
-final class Views {
+final class MemberProbes {
 
     private static final String NOT_QUERIED = "not queried";
 
@@ -63,7 +63,7 @@ final class Views {
                     Reading.unknown(NOT_QUERIED),
                     Reading.unknown(NOT_QUERIED)));
 
-    private Views() {}
+    private MemberProbes() {}
 
     private static MemberState state(Membership membership, Reading<Quorum> count, Reading<RunningCorosync> corosync) {
         return new MemberState(

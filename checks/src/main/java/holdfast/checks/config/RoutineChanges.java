@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Recognizes routine work on guests and users. Anything else is not routine. */
-final class Routine {
+final class RoutineChanges {
 
     private final GuestChanges guests;
     private final List<String> exemptions;
 
-    Routine(GuestChanges guests, Policy policy) {
+    RoutineChanges(GuestChanges guests, Policy policy) {
         this.guests = guests;
         this.exemptions = Stream.of(
                         policy.guests().unconfined(),
