@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import java.util.Map;
 import holdfast.base.text.Reasons;
 import holdfast.operation.token.SecretSearch;
 import java.io.IOException;
@@ -21,6 +22,9 @@ import java.util.zip.ZipInputStream;
 
 /** Searches files and directory trees for secrets, including the gzip and zip files in which CI systems store logs. */
 final class LeakFiles {
+
+    /** The compression formats that are recognized but not unpacked, by their first bytes. */
+    private static final Map<String, String> UNSUPPORTED = Map.of("28b52ffd", "zstd", "fd377a58", "xz", "425a68", "bzip2");
 
     private final Function<String, SecretSearch.Listener> listeners;
     private final BiConsumer<String, String> unreadable;
@@ -90,6 +94,11 @@ final class LeakFiles {
             }
         } else {
             SecretSearch.search(in, listeners.apply(name));
+            for (Map.Entry<String, String> format : UNSUPPORTED.entrySet()) {
+                if (magic.startsWith(format.getKey())) {
+                    throw new IOException("it is compressed with %s; decompress it first".formatted(format.getValue()));
+                }
+            }
         }
     }
 }
