@@ -68,6 +68,42 @@ final class VerifyScriptTest {
     }
 
     @Test
+    void ordinaryUserIsRefusedToo() throws IOException, InterruptedException {
+        script("bin/id", "echo 1000");
+
+        assertThat(verify("").output()).hasLineCount(1).contains("Proxmox VE node");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-Dtest=ATest --quick", "--all --quick", "--quick --all"})
+    void misplacedModeIsAUsageError(String options) throws IOException, InterruptedException {
+        Result result = verify(options);
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.output()).hasLineCount(1).contains("Usage: ./verify");
+    }
+
+    @Test
+    void helpRunsNothing() throws IOException, InterruptedException {
+        Result result = verify("--help");
+
+        assertThat(result.status()).isZero();
+        assertThat(result.output()).contains("--part N/M").doesNotContain("verify: ");
+    }
+
+    @Test
+    void quickModeKeepsMavensListOfClasses() throws IOException, InterruptedException {
+        String lists = "cli/target/maven-status/maven-compiler-plugin/compile/default-compile/";
+        script(lists + "inputFiles.lst", "");
+        script(lists + "createdFiles.lst", "");
+
+        verify("--quick");
+
+        assertThat(clone.resolve(lists + "inputFiles.lst")).doesNotExist();
+        assertThat(clone.resolve(lists + "createdFiles.lst")).exists();
+    }
+
+    @Test
     void quickModeRunsTheDefaultTestsAndLooksForNoOtherProgram() throws IOException, InterruptedException {
         Result result = verify("--quick");
 
