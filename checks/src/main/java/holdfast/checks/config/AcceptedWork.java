@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** Collects the present state of the routine changes that one scan accepts, so that later scans compare with it. */
 final class AcceptedWork {
 
+    /** The accepted text of each item; empty if it was deleted. */
     private final Map<String, Optional<String>> items = new TreeMap<>();
+
     private final Set<String> descriptions = new LinkedHashSet<>();
     private final ExpectedConfig expected;
 
@@ -38,7 +40,7 @@ final class AcceptedWork {
     }
 
     /**
-     * Adds the files that one node's packages explain, with their origins. A package with an unexplained change keeps its
+     * Adds the files that one node's packages explain, with the package and version of each. A package with an unexplained change keeps its
      * earlier version, so that its upgrade still explains that file once the change is reverted.
      */
     void addPackages(
@@ -52,24 +54,24 @@ final class AcceptedWork {
                 withDrift.add(origin.owner());
             }
         }
-        Set<String> names = new HashSet<>();
+        Set<String> acceptedPackages = new HashSet<>();
         Set<String> paths = new HashSet<>();
         explained.forEach((change, explanation) -> {
             if (!withDrift.contains(explanation.name())) {
                 add(change);
                 describe(explanation.text());
-                names.add(explanation.name());
+                acceptedPackages.add(explanation.name());
                 // A file can move to a package that is split from the upgraded one.
                 packages.now()
                         .packageOf(change.path())
                         .filter(name -> !withDrift.contains(name))
-                        .ifPresent(names::add);
+                        .ifPresent(acceptedPackages::add);
                 paths.add(change.path());
             }
         });
-        if (!names.isEmpty()) {
+        if (!acceptedPackages.isEmpty()) {
             // Later lines take precedence.
-            List<String> added = packages.now().linesOf(names, paths);
+            List<String> added = packages.now().linesOf(acceptedPackages, paths);
             List<String> lines = new ArrayList<>(expected.acceptedOrigins(packages.node()));
             lines.removeAll(added);
             lines.addAll(added);

@@ -73,7 +73,7 @@ final class Comparison {
         for (String key : changed) {
             ConfigItem item = ConfigItem.of(key);
             boolean isWatched = !(item instanceof ConfigItem.Context) && wasRead.test(item) && isInApprovedGroup(item);
-            if (isWatched && !timers.isTimer(item, runs) && !happensByItself(change(item))) {
+            if (isWatched && !timers.isTemporaryUnit(item, runs) && !happensByItself(change(item))) {
                 byNode.computeIfAbsent(item.owner().orElse(""), first -> new ArrayList<>())
                         .add(change(item));
             }

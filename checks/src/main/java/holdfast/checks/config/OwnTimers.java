@@ -25,7 +25,7 @@ record OwnTimers(Map<String, String> presentItems, Map<UserEntry, String> users)
     private static final Pattern SCHEDULE = Pattern.compile("(/etc/systemd/system|/root/\\.config/systemd/user)/"
             + "(?:timers\\.target\\.wants/)?holdfast-([\\w-]+)\\.(?:timer|service(?:\\.d/holdfast-[\\w-]+\\.conf)?)");
 
-    /** The first line of a file of {@code schedule install} that still matches the digest in its last line. */
+    /** What {@code config-system.pl} prints first for a file of {@code schedule install} that still matches its digest. */
     private static final String UNMODIFIED = "unmodified unit of holdfast\n";
 
     /**
@@ -57,7 +57,7 @@ record OwnTimers(Map<String, String> presentItems, Map<UserEntry, String> users)
     }
 
     /** Whether a changed item is a unit that has removed itself when its work was done, or that guards a running fix. */
-    boolean isTimer(ConfigItem item, OwnRuns runs) {
+    boolean isTemporaryUnit(ConfigItem item, OwnRuns runs) {
         Matcher unit = UNIT.matcher(item.path());
         if (!unit.matches()) {
             return false;

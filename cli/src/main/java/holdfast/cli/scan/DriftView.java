@@ -62,7 +62,7 @@ public final class DriftView {
         for (Difference.Kind kind : Difference.Kind.values()) {
             List<DifferenceGroup> grouped = verbose
                     ? grouped(drift.differences(), kind, cause -> Stream.empty())
-                    : grouped(causes.independent(), kind, causes::of);
+                    : grouped(causes.independent(), kind, causes::consequencesOf);
             grouped.stream().limit(verbose ? Integer.MAX_VALUE : SHOWN).forEach(this::line);
             if (!verbose && grouped.size() > SHOWN) {
                 out.println(

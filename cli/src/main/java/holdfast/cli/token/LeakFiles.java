@@ -1,6 +1,5 @@
 package holdfast.cli.token;
 
-import java.util.Map;
 import holdfast.base.text.Reasons;
 import holdfast.operation.token.SecretSearch;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.zip.GZIPInputStream;
@@ -24,7 +24,8 @@ import java.util.zip.ZipInputStream;
 final class LeakFiles {
 
     /** The compression formats that are recognized but not unpacked, by their first bytes. */
-    private static final Map<String, String> UNSUPPORTED = Map.of("28b52ffd", "zstd", "fd377a58", "xz", "425a68", "bzip2");
+    private static final Map<String, String> UNSUPPORTED =
+            Map.of("28b52ffd", "zstd", "fd377a58", "xz", "425a68", "bzip2");
 
     private final Function<String, SecretSearch.Listener> listeners;
     private final BiConsumer<String, String> unreadable;

@@ -188,6 +188,7 @@ final class StoredRunsTest {
         Path project = directory.resolve("state");
         StoredState.unpack("0.1.1762.zip", project);
         Launched status = Launched.in(directory, "cd state; ", "status", "--format", "json");
+        assertThat(status.code()).as(status.output()).isZero();
         assertThat(status.output()).contains("holdfast-compat-cabed5da", "20270102T122011Z-a72122");
 
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {

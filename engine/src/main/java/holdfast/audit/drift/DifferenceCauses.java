@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** Relates the differences between two runs that have the same cause, so that it can be shown once. */
 public final class DifferenceCauses {
 
-    private final Map<String, List<String>> hosts = new HashMap<>();
+    private final Map<String, List<String>> membersByCluster = new HashMap<>();
     private final Map<String, Difference> lostNodes;
     private final Map<String, Difference> returnedNodes;
     private final List<Difference> independent = new ArrayList<>();
@@ -25,7 +25,8 @@ public final class DifferenceCauses {
     /** Relates the differences that lead to this run. */
     public DifferenceCauses(Drift drift, Run later) {
         later.clusters()
-                .forEach(cluster -> hosts.computeIfAbsent(cluster.name(), name -> new ArrayList<>())
+                .forEach(cluster -> membersByCluster
+                        .computeIfAbsent(cluster.name(), name -> new ArrayList<>())
                         .addAll(cluster.members()));
         lostNodes = byNode(drift, Difference.Kind.LOST);
         returnedNodes = byNode(drift, Difference.Kind.BACK);
@@ -65,9 +66,9 @@ public final class DifferenceCauses {
     }
 
     /** The consequences of a difference, including indirect ones. */
-    public Stream<Difference> of(Difference cause) {
+    public Stream<Difference> consequencesOf(Difference cause) {
         return byCause.getOrDefault(cause, List.of()).stream()
-                .flatMap(next -> Stream.concat(Stream.of(next), of(next)));
+                .flatMap(next -> Stream.concat(Stream.of(next), consequencesOf(next)));
     }
 
     private static Map<String, Difference> byNode(Drift drift, Difference.Kind kind) {
@@ -83,7 +84,7 @@ public final class DifferenceCauses {
         if (!difference.cluster() || finding.isEmpty()) {
             return Optional.empty();
         }
-        List<String> members = hosts.getOrDefault(difference.subject(), List.of());
+        List<String> members = membersByCluster.getOrDefault(difference.subject(), List.of());
         return Causes.absentMember(finding.get(), members, nodes.keySet()).map(nodes::get);
     }
 

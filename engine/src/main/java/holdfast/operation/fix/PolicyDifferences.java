@@ -178,6 +178,7 @@ public final class PolicyDifferences {
         changes.replaceAll((path, change) -> Clean.line(change, 900));
         Optional<Remedy.Steps> fix = Reconciliation.fixOf(finding);
         List<String> removed = Reconciliation.removed(steps);
+        // A file that the check's own fix writes is no difference, unless the policy no longer wants it.
         fix.map(Reconciliation::paths)
                 .ifPresent(fixed -> changes.keySet().removeIf(path -> fixed.contains(path) && !removed.contains(path)));
         if (changes.isEmpty() && fix.isEmpty()) {
@@ -201,7 +202,7 @@ public final class PolicyDifferences {
      * Returns a scan in which the findings have the steps that reconcile their files.
      *
      * @param overwritten the files whose manual edits the operator discards
-     * @param refusalOfNode returns a refusal if a node's records contradict its policy (a dispute), so that its files must stay
+     * @param refusalOfNode returns a refusal if the node's policy may be incomplete or ambiguous
      */
     public Scan.Result addTo(
             Scan.Result scan, Set<String> overwritten, Function<String, Optional<Remedy.Refused>> refusalOfNode) {

@@ -103,5 +103,14 @@ final class ApprovedAccessTest {
         assertThat(approvals)
                 .isNotEmpty()
                 .allSatisfy(approval -> assertThat(approval.addTo(other)).isNotEqualTo(other));
+        for (ApprovedAccess approval : approvals) {
+            List<ApprovedAccess> added = ApprovedAccess.of(approval.addTo(other));
+            // An account is only tolerated as a user with root access, so that no fix creates it.
+            if (approval.value() instanceof Admin || approval.key().equals("sshd.break_glass")) {
+                assertThat(added).contains(new ApprovedAccess("host.root_users", "ops"));
+            } else {
+                assertThat(added).contains(approval);
+            }
+        }
     }
 }
