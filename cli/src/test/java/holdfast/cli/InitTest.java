@@ -257,6 +257,11 @@ class InitTest extends OwnState {
             assertThat(Launched.in(directory, "", "schedule", "print", "--program", "/bin/true")
                             .output())
                     .contains(" -b");
+            Launched.in(directory, "", "scan");
+            Launched.in(directory, "", "approve", "last", "--why", "reviewed");
+            assertThat(Launched.in(directory, "", "schedule", "print", "--program", "/bin/true", "--format", "cron")
+                            .output())
+                    .containsOnlyOnce("--since approved");
         }
     }
 

@@ -545,7 +545,10 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         if (has("--vault-password-file")) {
             variables.remove("ANSIBLE_VAULT_PASSWORD_FILE");
         }
-        return new Requirements(files, variables, inventory.ansible.pluginProgram(), inventory.ansible.ownFile());
+        boolean isOnlyLocal =
+                hosts.stream().allMatch(host -> host.target(Login.NONE).local());
+        return new Requirements(
+                files, variables, inventory.ansible.pluginProgram(), inventory.ansible.ownFile(), isOnlyLocal);
     }
 
     /** Returns the scan's command, parsed for use in this process. */
@@ -585,9 +588,14 @@ record ScanArguments(List<ScanArguments.Argument> words) {
      * @param variables environment variables, which a timer does not have
      * @param pluginProgram the {@code ansible-inventory} for the inventory's plugins
      * @param ansibleConfig the file that it reads
+     * @param isOnlyLocal whether every selected host has a local connection
      */
     record Requirements(
-            List<Path> files, Set<String> variables, Optional<Path> pluginProgram, Optional<Path> ansibleConfig) {
+            List<Path> files,
+            Set<String> variables,
+            Optional<Path> pluginProgram,
+            Optional<Path> ansibleConfig,
+            boolean isOnlyLocal) {
         Requirements {
             files = List.copyOf(files);
             variables = Set.copyOf(variables);

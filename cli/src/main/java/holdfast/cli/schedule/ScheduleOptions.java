@@ -299,6 +299,13 @@ final class ScheduleOptions {
             return List.of("the scan's user does not exist; create it, for example: adduser --system --group holdfast");
         }
         boolean system = !(schedule.runner() instanceof Schedule.Runner.Self);
+        boolean isServiceUser = schedule.runner() instanceof Schedule.Runner.Dynamic
+                || (schedule.runner() instanceof Schedule.Runner.Named(UserName user)
+                        && !user.text().equals("root"));
+        if (isServiceUser && planned.needs().isOnlyLocal()) {
+            errors.add(
+                    "a local connection needs root, which the timer's sandbox denies; schedule this scan on another machine");
+        }
         FilePermissionCheck who = reader.get();
         who.reading(schedule.program()).ifPresent(errors::add);
         schedule.javaHome()

@@ -3,14 +3,17 @@ package holdfast.cli.schedule;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.template.Templates;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.history.Baseline;
 import holdfast.cli.options.Choice;
 import holdfast.cli.options.Credentials;
 import holdfast.inventory.Host;
 import holdfast.output.schedule.Schedule;
 import holdfast.output.schedule.Units;
 import holdfast.remote.node.Target;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,10 +66,16 @@ final class SchedulePrintCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ScheduleOptions.Planned planned = options.planned(environment);
-        Schedule schedule = planned.schedule();
         if (options.isProject()) {
-            noteSudoPassword(planned.scan().parsed(environment, schedule.credentials()));
+            ScanArguments.Parsed scan =
+                    planned.scan().parsed(environment, planned.schedule().credentials());
+            noteSudoPassword(scan);
+            // A CronJob has its own history, without this machine's approvals.
+            if (!format.equals("kubernetes") && hasBaseline(scan)) {
+                planned = options.planned(environment, List.of("--since", "approved"), List.of());
+            }
         }
+        Schedule schedule = planned.schedule();
         Units units = new Units(new Templates(Units.class.getClassLoader()));
         try {
             switch (format) {
@@ -86,6 +95,10 @@ final class SchedulePrintCommand implements Callable<Integer> {
             throw new UsageError(String.valueOf(e.getMessage()));
         }
         return ExitCode.OK;
+    }
+
+    private boolean hasBaseline(ScanArguments.Parsed scan) {
+        return new Baseline(scan.store(), new Notices(environment, false)).exists(scan.inventory().sources);
     }
 
     /** Unlike an installation, this command tests no login. The accounts that a fix creates need no password. */

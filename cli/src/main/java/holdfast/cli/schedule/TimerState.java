@@ -194,6 +194,8 @@ public record TimerState(
                         "500",
                         "_SYSTEMD_INVOCATION_ID=" + invocation)
                 .output()
+                // A scan wraps long lines, and indents the rest.
+                .replaceAll("\n {4,}", " ")
                 .lines()
                 .map(String::strip)
                 .filter(line -> line.startsWith("? ") || line.startsWith("holdfast: "))

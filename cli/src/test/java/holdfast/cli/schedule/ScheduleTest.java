@@ -62,6 +62,13 @@ final class ScheduleTest {
     }
 
     @Test
+    void localConnectionIsAnErrorForTheDynamicUser() {
+        assertThat(print("", "-i", "pve,", "-e", "ansible_connection=local").err())
+                .contains("a local connection needs root");
+        assertThat(print("", "-i", "pve,").err()).doesNotContain("local connection");
+    }
+
+    @Test
     void relativePathsBecomeAbsoluteInEveryOption() throws IOException {
         Path here = Path.of("").toAbsolutePath();
         String relative = here.relativize(inventory).toString();
