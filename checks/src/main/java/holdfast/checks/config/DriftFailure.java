@@ -10,6 +10,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigItem;
@@ -115,6 +116,11 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
             boolean isNotSplit = open.getFirst().part().isEmpty() && !(item instanceof ConfigItem.Account);
             if (item.group() == ConfigItem.Group.BASIC || change.isPam() || isNotSplit) {
                 details.addAll(diff(readable(change.before()), readable(change.after())));
+            }
+            if (item instanceof ConfigItem.PackageUnits units && change.after() != null) {
+                details.add(
+                        "its units and its files in tmpfiles.d and sysusers.d are compared together; list them on the node: dpkg -L "
+                                + Shell.word(units.name()));
             }
             if (!details.isEmpty()) {
                 evidence.add(heading(item));

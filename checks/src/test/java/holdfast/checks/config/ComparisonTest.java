@@ -247,4 +247,12 @@ final class ComparisonTest {
         now.keySet().removeAll(units.keySet());
         assertThat(passes()).contains("schedule scan removed on pve1");
     }
+
+    @Test
+    void unexplainedUnitsOfAPackageSayHowToListThem() {
+        now.put("pve1:/var/lib/dpkg/info/tool", "(hidden, 0123456789abcdef)\n");
+
+        assertThat(fails().because()).contains("package tool");
+        assertThat(fails().evidence()).anyMatch(line -> line.endsWith(": dpkg -L tool"));
+    }
 }

@@ -213,10 +213,16 @@ final class ChangeReport {
     }
 
     private static String noChangesMessage(ChangeOperation.Result done, Run run) {
-        return !done.plan().refusals().isEmpty()
-                ? "nothing to change automatically; manual action is required"
-                : run.nodes().stream().allMatch(node -> node.error().isEmpty())
-                        ? "nothing to change"
-                        : "nothing to change on the nodes that could be read";
+        if (!done.plan().refusals().isEmpty()) {
+            return "nothing to change automatically; manual action is required";
+        }
+        long unread =
+                run.nodes().stream().filter(node -> node.error().isPresent()).count();
+        if (unread == 0) {
+            return "nothing to change";
+        }
+        return unread == run.nodes().size()
+                ? "nothing was changed, because no node could be read"
+                : "nothing to change on the nodes that could be read";
     }
 }

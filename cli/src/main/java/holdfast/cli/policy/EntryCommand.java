@@ -120,7 +120,8 @@ abstract class EntryCommand implements Callable<Integer> {
                                 .formatted(Clean.line(key, 80), Problems.hint(key, keys))))
                 .type();
         if (type instanceof PolicyKeys.Type.Waivers) {
-            throw new UsageError("policy does not edit waivers; add or renew one with holdfast waive");
+            throw new UsageError(
+                    "policy does not edit waivers; delete one in the policy file, and add or renew one with holdfast waive");
         }
         if (key.equals("vars")) {
             throw new UsageError("name one variable, as in: holdfast policy set vars.NAME VALUE");

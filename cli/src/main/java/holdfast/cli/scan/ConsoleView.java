@@ -25,6 +25,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -168,17 +169,16 @@ public final class ConsoleView {
                                         400),
                                 terminal.columns())
                         .forEach(out::println));
+        // Waivers that differ only in their subjects have the same short line.
+        Set<String> shown = new HashSet<>();
         for (WaiverReview review : run.waivers()) {
             if (review.state() == WaiverReview.State.USED && !all) {
                 Waiver waiver = review.waiver();
-                Text.wrap(
-                                "  waived: ",
-                                Clean.line(
-                                        "%s on %s until %s"
-                                                .formatted(waiver.check(), few(waiver.nodes()), waiver.expires()),
-                                        400),
-                                terminal.columns())
-                        .forEach(out::println);
+                String line = "%s on %s until %s".formatted(waiver.check(), few(waiver.nodes()), waiver.expires());
+                if (shown.add(line)) {
+                    Text.wrap("  waived: ", Clean.line(line, 400), terminal.columns())
+                            .forEach(out::println);
+                }
             } else if (review.state() == WaiverReview.State.USED) {
                 out.println("  %s %s  waived until %s"
                         .formatted(

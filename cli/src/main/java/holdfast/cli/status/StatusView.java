@@ -86,6 +86,7 @@ record StatusView(Terminal terminal, Status status) {
                                         waiver.expiredOn(status.today()) ? "EXPIRED after" : "ends after",
                                         waiver.expires(),
                                         waiver.owner()))
+                        .distinct()
                         .toList());
         rows(
                 "grants",

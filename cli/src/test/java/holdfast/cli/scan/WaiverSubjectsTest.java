@@ -129,6 +129,17 @@ final class WaiverSubjectsTest {
     }
 
     @Test
+    void waiversThatDifferOnlyInTheirSubjectsShareOneLine() {
+        waive("--until 9d --why stick");
+        guests(STICK, MOUNT);
+        waive("--until 9d --why mount --widen");
+
+        assertThat(node.run("scan", "--checks", "guest.isolation", "--policy", policy.toString())
+                        .out())
+                .containsOnlyOnce("waived: guest.isolation on pve1");
+    }
+
+    @Test
     void wideningKeepsEachFaultWithItsOwnerAndReason() throws IOException {
         guests(STICK, MOUNT);
         waive("--until 90d --why stick --who ann --subject vm:101");
@@ -231,6 +242,6 @@ final class WaiverSubjectsTest {
         assertThat(scanned.code()).isEqualTo(1);
         assertThat(scanned.out())
                 .contains("needs the complete subject, such as", "host-access vm:101 usb0 #b4e2")
-                .doesNotContain("remove it");
+                .doesNotContain("delete it");
     }
 }

@@ -128,7 +128,8 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                     waiver,
                     State.UNNEEDED,
                     0,
-                    "expired after %s and is superseded by another waiver: remove it".formatted(waiver.expires()));
+                    "expired after %s and is superseded by another waiver: delete it from the policy file"
+                            .formatted(waiver.expires()));
         }
         if (waiver.expiredOn(today) && !findings.isEmpty()) {
             return expired(waiver, failing, unknown);
@@ -194,7 +195,7 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                         0,
                         waiver.isEntire()
                                 ? "not needed: the waived check does not fail"
-                                : "its subjects no longer fail, or have changed: remove it");
+                                : "its subjects no longer fail, or have changed: delete it from the policy file");
     }
 
     /** Returns the findings that the waiver is about. */

@@ -618,7 +618,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
             advice =
                     "if this login worked before, check pve-cluster (root's keys are stored in /etc/pve) and PermitRootLogin, or log in as another user with -e ansible_user=NAME -b; otherwise add the key to root's authorized_keys"
                             + (accepted.contains("password") || accepted.contains("keyboard-interactive")
-                                    ? ", or use -k to log in with a password; for a new or reinstalled node: holdfast fix -k"
+                                    ? ", or repeat this command with -k to log in with a password; after init, this hardens a new or reinstalled node: holdfast fix -k"
                                     : "");
         } else if (options.askPassword() && context.password.isEmpty()) {
             advice = "this login requires a key; to see why sshd refused it, run on the node: journalctl -u ssh";
