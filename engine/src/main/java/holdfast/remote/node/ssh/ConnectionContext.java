@@ -32,6 +32,9 @@ final class ConnectionContext {
     /** Present if the connection only collects the host key and then closes. */
     final Optional<HostKeyScan> keyScan;
 
+    /** Null until the connection is established. */
+    volatile @Nullable ClientSession session;
+
     /** Supplies the end of the error output of a {@code ProxyCommand}; null if none was started. */
     volatile @Nullable Supplier<String> proxyErrors;
 

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -37,14 +38,12 @@ import org.apache.sshd.common.io.IoConnectFuture;
 import org.apache.sshd.common.io.IoHandler;
 import org.apache.sshd.common.io.IoService;
 import org.apache.sshd.common.io.IoServiceFactory;
-import org.apache.sshd.common.io.IoSession;
 import org.apache.sshd.common.io.nio2.Nio2ServiceFactory;
 import org.apache.sshd.common.io.nio2.Nio2ServiceFactoryFactory;
 import org.apache.sshd.common.kex.KexProposalOption;
 import org.apache.sshd.common.keyprovider.KeyIdentityProvider;
 import org.apache.sshd.common.session.Session;
 import org.apache.sshd.common.session.SessionListener;
-import org.apache.sshd.common.session.helpers.AbstractSession;
 import org.apache.sshd.common.util.buffer.Buffer;
 import org.apache.sshd.common.util.threads.ThreadUtils;
 import org.apache.sshd.core.CoreModuleProperties;
@@ -134,7 +133,7 @@ final class Transport extends SshClient {
             } else if (done.isCanceled()) {
                 result.cancel(false);
             } else {
-                ClientSession session = adopt(done.getSession(), address, context);
+                ClientSession session = adopt(address, context);
                 if (!result.complete(session)) {
                     session.close(true);
                 }
@@ -148,9 +147,12 @@ final class Transport extends SshClient {
         return result;
     }
 
-    /** Initializes a new session as MINA's own connect would. */
-    ClientSession adopt(IoSession io, SocketAddress address, ConnectionContext context) {
-        AbstractClientSession session = (AbstractClientSession) AbstractSession.getSession(io);
+    /**
+     * Initializes the context's session as MINA's own connect would. After a rejected host key, the session may already
+     * have ended. MINA's connection then no longer refers to it.
+     */
+    static ClientSession adopt(SocketAddress address, ConnectionContext context) {
+        AbstractClientSession session = (AbstractClientSession) Objects.requireNonNull(context.session);
         session.setUsername(context.host.user());
         session.setConnectAddress(address);
         return session;
@@ -188,6 +190,7 @@ final class Transport extends SshClient {
         @Override
         public void sessionCreated(Session session) {
             ConnectionContext context = ConnectionContext.of(session);
+            context.session = (ClientSession) session;
             HostSettings host = context.host;
             session.setSignatureFactories(
                     context.keyScan.isPresent()

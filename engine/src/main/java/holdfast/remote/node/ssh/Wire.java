@@ -43,7 +43,7 @@ abstract class Wire extends AbstractCloseable implements IoSession {
 
     ClientSession startSession() throws Exception {
         transport.handler().sessionCreated(this);
-        return transport.adopt(this, getRemoteAddress(), context);
+        return Transport.adopt(getRemoteAddress(), context);
     }
 
     void receive(byte[] data) {

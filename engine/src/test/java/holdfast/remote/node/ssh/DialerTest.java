@@ -5,18 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.remote.node.Target;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.sshd.client.session.ClientSession;
+import org.apache.sshd.common.io.IoConnectFuture;
+import org.apache.sshd.common.io.IoConnector;
+import org.apache.sshd.common.io.IoSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The connect timeout only counts time spent waiting for the host. */
+/** A busy controller must not make a host appear unreachable. */
 @Timeout(60)
 final class DialerTest {
 
@@ -25,24 +30,43 @@ final class DialerTest {
     @TempDir
     Path home;
 
+    private HostSettings hostAt(ServerSocket server) throws Exception {
+        SshEnvironment environment = new SshEnvironment(home, "me", name -> Optional.empty());
+        SshConfigContext around = new SshConfigContext(
+                environment, (name, family) -> false, new MatchCommands(environment, LIMIT), notice -> {});
+        OptionalInt port = OptionalInt.of(server.getLocalPort());
+        return new SshConfigs(List.of(), around)
+                .resolve(new Target("pve1", "127.0.0.1", port, Optional.empty(), Optional.empty(), false, false));
+    }
+
+    @Test
+    void connectionThatEndsBeforeTheCallerResumesKeepsItsSession() throws Exception {
+        Transport transport = Transport.start(new HostKeyVerifier(HostKeys.STRICT, Optional.empty()), notice -> {});
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            SocketAddress address = server.getLocalSocketAddress();
+            ConnectionContext context = new ConnectionContext(hostAt(server), new HostKeyScan("ssh-ed25519"));
+            IoConnector connector = (IoConnector) transport.service();
+            IoConnectFuture connecting = connector.connect(address, context.attributes(), null);
+            connecting.await();
+            IoSession connection = connecting.getSession();
+            connection.close(true).await();
+
+            ClientSession session = Transport.adopt(address, context);
+
+            assertThat(session.getIoSession()).isSameAs(connection);
+            assertThat(session.getConnectAddress()).isEqualTo(address);
+        } finally {
+            transport.stop();
+        }
+    }
+
     @Test
     @Tag("integration")
     void clientStartupDoesNotCountTowardTimeout() throws Exception {
         Transport[] started = new Transport[1];
-        SshEnvironment environment = new SshEnvironment(home, "me", name -> Optional.empty());
-        SshConfigContext around = new SshConfigContext(
-                environment, (name, family) -> false, new MatchCommands(environment, LIMIT), notice -> {});
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Resolver resolver = new Resolver()) {
-            HostSettings host = new SshConfigs(List.of(), around)
-                    .resolve(new Target(
-                            "pve1",
-                            "127.0.0.1",
-                            OptionalInt.of(server.getLocalPort()),
-                            Optional.empty(),
-                            Optional.empty(),
-                            false,
-                            false));
+            HostSettings host = hostAt(server);
             PausableDeadline deadline = new PausableDeadline(LIMIT);
             Dialer dialer = new Dialer(resolver, LIMIT, () -> {
                 // Simulate a busy machine.
