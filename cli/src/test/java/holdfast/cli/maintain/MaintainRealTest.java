@@ -224,7 +224,8 @@ class MaintainRealTest {
         cluster.node("pve1").sh(": >/etc/pve/ha/resources.cfg; rm -f /etc/pve/ha/manager_status");
         Path log = directory.resolve("log");
         String command = "echo $HOLDFAST_NODE $HOLDFAST_CLUSTER >>%s; [ $(wc -l <%s) = 1 ]".formatted(log, log);
-        Invocation failed = expect(4, run(cluster, "maintain", "--run", command, "--yes", "--format", "json"));
+        Invocation failed =
+                expect(4, run(cluster, "maintain", "--run", command, "--yes", "--format", "json", "--time-factor=3"));
         assertThat(Files.readAllLines(log))
                 .hasSize(2)
                 .doesNotHaveDuplicates()
@@ -237,7 +238,7 @@ class MaintainRealTest {
         expect(2, failed.program().run("maintain", "--resume", id, "--yes"));
 
         cluster.node("pve3").stopCorosync();
-        assertThat(expect(1, run(cluster, "maintain", "-l", "pve1", "--run", command, "--yes"))
+        assertThat(expect(1, run(cluster, "maintain", "-l", "pve1", "--run", command, "--yes", "--time-factor=3"))
                         .out())
                 .contains("pve3");
         assertThat(Files.readAllLines(log)).hasSize(2);
