@@ -379,9 +379,8 @@ class RealNodesTest {
         assertThat(run.with("unknown"))
                 .as(run.problems())
                 .isNotEmpty()
-                .allMatch(
-                        finding -> finding.matches(
-                                "pve3 .*|cluster lab (time[.]skew|ha[.]fencing|network[.]mtu|cluster[.](latency|versions|member-login))"));
+                // The cut can precede any probe, so every check of the cluster may lack this member's data.
+                .allMatch(finding -> finding.matches("pve3 .*|cluster lab .*"));
         assertThat(run.with("pass")).contains("pve1 firewall.enabled", "pve2 firewall.enabled");
     }
 }
