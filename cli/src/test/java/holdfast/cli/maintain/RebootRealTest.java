@@ -64,9 +64,9 @@ class RebootRealTest {
                     ScriptFile.beside(RebootRealTest.class, "publish.sh")
                             + "install_example; publish example 2 '' 'touch /run/reboot-required'; cat /proc/sys/kernel/random/boot_id");
             // The emulated guest is slow, and other tests load the machine.
-            String options = "--upgrade --reboot if-needed --yes --time-factor 5";
-            String[] maintain =
-                    "maintain -i vm, -F %s %s".formatted(config, options).split(" ", -1);
+            String[] maintain = {
+                "maintain", "-i", "vm,", "-F" + config, "--upgrade", "--reboot=if-needed", "--yes", "--time-factor=5"
+            };
 
             Invocation first = Program.in(directory.resolve("state")).run(maintain);
 
