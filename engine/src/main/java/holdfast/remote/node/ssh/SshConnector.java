@@ -234,10 +234,10 @@ public final class SshConnector implements Connector, HostKeyScanner {
             throws NodeException {
         String address = "";
         for (String type : types) {
-            HostKeyScan keyScan = new HostKeyScan(type);
             try {
-                address = scanKey(host, via, keyScan, progress);
-                keys.put(type, scanResult(host, keyScan));
+                ScannedKey scanned = scanKey(host, via, type, progress);
+                address = scanned.address();
+                keys.put(type, scanned.result());
             } catch (NodeException e) {
                 if (keys.isEmpty() || Thread.currentThread().isInterrupted()) {
                     throw e;
@@ -260,27 +260,22 @@ public final class SshConnector implements Connector, HostKeyScanner {
                         .formatted(host.alias(), keyScan.type(), Clean.line(Blobs.typeOf(blob), 40))));
     }
 
-    /** Runs a key exchange until the host key is received; returns the remote address. */
-    private String scanKey(
-            HostSettings host, JumpHosts.@Nullable Jump via, HostKeyScan keyScan, Consumer<Phase> progress)
+    /** The result for one key type, and the remote address that it came from. */
+    private record ScannedKey(String address, ScannedHostKeys.HostKeyResult result) {}
+
+    /** Runs a key exchange until the host key is received. */
+    private ScannedKey scanKey(HostSettings host, JumpHosts.@Nullable Jump via, String type, Consumer<Phase> progress)
             throws NodeException {
         Duration limit = limit(host);
         PausableDeadline deadline = new PausableDeadline(limit);
         ClientSession session = null;
-        ConnectionContext context = new ConnectionContext(host, keyScan);
         try {
-            session = reach(host, via, () -> context, deadline, limit, progress).session();
+            JumpHosts.Opened reached = reach(
+                    host, via, () -> new ConnectionContext(host, new HostKeyScan(type)), deadline, limit, progress);
+            session = reached.session();
             progress.accept(Phase.HOST_KEY);
-            deadline.await(keyScan.key());
-            return text((InetSocketAddress) session.getConnectAddress());
-        } catch (TimeoutException e) {
-            throw new NodeException(e, Phase.CONNECT, "%s", keyExchangeTimeout(context, limit));
-        } catch (ExecutionException e) {
-            if (keyScan.isAbsent() && session != null) {
-                return text((InetSocketAddress) session.getConnectAddress());
-            }
-            throw new NodeException(
-                    e, Phase.CONNECT, "%s: SSH connection failed: %s", host.alias(), Failures.reason(e));
+            HostKeyScan keyScan = awaitKeyScan(reached.context(), deadline, limit);
+            return new ScannedKey(text((InetSocketAddress) session.getConnectAddress()), scanResult(host, keyScan));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NodeException(e, Phase.CONNECT, "interrupted");
@@ -289,6 +284,23 @@ public final class SshConnector implements Connector, HostKeyScanner {
                 session.close(true);
             }
         }
+    }
+
+    /** Waits until the server has presented its key, or has shown that it has none of this type. */
+    private static HostKeyScan awaitKeyScan(ConnectionContext context, PausableDeadline deadline, Duration limit)
+            throws NodeException, InterruptedException {
+        HostKeyScan keyScan = context.keyScan.orElseThrow();
+        try {
+            deadline.await(keyScan.key());
+        } catch (TimeoutException e) {
+            throw new NodeException(e, Phase.CONNECT, "%s", keyExchangeTimeout(context, limit));
+        } catch (ExecutionException e) {
+            if (!keyScan.isAbsent()) {
+                throw new NodeException(
+                        e, Phase.CONNECT, "%s: SSH connection failed: %s", context.host.alias(), Failures.reason(e));
+            }
+        }
+        return keyScan;
     }
 
     /** A task to run against a host once its jump hosts are connected. */
