@@ -121,11 +121,17 @@ final class Transport extends SshClient {
     /** Connects to an address, optionally from a specific local address. Canceling the future aborts the attempt. */
     CompletableFuture<ClientSession> dial(
             InetSocketAddress address, Optional<InetAddress> from, ConnectionContext context) {
-        CompletableFuture<ClientSession> result = new CompletableFuture<>();
         IoConnectFuture connecting = connector.connect(
                 address,
                 context.attributes(),
                 from.map(own -> new InetSocketAddress(own, 0)).orElse(null));
+        return sessionOf(connecting, address, context);
+    }
+
+    /** Returns the session of a connection attempt, which may already have finished. */
+    static CompletableFuture<ClientSession> sessionOf(
+            IoConnectFuture connecting, SocketAddress address, ConnectionContext context) {
+        CompletableFuture<ClientSession> result = new CompletableFuture<>();
         connecting.addListener(done -> {
             Throwable failure = done.getException();
             if (failure != null) {

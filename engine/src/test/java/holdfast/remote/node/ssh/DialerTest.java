@@ -51,7 +51,8 @@ final class DialerTest {
             IoSession connection = connecting.getSession();
             connection.close(true).await();
 
-            ClientSession session = Transport.adopt(address, context);
+            ClientSession session =
+                    Transport.sessionOf(connecting, address, context).get();
 
             assertThat(session.getIoSession()).isSameAs(connection);
             assertThat(session.getConnectAddress()).isEqualTo(address);
