@@ -378,7 +378,7 @@ class RealNodesTest {
         assertThat(run.code()).isEqualTo(3);
         assertThat(run.with("unknown"))
                 .as(run.problems())
-                .isNotEmpty()
+                .anyMatch(finding -> finding.startsWith("pve3 "))
                 // The cut can precede any probe, so every check of the cluster may lack this member's data.
                 .allMatch(finding -> finding.matches("pve3 .*|cluster lab .*"));
         assertThat(run.with("pass")).contains("pve1 firewall.enabled", "pve2 firewall.enabled");
