@@ -15,15 +15,12 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.checks.host.Startup.Loader;
 import holdfast.model.policy.Policy;
-import holdfast.model.proxmox.ServiceState;
 import holdfast.model.service.LoadFault;
 import holdfast.model.service.NextLoad;
 import holdfast.model.service.Service;
-import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.Comparator;
@@ -32,7 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Checks the configuration for the next boot for known faults that would keep the node from starting. */
+/** Checks the configuration for the next boot for faults that would keep the node from starting. */
 @CheckInfo(
         id = "host.boots",
         title = "Kernel, host name, mounts, network and services are set up for the next boot",
@@ -43,45 +40,11 @@ import java.util.stream.Stream;
         references = {
             "Proxmox VE Administration Guide, Host Bootloader",
             "pve-cluster src/pmxcfs/pmxcfs.c, pve-manager services/pvenetcommit.service",
-            "fstab(5), systemd.mount(5)"
+            "fstab(5), systemd.mount(5), systemd-analyze(1)"
         })
 public final class Boots implements Check.OfNode<Boots.Facts> {
 
-    record Facts(Startup startup, Map<String, ServiceState> services, Reading<NextLoad> sshd) implements Partial {
-        @Override
-        public List<String> unrecognized() {
-            return services.values().stream()
-                    .filter(service -> !(SERVICES.contains(service.id())
-                                    || service.id()
-                                            .matches("ssh\\.socket|(?:proxmox-firewall|corosync-qdevice)\\.service"))
-                            || !service.active().matches("(?:in)?active|(?:de)?activating|reloading|refreshing|failed")
-                            || !(service.unitFile()
-                                            .matches("(?:enabled|masked)(?:-runtime)?|disabled|static|generated|alias")
-                                    || (service.unitFile().isEmpty() && !service.isActive())))
-                    .map(service ->
-                            "systemctl show: %s %s %s".formatted(service.id(), service.active(), service.unitFile()))
-                    .sorted()
-                    .toList();
-        }
-    }
-
-    /** The services that a cluster member or a standalone node depends on. */
-    private static final List<String> SERVICES = List.of(
-            "ssh.service",
-            "networking.service",
-            "pve-cluster.service",
-            "corosync.service",
-            "pvedaemon.service",
-            "pveproxy.service",
-            "pvestatd.service",
-            "pve-firewall.service",
-            "pve-guests.service");
-
-    /**
-     * Enabling the unit would restore its alias sshd.service, and systemd 257 treats a running service as stopped when
-     * it gains an alias.
-     */
-    private static final String SSH = "systemctl add-wants -q multi-user.target ssh.service";
+    record Facts(Startup startup, BootUnits units, Reading<NextLoad> sshd) {}
 
     /** Precedes the path of a file that corosync lacks. */
     private static final String MISSING = "missing ";
@@ -120,7 +83,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 (output, login) -> output.then(known ->
                         NextLoad.of(Service.SSHD, known, new NextLoad.Clients(policy, login, Optional.empty()))));
         return Probe.both(
-                Probe.both(Startup.PROBE, ServiceState.PROBE, Map::entry),
+                Probe.both(Startup.PROBE, BootUnits.PROBE, Map::entry),
                 sshd,
                 (node, load) -> new Facts(node.getKey(), node.getValue(), load));
     }
@@ -146,8 +109,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
             return verdict;
         }
         // A maintenance only warns of this failure, so it must not hide an unknown result.
-        List<String> unrecognized = Stream.concat(startup.unrecognized().stream(), facts.unrecognized().stream())
-                .toList();
+        List<String> unrecognized = startup.unrecognized();
         return unrecognized.isEmpty() ? failure(List.of(), stale) : Verdict.unrecognized(unrecognized);
     }
 
@@ -165,23 +127,21 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     private static Verdict evaluate(Facts facts, List<BootFault> stale) {
         Startup startup = facts.startup();
         HostSetup host = startup.host();
-        Reading<String> sshd = usesSshd(facts.services()) ? startup.sshd() : Reading.known("starts");
+        Reading<String> sshd = usesSshd(facts.units()) ? startup.sshd() : Reading.known("starts");
         KernelBoot kernel = host.isContainer()
                 ? new KernelBoot(List.of(), List.of(), "a container uses its host's kernel")
                 : KernelBoot.of(startup);
+        ServiceFaults services =
+                new ServiceFaults(facts.units(), host, startup.needsNftables().orElse(false));
         List<BootFault> obstacles = Stream.of(
                         kernel.obstacles().stream(),
                         SetupFaults.ofName(host).stream(),
-                        host.isProxmox() ? corosync(host, facts.services()).stream() : Stream.<BootFault>empty(),
+                        host.isProxmox() ? corosync(host, facts.units()).stream() : Stream.<BootFault>empty(),
                         SetupFaults.ofNetwork(host).stream(),
                         SetupFaults.ofMounts(host).stream(),
                         SetupFaults.ofPendingNetwork(host).stream(),
-                        host.hasQuorumDevice() ? quorumDevice(facts.services()).stream() : Stream.<BootFault>empty(),
-                        Stream.ofNullable(facts.services().get("proxmox-firewall.service"))
-                                .filter(unit -> startup.needsNftables().matches(needed -> needed))
-                                .flatMap(unit -> service(unit.id(), unit).stream()),
-                        services(facts.services()),
-                        sshd.stream().flatMap(state -> sshd(state, facts.services()).or(() -> lockout(facts)).stream()))
+                        services.all().stream().map(ServiceFaults.Found::fault),
+                        sshd.stream().flatMap(state -> sshd(state, facts.units()).or(() -> lockout(facts)).stream()))
                 .flatMap(all -> all)
                 .sorted(Comparator.comparing(BootFault::severity).reversed())
                 .toList();
@@ -203,9 +163,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         if (!host.isContainer() && host.network().filter(NetworkConfig::isEmpty).isPresent()) {
             return unknown("/etc/network/interfaces configures no address, and other network managers are not checked");
         }
-        if (facts.services().get("ssh.service") == null) {
-            return unknown("systemd did not report the state of ssh.service");
-        }
+
         if (!host.isContainer() && startup.loader() instanceof Loader.Other) {
             return notApplicable(
                     "this machine uses neither GRUB nor proxmox-boot-tool, and other boot loaders are not checked");
@@ -218,7 +176,8 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                                         .formatted(host.name().text(), SetupFaults.addresses(host.name()))
                                 : "")
                 .evidence(kernel.summary(), "ls /boot; proxmox-boot-tool kernel list")
-                .evidence("no required mount or interface is missing", "/etc/fstab; /etc/network/interfaces");
+                .evidence("no required mount or interface is missing", "/etc/fstab; /etc/network/interfaces")
+                .evidence("systemd would start the node's services", "systemd-analyze verify");
     }
 
     private static Verdict failure(List<BootFault> obstacles, List<BootFault> stale) {
@@ -240,18 +199,13 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     }
 
     /** A node can have another SSH server. */
-    private static boolean usesSshd(Map<String, ServiceState> services) {
-        return Stream.of("ssh.service", "ssh.socket")
-                .flatMap(name -> Stream.ofNullable(services.get(name)))
+    private static boolean usesSshd(BootUnits units) {
+        return Stream.of(BootUnits.SSH, BootUnits.SSH_SOCKET)
+                .map(units::service)
                 .anyMatch(unit -> unit.isActive() || unit.unitFile().equals("enabled"));
     }
 
-    private static boolean hasSshSocket(Map<String, ServiceState> services) {
-        ServiceState socket = services.get("ssh.socket");
-        return socket != null && socket.unitFile().equals("enabled");
-    }
-
-    private static Optional<BootFault> sshd(String state, Map<String, ServiceState> services) {
+    private static Optional<BootFault> sshd(String state, BootUnits units) {
         String detail = state.substring(state.indexOf(' ') + 1);
         if (state.equals("disabled")) {
             return sshd(
@@ -268,7 +222,8 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                             : "correct the error before sshd is restarted, then test and load the configuration: sshd -t && systemctl reload ssh");
         }
         // With socket activation, systemd binds the addresses.
-        return state.startsWith("unbound ") && !hasSshSocket(services)
+        return state.startsWith("unbound ")
+                        && !units.service(BootUnits.SSH_SOCKET).startsAtBoot()
                 ? sshd(
                         FaultId.of("sshd-address-missing", List.of(detail.split(" "))),
                         "no ListenAddress is an address of this node (%s)".formatted(Clean.line(detail, 200)),
@@ -300,11 +255,10 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                         LoadFault.corrections(faults).toArray(String[]::new))));
     }
 
-    private static Optional<BootFault> corosync(HostSetup host, Map<String, ServiceState> services) {
-        ServiceState service = services.get("corosync.service");
+    private static Optional<BootFault> corosync(HostSetup host, BootUnits units) {
         return host.corosync()
                 .or(() -> Optional.of(MISSING + "/etc/corosync/corosync.conf")
-                        .filter(any -> service != null && service.isActive()))
+                        .filter(any -> units.service(BootUnits.COROSYNC).isActive()))
                 .filter(state -> state.startsWith(MISSING))
                 .map(state -> new BootFault(
                         FaultId.of("corosync-file-missing", state.substring(MISSING.length())),
@@ -314,64 +268,6 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                         refused(
                                 "the file must be identical to the one on the other members",
                                 "copy the file from another member")));
-    }
-
-    private static Stream<BootFault> services(Map<String, ServiceState> services) {
-        return SERVICES.stream()
-                .filter(name -> !(name.equals("ssh.service") && hasSshSocket(services)))
-                .flatMap(name -> Optional.ofNullable(services.get(name)).stream()
-                        .flatMap(service -> service(name, service).stream()));
-    }
-
-    /** The cluster expects the QDevice's vote, so its client must start even if it is stopped now. */
-    private static Optional<BootFault> quorumDevice(Map<String, ServiceState> services) {
-        String name = "corosync-qdevice.service";
-        return Optional.ofNullable(services.get(name))
-                .flatMap(
-                        client -> client.isActive() || client.unitFile().equals("enabled")
-                                ? service(name, client)
-                                : Optional.of(
-                                        new BootFault(
-                                                FaultId.of("service-disabled", name),
-                                                "corosync.conf has a QDevice, but %s will not start at the next boot"
-                                                        .formatted(name),
-                                                Severity.HIGH,
-                                                refused(
-                                                        "the QDevice client may not be set up on this member",
-                                                        "install and start the client: apt install corosync-qdevice && systemctl enable --now corosync-qdevice"))));
-    }
-
-    private static Optional<BootFault> service(String name, ServiceState service) {
-        if (service.isActive() && service.unitFile().equals("masked")) {
-            return Optional.of(new BootFault(
-                    FaultId.of("service-masked", name),
-                    "%s is running but masked, so it will not start at the next boot".formatted(name),
-                    Severity.HIGH,
-                    refused("the service may have been masked intentionally", "systemctl unmask " + name)));
-        }
-        if (service.isActive() && service.unitFile().matches("disabled|enabled-runtime")) {
-            return Optional.of(new BootFault(
-                    FaultId.of("service-disabled", name),
-                    "%s is running but disabled, so it will not start at the next boot".formatted(name),
-                    Severity.HIGH,
-                    Remedy.steps(new Change.Run(
-                                    name.equals("ssh.service") ? SSH : "systemctl enable -q " + name,
-                                    "enable %s at boot".formatted(name),
-                                    "systemctl disable -q " + name,
-                                    List.of(),
-                                    Duration.ofSeconds(30))
-                            .declaring(Effect.unit(name)))));
-        }
-        return name.equals("networking.service") && service.active().equals("failed")
-                ? Optional.of(new BootFault(
-                        FaultId.of("service-failed", name),
-                        "networking.service failed to start, so the network may stay down after a reboot",
-                        Severity.MEDIUM,
-                        refused(
-                                "the cause of the failure must be found first",
-                                "journalctl -b -u networking",
-                                "ifreload -a --syntax-check")))
-                : Optional.empty();
     }
 
     /** Fixes either all faults or none, because a fix is verified by a passing check. */

@@ -1,54 +1,48 @@
 package holdfast.checks.host;
 
 import holdfast.audit.check.Severity;
-import holdfast.model.proxmox.ServiceState;
 import holdfast.model.quorum.HostObstacles;
 import holdfast.remote.probe.Probe;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * The faults of {@code host.boots} that keep a member out of its cluster and are quick to read, for {@code holdfast
- * quorum}. The kernel, the boot loader and sshd are left out.
+ * quorum}. The kernel, the boot loader and sshd's configuration are left out.
  */
 public final class RejoinObstacles {
 
-    public static final Probe<HostObstacles> PROBE =
-            Probe.both(HostSetup.PROBE, ServiceState.PROBE, RejoinObstacles::of);
+    public static final Probe<HostObstacles> PROBE = Probe.both(HostSetup.PROBE, BootUnits.PROBE, RejoinObstacles::of);
 
-    private static final String NETWORKING = "networking.service";
-
-    /** Other services start corosync and pve-cluster, so these two fail to start only if they are masked. */
-    private static final List<String> SERVICES = List.of(NETWORKING, "pve-cluster.service", "corosync.service");
+    /** A member rejoins without its other services. */
+    private static final List<String> CLUSTER_SERVICES =
+            List.of(BootUnits.NETWORKING, BootUnits.PVE_CLUSTER, BootUnits.COROSYNC);
 
     private RejoinObstacles() {}
 
-    private static HostObstacles of(HostSetup host, Map<String, ServiceState> services) {
-        List<String> reasons = new ArrayList<>();
-        Set<String> steps = new LinkedHashSet<>();
-        for (BootFault fault : fatalFaults(host)) {
-            reasons.add(fault.message());
-            steps.addAll(fault.remedy().advice());
-        }
-        for (String name : SERVICES) {
-            ServiceState service = services.get(name);
-            // Another network manager may have replaced networking.service.
-            if (service == null || (name.equals(NETWORKING) && !service.isActive())) {
-                continue;
-            }
-            if (service.unitFile().equals("masked")) {
-                reasons.add(name + " is masked");
-                steps.add("unmask the service: systemctl unmask " + name);
-            } else if (name.equals(NETWORKING) && service.unitFile().equals("disabled")) {
-                reasons.add(name + " is disabled");
-                steps.add("enable the service: systemctl enable " + name);
+    private static HostObstacles of(HostSetup host, BootUnits units) {
+        List<BootFault> fatal = fatalFaults(host);
+        boolean isCertain = !fatal.isEmpty();
+        List<String> warnings = new ArrayList<>();
+        for (ServiceFaults.Found found : new ServiceFaults(units, host, /* needsNftables= */ false).all()) {
+            if (found.services().stream().anyMatch(CLUSTER_SERVICES::contains)) {
+                fatal.add(found.fault());
+                isCertain |= found.isCertain();
+            } else {
+                warnings.add(found.fault().message());
             }
         }
-        return new HostObstacles(reasons, List.copyOf(steps), host.unrecognized());
+        return new HostObstacles(
+                fatal.stream().map(BootFault::message).toList(),
+                fatal.stream()
+                        .flatMap(fault -> fault.remedy().advice().stream())
+                        .distinct()
+                        .toList(),
+                warnings,
+                host.unrecognized(),
+                isCertain);
     }
 
     private static List<BootFault> fatalFaults(HostSetup host) {

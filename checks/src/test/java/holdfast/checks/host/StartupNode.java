@@ -23,7 +23,7 @@ final class StartupNode {
             """;
 
     private final Map<String, String> sections = new LinkedHashMap<>();
-    private final StringBuilder services = new StringBuilder();
+    private final Map<String, String> services = new LinkedHashMap<>();
 
     StartupNode() {
         without("container")
@@ -41,6 +41,7 @@ final class StartupNode {
                 .with("pinned", "")
                 .with("uefi", "")
                 .grub("0", "6.8.12-11-pve", "6.8.12-9-pve");
+        BootUnits.SERVICES.forEach(name -> services.put(name, name + "\tinactive\t\tomitted"));
         for (String name : new String[] {"ssh", "networking", "pve-cluster", "pveproxy"}) {
             service(name, "active", "enabled");
         }
@@ -109,24 +110,22 @@ final class StartupNode {
     }
 
     StartupNode service(String name, String active, String unitFile) {
-        String unit = "Id=%s.service".formatted(name);
-        int old = services.indexOf(unit);
-        if (old >= 0) {
-            services.delete(old, services.indexOf("\n\n", old) + 2);
-        }
-        services.append("%s\nLoadState=loaded\nActiveState=%s\nSubState=running\nUnitFileState=%s\nNRestarts=0\n\n"
-                .formatted(unit, active, unitFile));
+        String unit = name.contains(".") ? name : name + ".service";
+        services.put(
+                unit, String.join("\t", unit, active, unitFile, unitFile.equals("enabled") ? "started" : "omitted"));
         return this;
     }
 
     FakeSource source() {
         return new FakeSource()
                 .outputs("service.sshd", section("state", "loaded"))
+                .outputs("host.setup", String.join("", sections.values()) + finished())
                 .outputs("host.startup", String.join("", sections.values()) + finished())
                 .outputs(
-                        "proxmox.services",
-                        section("uptime", "1000.00 1900.00")
-                                + section("wanted", "")
-                                + section("units", services.toString()));
+                        "host.units",
+                        section("target", "graphical.target")
+                                + section("services", String.join("\n", services.values()))
+                                + section("faults", "")
+                                + finished());
     }
 }

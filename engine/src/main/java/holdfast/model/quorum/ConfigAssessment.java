@@ -27,6 +27,10 @@ final class ConfigAssessment {
         if (query.requiresRejoin()) {
             assessFaults();
             assessUnread();
+            if (!rejoin.warnings().isEmpty()) {
+                notes.addAll(rejoin.warnings());
+                notes.add("to see the repair of these services: holdfast scan --checks host.boots");
+            }
         } else if (!cluster.divergences(query.without()).isEmpty()) {
             // The result is a NO-GO already. A fault in a file is the better explanation.
             List<RejoinFault> inFiles =

@@ -19,12 +19,14 @@ import java.util.Set;
  *
  * @param unread why that could not be determined, by inventory name
  * @param unexamined a line of the boot configuration that could not be evaluated, by inventory name
+ * @param warnings the faults of services without which a member would still rejoin, each with its member
  * @param sharedError corosync's error if every member that tested the shared file rejects it; unknown if none tested it
  */
 public record Rejoin(
         List<RejoinFault> faults,
         Map<String, String> unread,
         Map<String, String> unexamined,
+        List<String> warnings,
         Reading<Optional<String>> sharedError) {
 
     /** The key of one member's fault in a failure of {@code cluster.config}. Its value starts with the member's inventory name. */
@@ -34,7 +36,8 @@ public record Rejoin(
     public static final String SHARED_KEY = "shared-file";
 
     /** For a decision that restarts no member. */
-    static final Rejoin NOT_EXAMINED = new Rejoin(List.of(), Map.of(), Map.of(), Reading.known(Optional.empty()));
+    static final Rejoin NOT_EXAMINED =
+            new Rejoin(List.of(), Map.of(), Map.of(), List.of(), Reading.known(Optional.empty()));
 
     public Rejoin {
         faults = List.copyOf(faults);
@@ -56,19 +59,25 @@ public record Rejoin(
         List<RejoinFault> allFaults = new ArrayList<>(faults);
         Map<String, String> allUnread = new LinkedHashMap<>(unread);
         Map<String, String> allUnexamined = new HashMap<>(unexamined);
+        List<String> allWarnings = new ArrayList<>(warnings);
         switch (host) {
             case Reading.Unknown<HostObstacles>(var why) -> allUnread.putIfAbsent(node, why);
             case Reading.Known<HostObstacles>(var obstacles) -> {
                 List<String> steps = obstacles.steps().stream()
                         .map(step -> "on %s, %s".formatted(node, step))
                         .toList();
-                obstacles.reasons().forEach(why -> allFaults.add(new RejoinFault(node, Cause.HOST, why, steps)));
+                RejoinFault.Effect effect =
+                        obstacles.isCertain() ? RejoinFault.Effect.NO_REJOIN : RejoinFault.Effect.UNCERTAIN;
+                obstacles
+                        .reasons()
+                        .forEach(why -> allFaults.add(new RejoinFault(node, Cause.HOST, why, steps, effect)));
+                obstacles.warnings().forEach(why -> allWarnings.add("on %s, %s".formatted(node, why)));
                 if (!obstacles.unrecognized().isEmpty()) {
                     allUnexamined.put(node, Clean.line(obstacles.unrecognized().getFirst(), 200));
                 }
             }
         }
-        return new Rejoin(allFaults, allUnread, allUnexamined, sharedError);
+        return new Rejoin(allFaults, allUnread, allUnexamined, allWarnings, sharedError);
     }
 
     public boolean isSharedFileRejected() {

@@ -59,7 +59,7 @@ final class RejoinAnalysis {
         Reading<Optional<String>> sharedError = sharedErrors.isEmpty()
                 ? Reading.unknown("%s", unread.values().stream().findFirst().orElse("no member could test it"))
                 : Reading.known(isRejectedByAll ? sharedErrors.getFirst() : Optional.empty());
-        return new Rejoin(faults, unread, Map.of(), sharedError);
+        return new Rejoin(faults, unread, Map.of(), List.of(), sharedError);
     }
 
     /** Returns the result of each member that has tested the cluster's shared file. */

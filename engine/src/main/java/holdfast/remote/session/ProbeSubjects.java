@@ -38,6 +38,7 @@ final class ProbeSubjects {
             Map.entry("host.plain-secrets", "files that may contain token secrets"),
             Map.entry("host.setup", "the host name, mounts and network"),
             Map.entry("host.startup", "the boot configuration"),
+            Map.entry("host.units", "the systemd units"),
             Map.entry("logging", "the logs and their configuration"),
             Map.entry("network", "the network interfaces"),
             Map.entry("notify", "the notification settings"),
