@@ -7,6 +7,7 @@ import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.checks.host.NextKernel;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
@@ -358,8 +359,13 @@ public final class MaintainCommand implements Callable<Integer> {
                                 Plural.count(fleet.hosts().size(), "node"),
                                 request.upgrade() ? " and simulating the upgrade" : ""));
         ClusterReader.Selection selection = clusters.select(fleet.hostNames());
-        return Stream.concat(
-                        Maintenance.plan(selection.nodes(), request, operations).stream(), selection.refused().stream())
+        PlanDisplay display = new PlanDisplay(selection.nodes().size(), fleet.notices()::log);
+        List<NodePlan> plans;
+        try (LiveProgress progress = fleet.notices().progress()) {
+            progress.start(display::lines);
+            plans = Maintenance.plan(selection.nodes(), request, operations, display::update);
+        }
+        return Stream.concat(plans.stream(), selection.refused().stream())
                 .map(plan -> confirm.confirmation().isGiven() ? plan.unconfirmed() : plan)
                 .toList();
     }

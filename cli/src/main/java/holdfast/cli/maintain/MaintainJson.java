@@ -68,6 +68,7 @@ final class MaintainJson {
         return switch (kind) {
             case STARTED_AT_BOOT -> "startedAtBoot";
             case GUEST_CHANGES -> "guestChanges";
+            case GUEST_STATES -> "guestStates";
             case DIFFERENCES -> "differences";
             case KEPT_BACK -> "keptBack";
             case NEW_FILES -> "newFiles";

@@ -38,14 +38,7 @@ final class MaintainNotifier {
                 Notification.Change.BEGAN,
                 new Condition.Scope("node", outcome.node().name()),
                 Topic.FAILURE,
-                "run %s at step %s: %s%s"
-                        .formatted(
-                                run,
-                                outcome.step().label(),
-                                String.join("; ", outcome.reasons()),
-                                outcome.stillSet().isEmpty()
-                                        ? ""
-                                        : "; still set: " + String.join("; ", outcome.stillSet())));
+                "run %s at step %s: %s".formatted(run, outcome.step().label(), outcome.describeStop()));
     }
 
     void completed(String series, String run, List<NodeOutcome> outcomes) {

@@ -62,6 +62,19 @@ final class MaintainOptions {
     private boolean localDisks;
 
     @Option(
+            names = "--assume-starts",
+            paramLabel = "VMID",
+            split = ",",
+            description = "Shut down or move this guest even if something that its start needs is missing (repeatable)")
+    private List<String> assumedStarts = List.of();
+
+    @Option(
+            names = "--assume-mounted",
+            paramLabel = "PATH",
+            description = "Allow a reboot although only your own script mounts this mount point at boot (repeatable)")
+    private List<String> assumedMounts = List.of();
+
+    @Option(
             names = "--allow-removal",
             paramLabel = "PACKAGE",
             split = ",",
@@ -161,7 +174,9 @@ final class MaintainOptions {
                 Optional.empty(),
                 false,
                 List.of(),
-                inPlace);
+                inPlace,
+                List.of(),
+                List.of());
     }
 
     /** Returns the request for a resumed run. Its actions are fixed, so that all nodes get the same. */
@@ -190,7 +205,17 @@ final class MaintainOptions {
                 Stream.concat(base.allowedRemovals().stream(), allowedRemovals.stream())
                         .distinct()
                         .toList(),
-                base.inPlace());
+                base.inPlace(),
+                Stream.concat(
+                                base.assumedStarts().stream(),
+                                assumedStarts.stream().map(MaintainOptions::guestId))
+                        .distinct()
+                        .toList(),
+                Stream.concat(
+                                base.assumedMounts().stream(),
+                                assumedMounts.stream().map(MaintainOptions::mountPoint))
+                        .distinct()
+                        .toList());
         if (request.inPlace() && request.mayReboot()) {
             throw new UsageError(
                     "--in-place cannot be combined with --reboot, --run or --pause drained, which drain the node; upgrade in place first, and then start a second run");
@@ -199,6 +224,20 @@ final class MaintainOptions {
             throw new UsageError("--wait and --shutdown-timeout must be greater than zero, such as 90s, 10m or 2h");
         }
         return request;
+    }
+
+    private static String guestId(String text) {
+        if (!text.matches("(?:vm:|ct:)?[1-9]\\d{0,8}")) {
+            throw new UsageError("--assume-starts requires the ID of a guest, such as 105 or vm:105");
+        }
+        return text.replaceFirst(".*:", "");
+    }
+
+    private static String mountPoint(String text) {
+        if (!text.startsWith("/")) {
+            throw new UsageError("--assume-mounted requires the absolute path of a mount point, such as /mnt/data");
+        }
+        return text.replaceFirst("(?<=.)/+$", "");
     }
 
     /** A time of day is the next one after now. */

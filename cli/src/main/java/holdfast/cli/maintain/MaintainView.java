@@ -91,7 +91,7 @@ final class MaintainView {
                 case STARTED_AT_BOOT ->
                     all.forEach(
                             guest -> line(guest, "is stopped, but a reboot will START it, because it has onboot set"));
-                case GUEST_CHANGES -> all.forEach(text -> line("guest", text));
+                case GUEST_CHANGES, GUEST_STATES -> all.forEach(text -> line("guest", text));
                 case DIFFERENCES -> all.forEach(text -> line("differs", text));
                 case KEPT_BACK -> {
                     // A line is limited in length, and every package must be shown.
@@ -211,9 +211,9 @@ final class MaintainView {
                     outcome.failed()
                             ? screen.paint(status + " at step " + outcome.step().label(), "31")
                             : status + (outcome.rebooted() ? ", rebooted" : ""));
+            lines("reason", outcome.reasons());
             packages("changed", outcome.packages());
             remarks(outcome.remarks());
-            lines("reason", outcome.reasons());
             outcome.stillSet().forEach(set -> lines("still set", set.lines().toList()));
         }
         if (!outcomes.isEmpty()) {

@@ -3,6 +3,7 @@ package holdfast.cli.quorum;
 import holdfast.audit.poll.CephPoll;
 import holdfast.audit.poll.QuorumPoll;
 import holdfast.audit.poll.QuorumRun;
+import holdfast.audit.poll.StartPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
@@ -151,9 +152,8 @@ public final class QuorumCommand implements Callable<Integer> {
             outside = possibleMembers(loaded, hosts);
             List<Assignment> all =
                     Stream.concat(nodes.stream(), outside.stream()).toList();
-            CephPoll ceph = new CephPoll(sessions, all);
-            QuorumRun last =
-                    maxWait.isPresent() ? untilGo(poll, ceph, nodes, maxWait.get(), notices) : query(poll, ceph, nodes);
+            Polls polls = new Polls(poll, new StartPoll(sessions, all), new CephPoll(sessions, all));
+            QuorumRun last = maxWait.isPresent() ? untilGo(polls, nodes, maxWait.get(), notices) : query(polls, nodes);
             TaskWarnings tasks = new TaskWarnings(sessions, all);
             // The result has no notes for a standalone node.
             last.standalone().stream()
@@ -191,23 +191,27 @@ public final class QuorumCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private QuorumRun query(QuorumPoll poll, CephPoll ceph, List<Assignment> nodes) throws InterruptedException {
+    private record Polls(QuorumPoll quorum, StartPoll starts, CephPoll ceph) {}
+
+    private QuorumRun query(Polls polls, List<Assignment> nodes) throws InterruptedException {
         Instant queriedAt = environment.now();
         long start = System.nanoTime();
-        QuorumPoll.Result polled = poll.query(nodes, outside);
-        return ceph.query(QuorumRun.of(
-                queriedAt,
-                Duration.ofNanos(System.nanoTime() - start).toMillis(),
-                new QuorumRun.Request(without, allPresent, plan, guests, false),
-                polled));
+        QuorumPoll.Result polled = polls.quorum().query(nodes, outside);
+        return polls.ceph()
+                .query(polls.starts()
+                        .query(QuorumRun.of(
+                                queriedAt,
+                                Duration.ofNanos(System.nanoTime() - start).toMillis(),
+                                new QuorumRun.Request(without, allPresent, plan, guests, false),
+                                polled)));
     }
 
     /** Polls until the result is GO or the time is up, and returns the last result. */
-    private QuorumRun untilGo(QuorumPoll poll, CephPoll ceph, List<Assignment> nodes, Duration maxWait, Notices notices)
+    private QuorumRun untilGo(Polls polls, List<Assignment> nodes, Duration maxWait, Notices notices)
             throws InterruptedException {
         long end = System.nanoTime() + maxWait.toNanos();
         while (true) {
-            QuorumRun run = query(poll, ceph, nodes);
+            QuorumRun run = query(polls, nodes);
             long left = end - System.nanoTime();
             // If all members responded and none knows a name, waiting will not help.
             boolean hopeless = !run.unknown().isEmpty() && run.complete();

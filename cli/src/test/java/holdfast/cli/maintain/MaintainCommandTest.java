@@ -22,6 +22,8 @@ class MaintainCommandTest {
             --check --upgrade --deadline 24:00 | a time such as 05:30
             --check --upgrade --deadline 0530  | a time such as 05:30
             --check --upgrade --accept-changes | use it with --resume or --abort
+            --check --upgrade --assume-starts web   | the ID of a guest
+            --check --upgrade --assume-mounted data | the absolute path
             --check --in-place                 | add --upgrade
             --check --upgrade --in-place --reboot if-needed | --in-place cannot be combined
             --check --upgrade --in-place --run true         | --in-place cannot be combined

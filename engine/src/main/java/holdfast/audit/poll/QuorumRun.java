@@ -1,6 +1,7 @@
 package holdfast.audit.poll;
 
 import holdfast.base.problem.ExitCode;
+import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.quorum.CephCondition;
@@ -196,7 +197,7 @@ public record QuorumRun(
         List<ClusterQuorum> results = new ArrayList<>();
         for (QuorumPoll.Polled cluster : polled.clusters()) {
             if (request.without().isEmpty() || lost.containsKey(cluster)) {
-                results.add(decision(cluster, lost.getOrDefault(cluster, Set.of()), request));
+                results.add(decision(cluster, lost.getOrDefault(cluster, Set.of()), request, Map.of()));
             }
         }
         return new QuorumRun(
@@ -242,7 +243,8 @@ public record QuorumRun(
         return id.isPresent() && cluster.queried().stream().anyMatch(view -> view.isCalled(name));
     }
 
-    private static ClusterQuorum decision(QuorumPoll.Polled cluster, Set<Integer> lost, Request request) {
+    static ClusterQuorum decision(
+            QuorumPoll.Polled cluster, Set<Integer> lost, Request request, Map<String, GuestStarts> starts) {
         QuorumDecision votes = QuorumAssessment.on(
                         cluster.state(),
                         new QuorumQuery(
@@ -257,7 +259,7 @@ public record QuorumRun(
                         cluster.rejoin())
                 .noting(slowLinks(cluster));
         Optional<Headroom> headroom =
-                lost.isEmpty() ? Optional.empty() : Optional.of(headroom(cluster, lost, Optional.empty()));
+                lost.isEmpty() ? Optional.empty() : Optional.of(headroom(cluster, lost, Optional.empty(), starts));
         QuorumDecision decision = headroom.map(guests -> request.guests()
                         ? votes.and(
                                 guests.decision(),
@@ -267,7 +269,8 @@ public record QuorumRun(
                                         : guests.reasons(),
                                 guests.next())
                         : guests.decision() == Decision.GO ? votes : votes.noting(guests.reasons()))
-                .orElse(votes);
+                .orElse(votes)
+                .noting(headroom.map(placed -> placed.doubts(starts)).orElse(List.of()));
         return new ClusterQuorum(
                 cluster,
                 request.plan() ? decision.noting(beforeEach(cluster)) : decision,
@@ -301,7 +304,11 @@ public record QuorumRun(
     }
 
     /** Places the guests of the lost members. Absent members run no guests and cannot accept any. */
-    public static Headroom headroom(QuorumPoll.Polled cluster, Set<Integer> lost, Optional<Migration> migration) {
+    public static Headroom headroom(
+            QuorumPoll.Polled cluster,
+            Set<Integer> lost,
+            Optional<Migration> migration,
+            Map<String, GuestStarts> starts) {
         Map<String, Reading<MemberLoad>> going = new LinkedHashMap<>();
         Map<String, Reading<MemberLoad>> staying = new LinkedHashMap<>();
         Set<Integer> there = cluster.state()
@@ -329,6 +336,6 @@ public record QuorumRun(
                 excluded.put(cluster.state().names().getOrDefault(id, ""), state.description());
             }
         });
-        return Headroom.of(going, staying, excluded, migration);
+        return Headroom.of(going, staying, excluded, migration, starts);
     }
 }

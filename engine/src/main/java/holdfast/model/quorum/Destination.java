@@ -2,6 +2,7 @@ package holdfast.model.quorum;
 
 import holdfast.model.proxmox.GuestConfig;
 import holdfast.model.proxmox.GuestPlacement;
+import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.proxmox.MigrationFacts;
 import holdfast.model.proxmox.MigrationPrecondition.Disk;
@@ -26,16 +27,19 @@ final class Destination {
     private final MigrationFacts facts;
     private final GuestPlacement placement;
     private final Optional<Migration> migration;
+    private final GuestStarts starts;
     private final Map<String, Long> space = new HashMap<>();
 
     /** Requires a load of which everything is known. */
-    Destination(String name, MemberLoad load, GuestPlacement placement, Optional<Migration> migration) {
+    Destination(
+            String name, MemberLoad load, GuestPlacement placement, Optional<Migration> migration, GuestStarts starts) {
         this.name = name;
         this.free = load.memory().orThrow();
         this.interfaces = load.interfaces();
         this.facts = load.migration().orThrow();
         this.placement = placement;
         this.migration = migration;
+        this.starts = starts;
         load.guests().orThrow().forEach(guest -> guests.add(guest.id()));
         migration.ifPresent(known -> space.putAll(known.storages().getOrDefault(name, Map.of())));
     }
@@ -97,6 +101,7 @@ final class Destination {
                     .map(precondition -> precondition.lacking().get(name))
                     .ifPresent(lack -> wants.put(lack, false));
         });
+        starts.againstMigration(guest.id()).ifPresent(obstacle -> wants.put(obstacle.requirement(), false));
         return wants.entrySet().stream()
                 .filter(want -> !want.getValue())
                 .map(Map.Entry::getKey)

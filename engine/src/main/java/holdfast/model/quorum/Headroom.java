@@ -3,8 +3,10 @@ package holdfast.model.quorum;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.GuestConfig;
 import holdfast.model.proxmox.GuestPlacement;
+import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.proxmox.MigrationFacts;
+import holdfast.model.proxmox.StartObstacle;
 import holdfast.model.quorum.QuorumDecision.Decision;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -55,6 +57,18 @@ public record Headroom(
         };
     }
 
+    /** Describes what may keep a guest from starting on the member on which it was placed. */
+    public List<String> doubts(Map<String, GuestStarts> starts) {
+        List<String> doubts = new ArrayList<>();
+        new TreeMap<>(targets).forEach((guest, member) -> {
+            for (StartObstacle obstacle :
+                    starts.getOrDefault(member, GuestStarts.NONE).of(guest, StartObstacle.Mode.MIGRATION)) {
+                doubts.add(obstacle.describe("start on " + member));
+            }
+        });
+        return doubts;
+    }
+
     /** What a member lacks until the next run of a guest's replication job has succeeded. */
     public static final String REPLICA = "an up-to-date replica";
 
@@ -78,12 +92,14 @@ public record Headroom(
      * @param others the load of each remaining member that is present
      * @param excluded the remaining members that accept no guests, each with the reason
      * @param migration present if the guests are about to be migrated; each obstacle is then a complete statement
+     * @param starts whether the guests can start on each remaining member, if that was queried
      */
     public static Headroom of(
             Map<String, Reading<MemberLoad>> lost,
             Map<String, Reading<MemberLoad>> others,
             Map<String, String> excluded,
-            Optional<Migration> migration) {
+            Optional<Migration> migration,
+            Map<String, GuestStarts> starts) {
         String from = String.join(", ", new TreeMap<>(lost).keySet());
         Map<GuestConfig, MigrationFacts> guests = new LinkedHashMap<>();
         for (Map.Entry<String, Reading<MemberLoad>> member : new TreeMap<>(lost).entrySet()) {
@@ -138,8 +154,9 @@ public record Headroom(
                             : "the other members did not report their free capacity");
         }
         Comparator<Destination> tightest = Comparator.comparingLong(member -> member.free);
-        Packing spread = packing(members, tightest.reversed(), migration).place(guests);
-        Packing packed = packing(members, tightest, migration).place(guests);
+        Packing spread =
+                packing(members, tightest.reversed(), migration, starts).place(guests);
+        Packing packed = packing(members, tightest, migration, starts).place(guests);
         Headroom found = of(
                 spread.stranded.keySet().equals(packed.stranded.keySet()) || spread.stranded.isEmpty()
                         ? spread
@@ -160,13 +177,21 @@ public record Headroom(
     }
 
     private static Packing packing(
-            Map<String, MemberLoad> members, Comparator<Destination> preference, Optional<Migration> migration) {
+            Map<String, MemberLoad> members,
+            Comparator<Destination> preference,
+            Optional<Migration> migration,
+            Map<String, GuestStarts> starts) {
         GuestPlacement placement =
                 members.values().iterator().next().placement().orThrow();
         return new Packing(
                 placement,
                 members.entrySet().stream()
-                        .map(member -> new Destination(member.getKey(), member.getValue(), placement, migration))
+                        .map(member -> new Destination(
+                                member.getKey(),
+                                member.getValue(),
+                                placement,
+                                migration,
+                                starts.getOrDefault(member.getKey(), GuestStarts.NONE)))
                         .toList(),
                 preference,
                 migration);

@@ -29,6 +29,8 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         DEADLINE,
         ACCEPT_CHANGES,
         ALLOWED_REMOVALS,
+        ASSUMED_STARTS,
+        ASSUMED_MOUNTS,
         /** Also present on each node, because an abort from another machine has no request. */
         IN_PLACE,
         /** Present once {@code --abort} was given. */
@@ -78,6 +80,10 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         WORKING,
         /** The storages that became inactive when guests were shut down. */
         SERVED_BY_GUESTS,
+        /** Each {@link MountUse} before the maintenance. Runs of older versions have none. */
+        MOUNTS,
+        /** The mount points that are required only after the guests have returned. */
+        LATE_MOUNTS,
         /** The packages that were not fully installed before the maintenance. */
         UNFINISHED,
         /** The boot ID before the reboot. */
@@ -135,8 +141,8 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         return get(Key.GUESTS).stream().map(GuestMove::parse).toList();
     }
 
-    /** Describes what holdfast has set and not cleared yet. */
-    List<String> stillSet() {
+    /** Describes what holdfast has set and not cleared yet, given the guests that are not known to run on the node. */
+    List<String> stillSet(List<String> away) {
         List<String> set = new ArrayList<>();
         if (has(Key.HA_MAINTENANCE)) {
             set.add("HA maintenance mode");
@@ -144,9 +150,8 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         if (has(Key.NOOUT)) {
             set.add("noout on " + String.join(", ", get(Key.NOOUT)));
         }
-        if (step.holdsNode() && has(Key.GUESTS)) {
-            set.add("guests that may not be back: "
-                    + Plural.list(guests().stream().map(GuestMove::guest).toList(), 20));
+        if (step.holdsNode() && !away.isEmpty()) {
+            set.add("guests that may not be back: " + Plural.list(away, 20));
         }
         return set;
     }

@@ -3,6 +3,7 @@ package holdfast.operation.maintenance;
 import holdfast.audit.poll.CephPoll;
 import holdfast.audit.poll.QuorumPoll;
 import holdfast.audit.poll.QuorumRun;
+import holdfast.audit.poll.StartPoll;
 import holdfast.audit.scan.Progress;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.ClusterFiles;
@@ -155,7 +156,7 @@ public final class ClusterReader {
     static NodeException explained(String node, NodeException e) {
         String summary = switch (e.phase()) {
             case WAIT, RESOLVE, CONNECT -> "does not respond";
-            case AUTHENTICATE -> "responds, but refuses the login; root's keys need pve-cluster, so check that it runs";
+            case AUTHENTICATE -> "responds, but refuses the login, as is normal during a shutdown or boot; if that lasts, check pve-cluster, which root's keys need";
             case HOST_KEY, BECOME, PROBE, DONE -> "responds, but the login fails";
         };
         return new NodeException(e, e.phase(), "%s %s\n%s", node, summary, e.why());
@@ -173,6 +174,10 @@ public final class ClusterReader {
             case Reading.Unknown<T>(var why) ->
                 throw new NodeException(Phase.PROBE, "%s could not be read: %s", node, why);
         };
+    }
+
+    StartPoll startPoll(MaintainedNode node) throws NodeException {
+        return new StartPoll(sessions, members(node));
     }
 
     private QuorumPoll.Result poll(List<Assignment> nodes) throws InterruptedException {

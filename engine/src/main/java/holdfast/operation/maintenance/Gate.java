@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Decides whether a node may be maintained, and what happens to each of its guests. Changes nothing. */
 record Gate(Operations operations, MaintenanceRequest request) {
@@ -23,14 +24,23 @@ record Gate(Operations operations, MaintenanceRequest request) {
     static final String BOOT_LOADER = "boot loader: ";
 
     /** Returns the plan to show before a run. Tasks are not considered, because the run waits for them. */
-    NodePlan preview(MaintainedNode node) throws InterruptedException {
+    NodePlan preview(MaintainedNode node, Consumer<String> progress) throws InterruptedException {
         try {
             Optional<String> holder = operations.lockHolder(node);
             if (holder.isPresent()) {
                 return NodePlan.refused(node, holder.get());
             }
-            NodePlan plan = plan(node, request.upgrade() ? operations.simulate(node.name(), true) : Simulation.NOTHING);
-            return plan.hasWork() ? plan.refusing(unready(node)) : plan;
+            Simulation simulation = Simulation.NOTHING;
+            if (request.upgrade()) {
+                progress.accept("simulate the upgrade");
+                simulation = operations.simulate(node.name(), true);
+            }
+            NodePlan plan = plan(node, simulation, progress);
+            if (!plan.hasWork()) {
+                return plan;
+            }
+            progress.accept("check that the node can be taken down");
+            return plan.refusing(unready(node));
         } catch (NodeException e) {
             return NodePlan.refused(node, e.why());
         }
@@ -58,7 +68,9 @@ record Gate(Operations operations, MaintenanceRequest request) {
                 || request.pause() == MaintenanceRequest.Pause.DRAINED;
     }
 
-    NodePlan plan(MaintainedNode node, Simulation simulation) throws NodeException, InterruptedException {
+    NodePlan plan(MaintainedNode node, Simulation simulation, Consumer<String> progress)
+            throws NodeException, InterruptedException {
+        progress.accept("check the node and its services");
         NodeStatus status = operations.status(node.name());
         List<OpenFinding> findings = readiness(node);
         Optional<String> reboot = rebootReason(status, findings);
@@ -74,8 +86,18 @@ record Gate(Operations operations, MaintenanceRequest request) {
         if (!hasWork(simulation, reboot)) {
             remarks.put(Remark.REBOOT_NEEDED, request.inPlace() ? pendingReboot(status, findings) : List.of());
             return new NodePlan(
-                    node, List.of(), List.of(), List.of(), reboot, List.of(), List.of(), remarks, false, false,
-                    Map.of());
+                    node,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    reboot,
+                    List.of(),
+                    List.of(),
+                    remarks,
+                    false,
+                    false,
+                    Map.of(),
+                    MountPlan.NONE);
         }
         ClusterStatus cluster = operations.cluster(node);
         HighAvailability ha = cluster.ha();
@@ -83,7 +105,16 @@ record Gate(Operations operations, MaintenanceRequest request) {
             warnings.add(
                     "HA's load balancer is on (ha-auto-rebalance in datacenter.cfg), so HA may move guests on any member during the run, and restarts containers to do so");
         }
-        GuestPlan guests = request.inPlace() ? GuestPlan.NONE : operations.guests(node, ha, request.localDisks());
+        GuestPlan guests = GuestPlan.NONE;
+        if (!request.inPlace()) {
+            progress.accept("check where each guest can run");
+            guests = operations.guests(node, ha, request);
+        }
+        StartForecast starts =
+                new StartForecast(node, request, guests.moves(), guests.starts(), guests.startsElsewhere());
+        MountPlan mounts = request.mayReboot() ? MountPlan.read(operations, node, guests) : MountPlan.NONE;
+        warnings.addAll(starts.warnings);
+        warnings.addAll(mounts.warnings(request));
         List<String> osds = request.inPlace() ? List.of() : osds(status.cephDaemons());
         remarks.put(Remark.STARTED_AT_BOOT, request.mayReboot() ? guests.startedAtBoot() : List.of());
         boolean shutsDown = guests.moves().stream().anyMatch(move -> move.action() == GuestMove.Action.SHUTDOWN);
@@ -100,6 +131,8 @@ record Gate(Operations operations, MaintenanceRequest request) {
                         findings,
                         simulation)
                 .all());
+        refusals.addAll(starts.refusals);
+        refusals.addAll(mounts.refusals(request));
         if (request.inPlace()) {
             refusals.addAll(NetworkPackages.refusal(operations, node, simulation));
         }
@@ -114,7 +147,8 @@ record Gate(Operations operations, MaintenanceRequest request) {
                 remarks,
                 status.quorumServer().isPresent(),
                 true,
-                guests.needs());
+                guests.needs(),
+                mounts);
     }
 
     List<OpenFinding> readiness(MaintainedNode node) throws NodeException, InterruptedException {
@@ -130,16 +164,16 @@ record Gate(Operations operations, MaintenanceRequest request) {
                 .filter(finding -> finding.check().equals(BOOTS))
                 .filter(finding ->
                         finding.faults().isEmpty() || !finding.faults().stream().allMatch(OpenFinding::isStaleLoader))
-                .map(OpenFinding::describe)
+                .map(OpenFinding::withRepair)
                 .toList();
     }
 
-    /** Returns the reasons against an upgrade, which can restart sshd. */
+    /** Returns the reasons against an upgrade, which can restart sshd and the other services. */
     static List<String> upgradeObstacles(List<OpenFinding> findings) {
         return findings.stream()
                 .filter(finding -> finding.check().equals(BOOTS))
-                .filter(finding -> finding.faults().stream().anyMatch(OpenFinding::isAboutSshd))
-                .map(OpenFinding::describe)
+                .filter(finding -> finding.faults().stream().anyMatch(OpenFinding::preventsRestart))
+                .map(OpenFinding::withRepair)
                 .toList();
     }
 

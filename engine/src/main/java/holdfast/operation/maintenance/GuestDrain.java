@@ -1,11 +1,13 @@
 package holdfast.operation.maintenance;
 
 import holdfast.base.text.Plural;
+import holdfast.model.proxmox.GuestStarts;
 import holdfast.remote.node.NodeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -31,22 +33,14 @@ final class GuestDrain {
     void drain() throws StopException, InterruptedException, NodeException {
         // A container is stopped during its migration, so the node can look empty to a resumed run.
         jobs.awaitEarlier(List.of(node.name()));
-        List<GuestMove> moves = GuestMove.drainOrder(tracker.state().guests());
+        DrainOrder order = DrainOrder.of(tracker.state().guests());
         if (!running().isEmpty()) {
             // A destination may be unavailable when a run is resumed.
             tracker.await(() -> operations.cluster(node).faults());
         }
-        for (GuestMove move : moves) {
-            if (move.interrupts() && !move.isMovedByHa()) {
-                remove(move, moves);
-            }
-        }
-        handOverToHa(moves.stream().filter(GuestMove::isMovedByHa).toList());
-        for (GuestMove move : moves) {
-            if (!move.interrupts() && !move.managed()) {
-                remove(move, moves);
-            }
-        }
+        removeAll(order.beforeHa(), order);
+        handOverToHa(order.byHa());
+        removeAll(order.afterHa(), order);
         tracker.await(() -> {
             Set<String> left = planned(operations.status(node.name()).guests());
             return left.isEmpty()
@@ -71,6 +65,46 @@ final class GuestDrain {
         StopException.throwIfAny(guests.stream()
                 .sorted()
                 .map("%s was started on this node during the maintenance; migrate it or shut it down"::formatted)
+                .toList());
+    }
+
+    private void removeAll(List<GuestMove> moves, DrainOrder order)
+            throws StopException, InterruptedException, NodeException {
+        boolean isChecked = false;
+        for (GuestMove move : moves) {
+            if (move.interrupts() && !isChecked) {
+                // The migrations may have taken hours, and have used memory that HA's guests may need.
+                requireStarts(order.all());
+                requireHaTargets(order.byHa());
+                isChecked = true;
+            }
+            remove(move, order.all());
+        }
+    }
+
+    /** Stops before the first shutdown if any guest that is still to be interrupted would not start again. */
+    private void requireStarts(List<GuestMove> all) throws StopException, InterruptedException {
+        Set<String> running = running();
+        List<GuestMove> due = all.stream()
+                .filter(move -> move.interrupts() && running.contains(move.guest()))
+                .toList();
+        GuestStarts starts = tracker.retry(() -> operations.starts(
+                node.name(), due.stream().map(GuestMove::guest).toList()));
+        StopException.throwIfAny(new StartForecast(node, request, due, starts, Map.of()).refusals);
+    }
+
+    /** HA may choose any member, so its guests are placed again as in the plan. */
+    private void requireHaTargets(List<GuestMove> byHa) throws StopException, InterruptedException {
+        List<String> due =
+                byHa.stream().map(GuestMove::guest).filter(running()::contains).toList();
+        if (due.isEmpty() || ha.isOwn()) {
+            return;
+        }
+        GuestPlan plan = tracker.retry(
+                () -> operations.guests(node, operations.cluster(node).ha(), request));
+        StopException.throwIfAny(plan.moves().stream()
+                .filter(move -> move.action() == GuestMove.Action.SHUTDOWN && due.contains(move.guest()))
+                .map(move -> "%s can no longer move: %s".formatted(move.guest(), move.detail()))
                 .toList());
     }
 
@@ -131,20 +165,8 @@ final class GuestDrain {
 
     /** Enables HA maintenance mode, and waits until HA has moved its guests. */
     private void handOverToHa(List<GuestMove> moves) throws StopException, InterruptedException, NodeException {
-        Set<String> running = running();
-        if (!ha.isOwn() && moves.stream().anyMatch(move -> !move.disks().isEmpty() && running.contains(move.guest()))) {
-            // HA may choose any member, so the space is checked as in the plan.
-            StopException.throwIfAny(
-                    tracker
-                            .retry(() -> operations.guests(
-                                    node, operations.cluster(node).ha(), true))
-                            .moves()
-                            .stream()
-                            .filter(now -> now.action() == GuestMove.Action.SHUTDOWN
-                                    && moves.stream()
-                                            .anyMatch(move -> move.guest().equals(now.guest())))
-                            .map(now -> "%s can no longer move: %s".formatted(now.guest(), now.detail()))
-                            .toList());
+        if (moves.stream().anyMatch(move -> !move.disks().isEmpty())) {
+            requireHaTargets(moves);
         }
         Instant since = tracker.now();
         ha.enable();

@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 public record GuestMove(
         String guest, Action action, boolean managed, String detail, StartupOrder startup, Map<String, Long> disks) {
 
-    /** As Proxmox VE starts guests. Those that are shut down leave first, because they may ignore the request. */
+    /** As Proxmox VE starts guests. Among equals, those that are shut down leave last and return first. */
     static final Comparator<GuestMove> START_ORDER = Comparator.<GuestMove>comparingLong(move -> move.startup.order())
-            .thenComparing(move -> move.action == Action.SHUTDOWN)
+            .thenComparing(move -> move.action != Action.SHUTDOWN)
             .thenComparingLong(move -> Job.id(move.guest));
 
     private static final String COPIES = "copies:";
@@ -65,11 +65,9 @@ public record GuestMove(
         return Collections.max(List.of(startup.down(), request.shutdownLimit()));
     }
 
-    /** Returns the moves in the order of the drain: shutdowns and restarts, HA's moves, and live migrations. */
+    /** Returns the moves in the order of the drain. */
     public static List<GuestMove> drainOrder(List<GuestMove> inStartOrder) {
-        return inStartOrder.reversed().stream()
-                .sorted(Comparator.comparingInt(move -> move.isMovedByHa() ? 1 : move.interrupts() ? 0 : 2))
-                .toList();
+        return DrainOrder.of(inStartOrder).all();
     }
 
     /** Whether the guest's users will notice. */

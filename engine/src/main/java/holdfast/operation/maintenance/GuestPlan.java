@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import holdfast.model.proxmox.GuestStarts;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,9 +12,16 @@ import java.util.Set;
  * @param locks the lock of each running guest that has one, such as {@code backup}
  * @param startedAtBoot the stopped guests that a boot starts
  * @param needs the storages and bridges of each running guest
+ * @param starts whether the running guests can start on the node again
+ * @param startsElsewhere whether they can start on each other member
  */
 public record GuestPlan(
-        List<GuestMove> moves, Map<String, String> locks, List<String> startedAtBoot, Map<String, Set<String>> needs) {
+        List<GuestMove> moves,
+        Map<String, String> locks,
+        List<String> startedAtBoot,
+        Map<String, Set<String>> needs,
+        GuestStarts starts,
+        Map<String, GuestStarts> startsElsewhere) {
 
-    static final GuestPlan NONE = new GuestPlan(List.of(), Map.of(), List.of(), Map.of());
+    static final GuestPlan NONE = new GuestPlan(List.of(), Map.of(), List.of(), Map.of(), GuestStarts.NONE, Map.of());
 }

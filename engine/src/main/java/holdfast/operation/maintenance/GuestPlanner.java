@@ -2,8 +2,10 @@ package holdfast.operation.maintenance;
 
 import holdfast.audit.poll.QuorumPoll;
 import holdfast.audit.poll.QuorumRun;
+import holdfast.audit.poll.StartPoll;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.GuestConfig;
+import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.proxmox.MigrationFacts;
@@ -37,7 +39,7 @@ record GuestPlanner(ClusterReader clusters, NodeShell shell) {
 
     private static final int TIMED_OUT = 124;
 
-    GuestPlan plan(MaintainedNode node, HighAvailability ha, boolean copiesDisks)
+    GuestPlan plan(MaintainedNode node, HighAvailability ha, MaintenanceRequest request)
             throws NodeException, InterruptedException {
         MemberLoad load = clusters.read(node.name(), MemberLoad.WITH_MIGRATION);
         List<GuestConfig> guests = ClusterReader.known(node.name(), load.guests());
@@ -56,12 +58,23 @@ record GuestPlanner(ClusterReader clusters, NodeShell shell) {
                         facts.startup(guest),
                         Map.of()))
                 .toList();
+        GuestStarts starts = starts(node.name(), running);
+        Map<String, GuestStarts> elsewhere = Map.of();
         if (!node.peers().isEmpty() && !moves.isEmpty()) {
             // Proxmox VE does not evaluate a locked VM. A task ends its lock, and the gate refuses any other.
             List<String> vms = running.stream()
                     .filter(guest -> guest.startsWith("vm:") && !locks.containsKey(guest))
                     .toList();
-            moves = place(node, load, moves, preconditions(node.name(), vms, copiesDisks), copiesDisks);
+            Map<String, MigrationPrecondition> preconditions = preconditions(node.name(), vms, request.localDisks());
+            QuorumPoll.Polled cluster = clusters.complete(node);
+            List<String> examined = running.stream()
+                    .filter(guest -> !request.assumesStart(guest))
+                    .toList();
+            Set<Integer> lost = Set.of(cluster.state().idOf(node.member()).orElse(-1));
+            elsewhere = clusters.startPoll(node).onOthers(cluster, lost, examined, starts.machines());
+            Migration migration = new Migration(preconditions, storagesByMember(node, cluster), request.localDisks());
+            moves = place(
+                    node, load, moves, migration, QuorumRun.headroom(cluster, lost, Optional.of(migration), elsewhere));
         }
         return new GuestPlan(
                 moves.stream().sorted(GuestMove.START_ORDER).toList(),
@@ -73,33 +86,42 @@ record GuestPlanner(ClusterReader clusters, NodeShell shell) {
                         .collect(Collectors.toMap(
                                 GuestConfig::id,
                                 guest -> Stream.concat(guest.storages().stream(), guest.bridges().stream())
-                                        .collect(Collectors.toSet()))));
+                                        .collect(Collectors.toSet()))),
+                starts,
+                elsewhere);
     }
 
-    private List<GuestMove> place(
-            MaintainedNode node,
-            MemberLoad load,
-            List<GuestMove> unplaced,
-            Map<String, MigrationPrecondition> preconditions,
-            boolean copiesDisks)
+    GuestStarts starts(String host, List<String> guests) throws NodeException {
+        if (guests.isEmpty()) {
+            return GuestStarts.NONE;
+        }
+        try (RootSession session = clusters.open(host)) {
+            return StartPoll.read(session, guests, Map.of());
+        }
+    }
+
+    /** Returns the active storages of each member, by its name in the cluster. */
+    private Map<String, Map<String, Long>> storagesByMember(MaintainedNode node, QuorumPoll.Polled cluster)
             throws NodeException, InterruptedException {
         Map<String, Map<String, Long>> byHost = each(node.members(), host -> storages(host, Operations.LOCALHOST));
-        QuorumPoll.Polled cluster = clusters.complete(node);
         Map<String, Map<String, Long>> storages = new HashMap<>();
         cluster.state()
                 .names()
                 .forEach((id, member) -> cluster.state()
                         .queried(id)
                         .ifPresent(view -> storages.put(member, byHost.getOrDefault(view.node(), Map.of()))));
-        Migration migration = new Migration(preconditions, storages, copiesDisks);
-        Headroom headroom = QuorumRun.headroom(
-                cluster, Set.of(cluster.state().idOf(node.member()).orElse(-1)), Optional.of(migration));
+        return storages;
+    }
+
+    private static List<GuestMove> place(
+            MaintainedNode node, MemberLoad load, List<GuestMove> unplaced, Migration migration, Headroom headroom)
+            throws NodeException {
         if (headroom.decision() == QuorumDecision.Decision.CANNOT_TELL) {
             throw new NodeException(Phase.PROBE, "%s", String.join("; ", headroom.reasons()));
         }
         Map<String, GuestConfig> guests =
                 load.guests().orThrow().stream().collect(Collectors.toMap(GuestConfig::id, guest -> guest));
-        Map<String, Long> home = new HashMap<>(byHost.getOrDefault(node.name(), Map.of()));
+        Map<String, Long> home = new HashMap<>(migration.storages().getOrDefault(node.member(), Map.of()));
         List<GuestMove> moves = new ArrayList<>();
         for (GuestMove move : unplaced) {
             String target = headroom.targets().get(move.guest());

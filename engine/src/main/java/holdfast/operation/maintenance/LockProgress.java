@@ -37,6 +37,8 @@ record LockProgress(String member, Checkpoint checkpoint) {
             Map.entry(Checkpoint.Key.PAUSED, "true"),
             Map.entry(Checkpoint.Key.WORKING, WORKS),
             Map.entry(Checkpoint.Key.SERVED_BY_GUESTS, WORKS),
+            Map.entry(Checkpoint.Key.MOUNTS, "\\S+ /.*"),
+            Map.entry(Checkpoint.Key.LATE_MOUNTS, "/.*"),
             Map.entry(Checkpoint.Key.UNFINISHED, "\\S+"));
 
     /** Returns one line of JSON, in ASCII. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** Maintains a fleet: one canary node, then all clusters in parallel, each until its first failure. */
@@ -53,11 +54,24 @@ public final class Maintenance {
         this.forks = forks;
     }
 
-    /** Returns what a run would do, without changing anything. */
-    public static List<NodePlan> plan(List<MaintainedNode> nodes, MaintenanceRequest request, Operations operations)
+    /**
+     * Returns what a run would do, without changing anything.
+     *
+     * @param progress receives a node's name and what is being done for it, which is empty when its plan is complete
+     */
+    public static List<NodePlan> plan(
+            List<MaintainedNode> nodes,
+            MaintenanceRequest request,
+            Operations operations,
+            BiConsumer<String, String> progress)
             throws InterruptedException {
+        Gate gate = new Gate(operations, request);
         // Planning a node queries all members of its cluster, so only a few are planned at once.
-        return Parallel.map(8, nodes, new Gate(operations, request)::preview);
+        return Parallel.map(8, nodes, node -> {
+            NodePlan plan = gate.preview(node, activity -> progress.accept(node.name(), activity));
+            progress.accept(node.name(), "");
+            return plan;
+        });
     }
 
     /** Returns the plans of the clusters in which no node is refused. A node with an unfinished upgrade comes first. */
@@ -210,8 +224,20 @@ public final class Maintenance {
         }
         NodeOutcome.Status status =
                 tracker.state().step() == Step.GATE ? NodeOutcome.Status.REFUSED : NodeOutcome.Status.STOPPED;
-        return withLock(
-                NodeOutcome.of(node, status, tracker.state(), reason.lines().toList()));
+        return withLock(NodeOutcome.of(
+                node, status, tracker.state(), reason.lines().toList(), guestStates(node, tracker.state())));
+    }
+
+    private GuestStates guestStates(MaintainedNode node, Checkpoint reached) {
+        if (!reached.step().holdsNode() || !reached.has(Checkpoint.Key.GUESTS)) {
+            return GuestStates.unread(reached);
+        }
+        listener.progress(node.name(), reached.step(), "locate the guests for the summary");
+        try {
+            return GuestStates.read(node, reached, operations);
+        } catch (InterruptedException e) {
+            return GuestStates.unread(reached);
+        }
     }
 
     /** Returns the outcome for a node whose steps have ended without an error, and begins a pause if one is due. */
@@ -225,7 +251,8 @@ public final class Maintenance {
                     node,
                     NodeOutcome.Status.PAUSED,
                     reached,
-                    List.of("the node is drained, and may be shut down or rebooted now")));
+                    List.of("the node is drained, and may be shut down or rebooted now"),
+                    guestStates(node, reached)));
         }
         if (reached.has(Checkpoint.Key.UNCHANGED)) {
             return NodeOutcome.of(node, NodeOutcome.Status.UNCHANGED, reached, List.of());

@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param acceptChanges whether to accept how the node that is being maintained now differs from before
  * @param allowedRemovals the packages that an upgrade may remove
  * @param inPlace whether the node is upgraded while its guests keep running
+ * @param assumedStarts the IDs of the guests that the operator knows to start, whatever seems to be missing
+ * @param assumedMounts the mount points that the operator knows to return after a reboot
  */
 public record MaintenanceRequest(
         boolean upgrade,
@@ -32,7 +34,9 @@ public record MaintenanceRequest(
         Optional<Instant> deadline,
         boolean acceptChanges,
         List<String> allowedRemovals,
-        boolean inPlace) {
+        boolean inPlace,
+        List<String> assumedStarts,
+        List<String> assumedMounts) {
 
     /** How long a service may take to restart. */
     static final Duration RESTARTING = Duration.ofMinutes(1);
@@ -62,6 +66,10 @@ public record MaintenanceRequest(
     /** Whether the node may be rebooted, by holdfast, by the operator's command or during a pause. */
     public boolean mayReboot() {
         return reboot != Reboot.NEVER || command.isPresent() || pause == Pause.DRAINED;
+    }
+
+    boolean assumesStart(String guest) {
+        return assumedStarts.contains(String.valueOf(Job.id(guest)));
     }
 
     /** How long to wait for a condition that holds soon or not at all. */
@@ -96,7 +104,9 @@ public record MaintenanceRequest(
                         deadline.map(Instant::toString).stream().toList())
                 .with(Checkpoint.Key.ACCEPT_CHANGES, acceptChanges)
                 .with(Checkpoint.Key.ALLOWED_REMOVALS, allowedRemovals)
-                .with(Checkpoint.Key.IN_PLACE, inPlace);
+                .with(Checkpoint.Key.IN_PLACE, inPlace)
+                .with(Checkpoint.Key.ASSUMED_STARTS, assumedStarts)
+                .with(Checkpoint.Key.ASSUMED_MOUNTS, assumedMounts);
     }
 
     static MaintenanceRequest of(Checkpoint saved) {
@@ -116,6 +126,8 @@ public record MaintenanceRequest(
                 saved.first(Checkpoint.Key.DEADLINE).map(Instant::parse),
                 saved.has(Checkpoint.Key.ACCEPT_CHANGES),
                 saved.get(Checkpoint.Key.ALLOWED_REMOVALS),
-                saved.has(Checkpoint.Key.IN_PLACE));
+                saved.has(Checkpoint.Key.IN_PLACE),
+                saved.get(Checkpoint.Key.ASSUMED_STARTS),
+                saved.get(Checkpoint.Key.ASSUMED_MOUNTS));
     }
 }

@@ -244,9 +244,13 @@ final class NodeAbort {
                 .filter(move -> !status.guests().contains(move.guest()))
                 .toList();
         Set<String> working = comparison.working();
+        List<MountUse> lostMounts = comparison.mounts().lost(/* withLate= */ false);
         boolean keepsHaGuests = false;
         for (GuestMove move : away) {
             List<String> obstacles = new ArrayList<>(comparison.missing(move.guest(), working));
+            lostMounts.stream()
+                    .filter(use -> use.user().equals(move.guest()))
+                    .forEach(use -> obstacles.add(use.point() + " is not mounted"));
             if (move.managed()) {
                 status.stoppedHaServices().forEach(unit -> obstacles.add(unit + " is not running"));
             }

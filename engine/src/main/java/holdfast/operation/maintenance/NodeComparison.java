@@ -37,8 +37,13 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
                 .toList();
     }
 
+    MountComparison mounts() {
+        return new MountComparison(node, operations, tracker);
+    }
+
     /** A storage that a guest serves cannot be active before that guest has started again. */
     void deferStoragesOfGuests() throws StopException, InterruptedException {
+        mounts().deferThoseOfGuests();
         List<String> active = tracker.retry(this::storages);
         tracker.add(
                 Checkpoint.Key.SERVED_BY_GUESTS,
@@ -70,9 +75,10 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
         }
     }
 
-    /** Waits for the storages that the node's own guests serve. */
+    /** Waits for the storages and mounts that were not required before the guests returned. */
     void requireStoragesOfGuests() throws StopException, InterruptedException {
-        if (tracker.state().has(Checkpoint.Key.SERVED_BY_GUESTS)) {
+        if (tracker.state().has(Checkpoint.Key.SERVED_BY_GUESTS)
+                || tracker.state().has(Checkpoint.Key.LATE_MOUNTS)) {
             await(request.waitLimit(), () -> unaccepted(differences(true)));
         }
     }
@@ -199,6 +205,7 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
                 differences.add(describe(words, missing));
             }
         }
+        differences.addAll(mounts().differences(withGuests));
         differences.addAll(unfinished(tracker.state().get(Checkpoint.Key.UNFINISHED)));
         return differences;
     }

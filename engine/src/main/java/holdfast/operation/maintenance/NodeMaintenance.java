@@ -154,7 +154,7 @@ final class NodeMaintenance {
                 .toList());
         NodeStatus status = status();
         tracker.save(comparison
-                .record(findings.record(tracker.state(), before))
+                .record(findings.record(plan.mounts().record(tracker.state()), before))
                 .with(
                         Checkpoint.Key.GUESTS,
                         plan.guests().stream().map(GuestMove::text).toList())
@@ -191,7 +191,7 @@ final class NodeMaintenance {
             if (!unready.isEmpty()) {
                 return unready;
             }
-            plans.addFirst(gate.plan(node, simulation));
+            plans.addFirst(gate.plan(node, simulation, activity -> {}));
             return unapproved(plans.getFirst())
                     .filter(move -> move.detail().contains(Headroom.REPLICA))
                     .map(move -> "%s cannot move: %s; see pvesr status".formatted(move.guest(), move.detail()))
@@ -228,7 +228,7 @@ final class NodeMaintenance {
     }
 
     private static List<String> describe(List<OpenFinding> findings) {
-        return findings.stream().map(OpenFinding::describe).toList();
+        return findings.stream().map(OpenFinding::withRepair).toList();
     }
 
     /** Repeats the essential part of the gate, because hours may have passed since. */

@@ -2,6 +2,7 @@ package holdfast.operation.maintenance;
 
 import holdfast.operation.journal.Entry;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -46,23 +47,37 @@ public record NodeOutcome(
     }
 
     static NodeOutcome of(MaintainedNode node, Status status, Checkpoint state, List<String> reasons) {
+        return of(node, status, state, reasons, GuestStates.unread(state));
+    }
+
+    static NodeOutcome of(
+            MaintainedNode node, Status status, Checkpoint state, List<String> reasons, GuestStates guests) {
         return new NodeOutcome(
                 node,
                 status,
                 state.step(),
                 reasons,
-                state.stillSet(),
+                state.stillSet(guests.away()),
                 state.get(Checkpoint.Key.PACKAGES).stream()
                         .map(PackageChange::parse)
                         .toList(),
                 Map.of(
-                        Remark.GUEST_CHANGES, state.get(Checkpoint.Key.GUEST_CHANGES),
-                        Remark.DIFFERENCES, state.get(Checkpoint.Key.DIFFERENCES),
-                        Remark.KEPT_BACK, state.get(Checkpoint.Key.KEPT_BACK),
-                        Remark.NEW_FILES, state.get(Checkpoint.Key.NEW_FILES),
-                        Remark.REBOOT_NEEDED, state.get(Checkpoint.Key.REBOOT_NEEDED),
-                        Remark.WARNINGS, state.get(Checkpoint.Key.WARNINGS),
-                        Remark.LOGS, state.get(Checkpoint.Key.LOGS)),
+                        Remark.GUEST_CHANGES,
+                        state.get(Checkpoint.Key.GUEST_CHANGES),
+                        Remark.GUEST_STATES,
+                        guests.lines(),
+                        Remark.DIFFERENCES,
+                        state.get(Checkpoint.Key.DIFFERENCES),
+                        Remark.KEPT_BACK,
+                        state.get(Checkpoint.Key.KEPT_BACK),
+                        Remark.NEW_FILES,
+                        state.get(Checkpoint.Key.NEW_FILES),
+                        Remark.REBOOT_NEEDED,
+                        state.get(Checkpoint.Key.REBOOT_NEEDED),
+                        Remark.WARNINGS,
+                        state.get(Checkpoint.Key.WARNINGS),
+                        Remark.LOGS,
+                        state.get(Checkpoint.Key.LOGS)),
                 state.has(Checkpoint.Key.BOOT_ID) && state.step().compareTo(Step.REBOOT) > 0,
                 state.has(Checkpoint.Key.LOCK_LOST));
     }
@@ -94,6 +109,16 @@ public record NodeOutcome(
         return entry.step().equals(STOP);
     }
 
+    /** Returns the reasons, the guests' states and what is still set, on one line. */
+    public String describeStop() {
+        List<String> parts = new ArrayList<>(reasons);
+        parts.addAll(remarks.getOrDefault(Remark.GUEST_STATES, List.of()));
+        if (!stillSet.isEmpty()) {
+            parts.add("still set: " + String.join("; ", stillSet));
+        }
+        return String.join("; ", parts);
+    }
+
     private String abortMessage() {
         List<String> left = Stream.of(reasons, stillSet, remarks.getOrDefault(Remark.DIFFERENCES, List.of()))
                 .flatMap(List::stream)
@@ -113,12 +138,7 @@ public record NodeOutcome(
             case UNCHANGED -> new Entry.Finished(at, node.name(), Entry.State.UNCHANGED, "");
             case REFUSED -> new Entry.Finished(at, node.name(), Entry.State.REFUSED, why);
             case NOT_STARTED -> new Entry.Finished(at, node.name(), Entry.State.NOT_TOUCHED, why);
-            case STOPPED, PAUSED ->
-                new Entry.Step(
-                        at,
-                        node.name(),
-                        STOP,
-                        stillSet.isEmpty() ? why : why + "; still set: " + String.join("; ", stillSet));
+            case STOPPED, PAUSED -> new Entry.Step(at, node.name(), STOP, describeStop());
         };
     }
 }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param servesQuorum whether it is a QDevice server
  * @param hasWork whether there is any reason to maintain it
  * @param needs the storages and bridges of each running guest
+ * @param mounts the mounts that must return after a reboot
  */
 public record NodePlan(
         MaintainedNode node,
@@ -29,7 +30,8 @@ public record NodePlan(
         Map<Remark, List<String>> remarks,
         boolean servesQuorum,
         boolean hasWork,
-        Map<String, Set<String>> needs) {
+        Map<String, Set<String>> needs,
+        MountPlan mounts) {
 
     /** A node that cannot be planned. */
     static NodePlan refused(MaintainedNode node, String reason) {
@@ -44,7 +46,8 @@ public record NodePlan(
                 Map.of(),
                 false,
                 true,
-                Map.of());
+                Map.of(),
+                MountPlan.NONE);
     }
 
     NodePlan refusing(List<String> more) {
@@ -59,7 +62,8 @@ public record NodePlan(
                 remarks,
                 servesQuorum,
                 hasWork,
-                needs);
+                needs,
+                mounts);
     }
 
     /** Returns the plan for a run without a prompt, which removes only the packages that an option names. */

@@ -12,8 +12,13 @@ import java.util.Optional;
  *
  * @param severe whether its severity is high or critical
  * @param faults the entries of its fingerprint, such as {@code health=OSD_DOWN}
+ * @param advice the steps of its repair
  */
-public record OpenFinding(String check, boolean failed, boolean severe, String message, List<String> faults) {
+public record OpenFinding(
+        String check, boolean failed, boolean severe, String message, List<String> faults, List<String> advice) {
+    OpenFinding(String check, boolean failed, boolean severe, String message, List<String> faults) {
+        this(check, failed, severe, message, faults, List.of());
+    }
 
     /** A waiver or {@code checks_version} accepts a pending reboot in scans, but must not hide it from maintenance. */
     static Optional<OpenFinding> of(Finding finding) {
@@ -22,8 +27,8 @@ public record OpenFinding(String check, boolean failed, boolean severe, String m
             List<String> open = finding.basis().open();
             // If the other faults are waived, the boot loader's updates must not bring them back.
             boolean isWarning = !open.isEmpty() && open.stream().allMatch(OpenFinding::isStaleLoader);
-            boolean isSshdWaived =
-                    finding.check().equals(Gate.BOOTS) && open.stream().noneMatch(OpenFinding::isAboutSshd);
+            boolean isRestartWaived =
+                    finding.check().equals(Gate.BOOTS) && open.stream().noneMatch(OpenFinding::preventsRestart);
             boolean isLoaderOpen = open.stream().anyMatch(OpenFinding::isStaleLoader);
             return Optional.of(new OpenFinding(
                     finding.check(),
@@ -32,11 +37,12 @@ public record OpenFinding(String check, boolean failed, boolean severe, String m
                     finding.message(),
                     finding.triage().map(Finding.Triage::faults).orElse(List.of()).stream()
                             .filter(fault -> isStaleLoader(fault) ? isLoaderOpen : !isWarning)
-                            .filter(fault -> !(isSshdWaived && isAboutSshd(fault)))
+                            .filter(fault -> !(isRestartWaived && preventsRestart(fault)))
                             .filter(fault -> !isAboutRejoin(fault)
                                     || open.contains(
                                             fault.replaceFirst("=", " ").strip()))
-                            .toList()));
+                            .toList(),
+                    finding.advice()));
         }
         boolean isHidden = finding.status() == Finding.Status.WAIVED
                 || finding.has(SkipReason.NEW_FAILURE)
@@ -51,9 +57,9 @@ public record OpenFinding(String check, boolean failed, boolean severe, String m
         return fault.startsWith("boot-loader-not-updated");
     }
 
-    /** Whether a fault or subject of {@code host.boots} closes SSH when sshd next starts. */
-    static boolean isAboutSshd(String fault) {
-        return fault.startsWith("sshd-");
+    /** Whether a fault or subject of {@code host.boots} also takes effect when a service is only restarted. */
+    static boolean preventsRestart(String fault) {
+        return fault.startsWith("sshd-") || fault.startsWith("unit-cannot-start");
     }
 
     private static boolean isAboutRejoin(String fault) {
@@ -71,5 +77,10 @@ public record OpenFinding(String check, boolean failed, boolean severe, String m
 
     String describe() {
         return "%s %s: %s".formatted(check, failed ? "fails" : "is unknown", message);
+    }
+
+    /** Describes the finding, with each step of its repair on a line of its own. */
+    String withRepair() {
+        return advice.isEmpty() ? describe() : describe() + "\nto repair it: " + String.join("\n", advice);
     }
 }

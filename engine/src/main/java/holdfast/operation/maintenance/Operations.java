@@ -1,8 +1,10 @@
 package holdfast.operation.maintenance;
 
+import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.remote.node.NodeException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +22,17 @@ public interface Operations {
     ClusterStatus cluster(MaintainedNode node) throws NodeException, InterruptedException;
 
     /** Decides what happens to the node's guests. */
-    GuestPlan guests(MaintainedNode node, HighAvailability ha, boolean copiesDisks)
+    GuestPlan guests(MaintainedNode node, HighAvailability ha, MaintenanceRequest request)
             throws NodeException, InterruptedException;
+
+    /** Returns whether these guests can start on the node. */
+    GuestStarts starts(String node, List<String> guests) throws NodeException;
+
+    /** Returns the mount behind each of the node's directory storages by its ID, and behind each of these paths. */
+    Map<String, Mount> mounts(String node, Collection<String> paths) throws NodeException;
+
+    /** Returns the member that has each guest's configuration, by its name in the cluster. */
+    Map<String, String> owners(String node) throws NodeException;
 
     /** Returns the state of each VM that has a process but is not running, such as {@code paused}. */
     Map<String, String> suspended(String node) throws NodeException;

@@ -6,6 +6,8 @@ public enum Remark {
     STARTED_AT_BOOT,
     /** A guest that is not where and as it was. */
     GUEST_CHANGES,
+    /** The node and state of a guest when the run stopped or paused. */
+    GUEST_STATES,
     /** An accepted difference between the node before and after. */
     DIFFERENCES,
     /** A package whose update apt does not install. */

@@ -11,6 +11,8 @@ import holdfast.base.text.Reasons;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.ClusterFiles;
+import holdfast.model.proxmox.Guest;
+import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.record.NodeRecord;
 import holdfast.remote.node.NodeException;
@@ -26,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -123,11 +126,28 @@ public final class SshOperations implements Operations {
     }
 
     @Override
-    public GuestPlan guests(MaintainedNode node, HighAvailability ha, boolean copiesDisks)
+    public GuestPlan guests(MaintainedNode node, HighAvailability ha, MaintenanceRequest request)
             throws NodeException, InterruptedException {
         return shell.call(node.name(), "[ -d /etc/pve ] || echo other").isBlank()
-                ? planner.plan(node, ha, copiesDisks)
+                ? planner.plan(node, ha, request)
                 : GuestPlan.NONE;
+    }
+
+    @Override
+    public GuestStarts starts(String node, List<String> guests) throws NodeException {
+        return planner.starts(node, guests);
+    }
+
+    @Override
+    public Map<String, Mount> mounts(String node, Collection<String> paths) throws NodeException {
+        return clusters.read(node, Mount.probe(paths));
+    }
+
+    @Override
+    public Map<String, String> owners(String node) throws NodeException {
+        List<Guest> guests = ClusterReader.known(
+                node, clusters.read(node, ClusterFiles.PROBE).guests());
+        return guests.stream().collect(Collectors.toMap(Guest::serviceId, Guest::node));
     }
 
     @Override

@@ -5,12 +5,15 @@ import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.proxmox.MigrationPrecondition;
 import holdfast.model.quorum.QuorumDecision.Decision;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Reading;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.Transcripts;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whether guests could run on other members, based on what the members report. */
 final class HeadroomTest {
+    private final Map<String, GuestStarts> starts = new HashMap<>();
 
     private static final String NFS = "scsi0: nas:1/disk.qcow2\n";
 
@@ -75,7 +79,7 @@ final class HeadroomTest {
     }
 
     private Headroom without(String... guests) {
-        return Headroom.of(Map.of("pve2", load(0, "vmbr0", guests)), others, excluded, migration);
+        return Headroom.of(Map.of("pve2", load(0, "vmbr0", guests)), others, excluded, migration, starts);
     }
 
     @Test
@@ -205,7 +209,7 @@ final class HeadroomTest {
     @Test
     void unknownGuestsAreNotTreatedAsNone() {
         other("pve1", 1024);
-        assertThat(Headroom.of(Map.of("pve2", Reading.unknown("no route")), others, excluded, migration)
+        assertThat(Headroom.of(Map.of("pve2", Reading.unknown("no route")), others, excluded, migration, starts)
                         .reasons())
                 .containsExactly(
                         "could not determine whether the guests on pve2 can run elsewhere: pve2 did not report its running guests");
@@ -223,7 +227,7 @@ final class HeadroomTest {
                                 "")));
         assertThat(half.then(load -> Reading.known(load.cephRunning())))
                 .isEqualTo(Reading.known(java.util.Set.of("osd.1")));
-        assertThat(Headroom.of(Map.of("pve2", half), others, excluded, migration)
+        assertThat(Headroom.of(Map.of("pve2", half), others, excluded, migration, starts)
                         .decision())
                 .isEqualTo(Decision.CANNOT_TELL);
     }
@@ -462,5 +466,24 @@ final class HeadroomTest {
             migrate(copiesDisks, Map.of("vm:1", disk("tank:vm-1-disk-0", 500, false)));
             assertThat(without("vm:1", "scsi0: tank:vm-1-disk-0\n").targets()).containsEntry("vm:1", "pve3");
         }
+    }
+
+    @Test
+    void guestGoesOnlyToMemberThatCanStartIt() {
+        other("pve1", 8192);
+        other("pve3", 4096);
+        GuestStarts lacksHookscript = GuestStarts.probe(List.of(), Map.of())
+                .read(new FakeSource().outputs("guest.start", Transcripts.read("guest-start/target.txt")))
+                .orThrow();
+        starts.put("pve1", lacksHookscript);
+        starts.put("pve3", GuestStarts.unread(List.of("vm:101"), "timed out"));
+        assertThat(without("vm:101", NFS).targets()).isEqualTo(Map.of("vm:101", "pve3"));
+        assertThat(without("vm:101", NFS).doubts(starts))
+                .singleElement()
+                .asString()
+                .contains("pve3: timed out");
+
+        starts.put("pve3", lacksHookscript);
+        assertThat(without("vm:101", NFS).stranded().get("vm:101")).contains("local:snippets/hook.sh");
     }
 }

@@ -1,6 +1,8 @@
 package holdfast.operation.maintenance;
 
+import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;
+import holdfast.model.proxmox.StartObstacle;
 import holdfast.model.proxmox.StartupOrder;
 import holdfast.operation.fix.Recorder;
 import holdfast.operation.journal.Entry;
@@ -10,6 +12,7 @@ import holdfast.remote.node.Phase;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -89,6 +92,11 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         final List<String> backupServerTasks = new ArrayList<>();
         /** Whether guests fail to start on this node and to migrate to it. */
         boolean rejectsGuests;
+
+        /** The mount behind the storage "nas"; null while it is not mounted. */
+        Mount nasMount = new Mount("/mnt/nas", true, true);
+
+        final List<StartObstacle> startObstacles = new ArrayList<>();
 
         Instant aptLockedUntil = Instant.EPOCH;
         final Set<String> interfaces = new HashSet<>(Set.of("up vmbr1", "up eth1", "port eth1 vmbr1", "carrier eth1"));
@@ -460,7 +468,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     }
 
     @Override
-    public GuestPlan guests(MaintainedNode node, HighAvailability ha, boolean copiesDisks) throws NodeException {
+    public GuestPlan guests(MaintainedNode node, HighAvailability ha, MaintenanceRequest request) throws NodeException {
         return operation(() -> new GuestPlan(
                 runningOn(node.name())
                         .map(guest -> {
@@ -486,7 +494,34 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                         .collect(Collectors.toMap(guest -> guest.id, guest -> guest.lock)),
                 stoppedWithOnboot(node.name()).map(guest -> guest.id).toList(),
                 runningOn(node.name())
-                        .collect(Collectors.toMap(guest -> guest.id, guest -> Set.of(guest.storage, guest.bridge)))));
+                        .collect(Collectors.toMap(guest -> guest.id, guest -> Set.of(guest.storage, guest.bridge))),
+                new GuestStarts(List.copyOf(reach(node.name()).startObstacles), Map.of(), Map.of()),
+                Map.of()));
+    }
+
+    @Override
+    public GuestStarts starts(String node, List<String> ids) throws NodeException {
+        return operation(() -> new GuestStarts(List.copyOf(reach(node).startObstacles), Map.of(), Map.of()));
+    }
+
+    @Override
+    public Map<String, Mount> mounts(String node, Collection<String> paths) throws NodeException {
+        return operation(() -> {
+            Mount root = new Mount("/", true, true);
+            Mount nas = reach(node).nasMount;
+            boolean isServed =
+                    guests.values().stream().noneMatch(guest -> !guest.running && "nas".equals(guest.serves));
+            Map<String, Mount> mounts =
+                    new HashMap<>(Map.of("local", root, "nas", nas != null && isServed ? nas : root));
+            paths.forEach(path -> mounts.put(path, path.equals("/mnt/nas") ? mounts.get("nas") : root));
+            return mounts;
+        });
+    }
+
+    @Override
+    public Map<String, String> owners(String node) throws NodeException {
+        return operation(
+                () -> guests.values().stream().collect(Collectors.toMap(guest -> guest.id, guest -> guest.node)));
     }
 
     private Stream<Guest> stoppedWithOnboot(String node) {

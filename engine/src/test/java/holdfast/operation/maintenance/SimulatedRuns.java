@@ -60,7 +60,9 @@ abstract class SimulatedRuns {
                 Optional.empty(),
                 false,
                 List.of(),
-                false);
+                false,
+                List.of(),
+                List.of());
     }
 
     static MaintenanceRequest plain() {
@@ -68,7 +70,7 @@ abstract class SimulatedRuns {
     }
 
     List<NodePlan> plan(MaintenanceRequest request) throws InterruptedException {
-        return Maintenance.plan(fleet.all(), request, fleet);
+        return Maintenance.plan(fleet.all(), request, fleet, (node, activity) -> {});
     }
 
     MaintenanceState confirmed(MaintenanceRequest request) throws InterruptedException {

@@ -1,0 +1,93 @@
+package holdfast.model.proxmox;
+
+import holdfast.base.text.Clean;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Whether some guests can start on one member, according to the read-only functions of Proxmox VE.
+ *
+ * @param machines the machine version of each of those VMs that the member runs
+ * @param paths the files and directories that each guest needs there
+ */
+public record GuestStarts(
+        List<StartObstacle> obstacles, Map<String, String> machines, Map<String, List<String>> paths) {
+    public static final GuestStarts NONE = new GuestStarts(List.of(), Map.of(), Map.of());
+
+    private static final String GUEST = "(?:vm|ct):\\d{1,9}";
+
+    /**
+     * Returns a probe for these guests, which may run on any member.
+     *
+     * @param machines the machine versions of the VMs that run on other members
+     */
+    public static Probe<GuestStarts> probe(Collection<String> guests, Map<String, String> machines) {
+        String[] arguments = guests.stream()
+                .map(guest -> guest + "=" + machines.getOrDefault(guest, ""))
+                .toArray(String[]::new);
+        return Probe.command(
+                "guest.start",
+                Perl.command(ScriptFile.beside(GuestStarts.class, "guest-start.pl"), arguments),
+                Duration.ofSeconds(90),
+                output -> parse(Sections.parse(output.stdout()).finished()));
+    }
+
+    /** A failed query says nothing about a guest, so it leads to neither a refusal nor a shutdown. */
+    public static GuestStarts unread(Collection<String> guests, String why) {
+        List<StartObstacle> obstacles = new ArrayList<>();
+        for (String guest : guests) {
+            for (StartObstacle.Mode mode : StartObstacle.Mode.values()) {
+                obstacles.add(new StartObstacle(
+                        guest, mode, StartObstacle.Certainty.DOUBTFUL, StartObstacle.Kind.UNREAD, "", "", why));
+            }
+        }
+        return new GuestStarts(obstacles, Map.of(), Map.of());
+    }
+
+    private static GuestStarts parse(Sections sections) {
+        List<StartObstacle> obstacles = sections.rows("obstacles", GUEST + "(?:\t[^\t]*){6}")
+                .map(row -> new StartObstacle(
+                        row[0],
+                        StartObstacle.Mode.valueOf(constant(row[1])),
+                        StartObstacle.Certainty.valueOf(constant(row[2])),
+                        StartObstacle.Kind.valueOf(constant(row[3])),
+                        Clean.line(row[4], 40),
+                        Clean.line(row[5], 200),
+                        Clean.line(row[6], 300)))
+                .toList();
+        Map<String, String> machines = new HashMap<>();
+        sections.rows("machines", GUEST + "\t[\\w.+-]+").forEach(row -> machines.put(row[0], row[1]));
+        Map<String, List<String>> paths = new HashMap<>();
+        sections.rows("paths", GUEST + "\t/[^\t]*")
+                .forEach(row -> paths.computeIfAbsent(row[0], guest -> new ArrayList<>())
+                        .add(row[1]));
+        return new GuestStarts(obstacles, machines, paths);
+    }
+
+    private static String constant(String label) {
+        return label.toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    public List<StartObstacle> of(String guest, StartObstacle.Mode mode) {
+        return obstacles.stream()
+                .filter(obstacle -> obstacle.guest().equals(guest) && obstacle.mode() == mode)
+                .toList();
+    }
+
+    /** Returns why a migration of the guest to this member would certainly fail. */
+    public Optional<StartObstacle> againstMigration(String guest) {
+        return of(guest, StartObstacle.Mode.MIGRATION).stream()
+                .filter(StartObstacle::isCertain)
+                .findFirst();
+    }
+}

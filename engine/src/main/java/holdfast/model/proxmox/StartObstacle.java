@@ -1,0 +1,115 @@
+package holdfast.model.proxmox;
+
+import holdfast.base.text.Shell;
+
+/**
+ * Something that a guest needs to start on a member, and that is or may be missing there.
+ *
+ * @param guest such as {@code vm:100}
+ * @param option the option of the guest's configuration, such as {@code ide2}
+ * @param subject the volume, path, bridge or version that the option names
+ */
+public record StartObstacle(
+        String guest, Mode mode, Certainty certainty, Kind kind, String option, String subject, String error) {
+    /** How the guest is started. */
+    public enum Mode {
+        /** After a shutdown, with its pending changes. */
+        START,
+        /** By a migration to the member, which brings the local disks. A VM keeps its running configuration. */
+        MIGRATION
+    }
+
+    /** Whether the start would fail. */
+    public enum Certainty {
+        CERTAIN,
+        /** The subject is missing, but the guest's hookscript runs first and may supply it. */
+        HOOKSCRIPT,
+        DOUBTFUL
+    }
+
+    /** What the guest needs. */
+    public enum Kind {
+        VOLUME("the volume"),
+        IMAGE("the ISO image"),
+        CLOUD_INIT("the cloud-init drive"),
+        STORAGE("the storage for"),
+        HOOKSCRIPT("the hookscript"),
+        SNIPPET("the cloud-init snippet"),
+        PATH("the path"),
+        BRIDGE("the bridge"),
+        DEVICE("the device"),
+        MACHINE("the machine version"),
+        CPU("enough CPU cores"),
+        /** The guest could not be examined. */
+        UNREAD("");
+
+        private final String noun;
+
+        Kind(String noun) {
+            this.noun = noun;
+        }
+    }
+
+    public boolean isCertain() {
+        return certainty == Certainty.CERTAIN;
+    }
+
+    /** Names what is missing, as the object of "needs" or "lacks". */
+    public String requirement() {
+        return "%s (%s)".formatted((kind.noun + " " + subject).strip(), error);
+    }
+
+    /**
+     * Returns a complete statement.
+     *
+     * @param start what the guest is to do, such as {@code start on pve2}
+     */
+    public String describe(String start) {
+        if (kind == Kind.UNREAD) {
+            return "could not determine whether %s can %s: %s".formatted(guest, start, error);
+        }
+        String hope = "";
+        if (certainty == Certainty.HOOKSCRIPT) {
+            hope = ", unless its hookscript supplies that";
+        } else if (kind == Kind.CLOUD_INIT && mode == Mode.START) {
+            hope = ", which a start normally generates again";
+        }
+        return "%s %s %s: it needs %s%s"
+                .formatted(guest, isCertain() ? "would not" : "may not", start, requirement(), hope);
+    }
+
+    /** Returns the repair on the member that runs the guest. */
+    public String repair() {
+        String set = "%s set %s"
+                .formatted(guest.startsWith("ct:") ? "pct" : "qm", Shell.word(guest.replaceFirst(".*:", "")));
+        String delete = "%s --delete %s".formatted(set, Shell.word(option));
+        return switch (kind) {
+            case IMAGE ->
+                "restore the image, or eject it: %s %s none,media=cdrom".formatted(set, Shell.word("--" + option));
+            case VOLUME ->
+                "keep the guest running, because it may hold the last copy of that data; restore the volume, or correct %s in its configuration"
+                        .formatted(option);
+            case STORAGE, CLOUD_INIT -> "add or enable the storage, with that content type, under Datacenter > Storage";
+            case HOOKSCRIPT -> "restore the script and make it executable, or remove it from the guest: " + delete;
+            case SNIPPET -> "restore the snippet, or remove the custom cloud-init files from the guest: " + delete;
+            case DEVICE -> "restore the device, or remove it from the guest: " + delete;
+            case PATH, BRIDGE -> "restore %s, or correct %s in the guest's configuration".formatted(subject, option);
+            case MACHINE -> "select an installed version under the VM's Hardware > Machine";
+            case CPU -> "reduce the number of cores under the VM's Hardware > Processors";
+            case UNREAD -> "check the guest's configuration manually";
+        };
+    }
+
+    /** Returns the repair on a member that is to receive the guest. */
+    public String repairOn(String members) {
+        return switch (kind) {
+            case MACHINE ->
+                "to let %s move, upgrade %s first: holdfast maintain --upgrade --in-place".formatted(guest, members);
+            case HOOKSCRIPT ->
+                "to let %s move, copy its hookscript to %s and make it executable, or put it on a shared storage"
+                        .formatted(guest, members);
+            default ->
+                "to let %s move, provide %s on %s".formatted(guest, (kind.noun + " " + subject).strip(), members);
+        };
+    }
+}

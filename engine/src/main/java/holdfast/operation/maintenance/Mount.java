@@ -1,0 +1,43 @@
+package holdfast.operation.maintenance;
+
+import holdfast.model.proxmox.ClusterFiles;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The file system behind a storage or a path. Its device is left out, because device names can change at a boot.
+ *
+ * @param point its mount point
+ * @param isMountedAtBoot whether anything is known to mount it at the next boot
+ * @param responds false if an access hangs or fails
+ */
+public record Mount(String point, boolean isMountedAtBoot, boolean responds) {
+    static final String ROOT = "/";
+
+    /** Returns a probe for the directory storages, by their IDs, and for these absolute paths. */
+    static Probe<Map<String, Mount>> probe(Collection<String> paths) {
+        String script = ClusterFiles.COMMON
+                + SourceReader.code(SourceReader.UNITS)
+                + ScriptFile.beside(Mount.class, "mounts.pl");
+        return Probe.command(
+                "maintenance.mounts",
+                Perl.command(script, paths.toArray(String[]::new)),
+                Duration.ofSeconds(90),
+                output -> parse(Sections.parse(output.stdout()).finished()));
+    }
+
+    private static Map<String, Mount> parse(Sections sections) {
+        Map<String, Mount> mounts = new TreeMap<>();
+        sections.rows("mounts", "(?:[\\w.-]+|/[^\t]*)\t/[^\t]*\t(?:boot|manual)\t(?:responds|hangs)")
+                .forEach(
+                        row -> mounts.put(row[0], new Mount(row[1], row[2].equals("boot"), row[3].equals("responds"))));
+        return mounts;
+    }
+}

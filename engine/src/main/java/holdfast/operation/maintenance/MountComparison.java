@@ -1,0 +1,65 @@
+package holdfast.operation.maintenance;
+
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Compares a node's mounts with those at the gate. Proxmox VE reports an empty mount point as an active storage. */
+record MountComparison(MaintainedNode node, Operations operations, NodeTracker tracker) {
+    /** A file system that a guest serves cannot be mounted before that guest has started again. */
+    void deferThoseOfGuests() throws StopException, InterruptedException {
+        List<MountUse> lost = tracker.retry(() -> lost(/* withLate= */ false));
+        tracker.add(
+                Checkpoint.Key.LATE_MOUNTS,
+                lost.stream()
+                        .map(MountUse::point)
+                        .filter(point -> !point.equals(Mount.ROOT))
+                        .toList());
+    }
+
+    List<String> differences(boolean withLate) throws NodeException {
+        try {
+            List<MountUse> lost = lost(withLate);
+            return lost.stream().map(use -> describe(use, lost)).distinct().toList();
+        } catch (NodeException e) {
+            if (e.phase() != Phase.PROBE) {
+                throw e;
+            }
+            // The operator must be able to accept this, as any other difference.
+            return List.of("the mounts cannot be read (findmnt)");
+        }
+    }
+
+    private static String describe(MountUse use, List<MountUse> lost) {
+        return use.point().equals(Mount.ROOT)
+                ? "the storage %s was on the root file system, and another mount now hides its files"
+                        .formatted(use.user())
+                : "%s is not mounted as before, or does not respond; it is needed for %s"
+                        .formatted(use.point(), MountUse.users(lost, use.point()));
+    }
+
+    /** Returns the recorded uses whose file system is not in place now. */
+    List<MountUse> lost(boolean withLate) throws NodeException {
+        List<MountUse> recorded = tracker.state().get(Checkpoint.Key.MOUNTS).stream()
+                .map(MountUse::parse)
+                .filter(use -> withLate
+                        || !tracker.state().get(Checkpoint.Key.LATE_MOUNTS).contains(use.point()))
+                .toList();
+        if (recorded.isEmpty()) {
+            return List.of();
+        }
+        Map<String, Mount> now = operations.mounts(
+                node.name(), recorded.stream().map(MountUse::point).distinct().toList());
+        List<MountUse> lost = new ArrayList<>();
+        for (MountUse use : recorded) {
+            // A storage that was disabled or removed has no mount, and is reported as inactive.
+            Mount mount = now.get(use.isGuest() ? use.point() : use.user());
+            if (mount != null && !(mount.responds() && mount.point().equals(use.point()))) {
+                lost.add(use);
+            }
+        }
+        return lost;
+    }
+}

@@ -1,0 +1,94 @@
+package holdfast.operation.maintenance;
+
+import holdfast.base.text.Shell;
+import holdfast.remote.node.NodeException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The mounts that a node must have again after its reboot.
+ *
+ * @param manual those of their mount points that nothing is known to mount at boot
+ */
+record MountPlan(List<MountUse> uses, List<String> manual) {
+    static final MountPlan NONE = new MountPlan(List.of(), List.of());
+
+    static MountPlan read(Operations operations, MaintainedNode node, GuestPlan guests) throws NodeException {
+        Set<String> paths = new TreeSet<>();
+        guests.starts().paths().values().forEach(paths::addAll);
+        Map<String, Mount> mounts = new TreeMap<>(operations.mounts(node.name(), paths));
+        Map<MountUse, Mount> used = new LinkedHashMap<>();
+        mounts.forEach((subject, mount) -> {
+            boolean isStorage = !subject.startsWith("/");
+            if (isStorage && mount.responds()) {
+                used.put(new MountUse(subject, mount.point()), mount);
+            }
+        });
+        for (GuestMove move : guests.moves()) {
+            // The storages of a guest's disks are known even if its files could not be examined.
+            Set<String> subjects = new TreeSet<>(guests.needs().getOrDefault(move.guest(), Set.of()));
+            subjects.addAll(guests.starts().paths().getOrDefault(move.guest(), List.of()));
+            for (String subject : subjects) {
+                Mount mount = mounts.get(subject);
+                if (mount != null && !mount.point().equals(Mount.ROOT)) {
+                    used.put(new MountUse(move.guest(), mount.point()), mount);
+                }
+            }
+        }
+        return new MountPlan(
+                List.copyOf(used.keySet()),
+                used.values().stream()
+                        .filter(mount -> !mount.isMountedAtBoot())
+                        .map(Mount::point)
+                        .distinct()
+                        .toList());
+    }
+
+    List<String> refusals(MaintenanceRequest request) {
+        List<String> refusals = new ArrayList<>();
+        for (String point : manual) {
+            if (isRefused(point, request)) {
+                refusals.add(String.join(
+                        "\n",
+                        describe(point),
+                        "add it to /etc/fstab on the node, with the option nofail; to see its source: findmnt -o SOURCE,UUID,FSTYPE "
+                                + Shell.word(point),
+                        "if your own script mounts it at boot, add --assume-mounted " + Shell.word(point)));
+            }
+        }
+        return refusals;
+    }
+
+    List<String> warnings(MaintenanceRequest request) {
+        return manual.stream()
+                .filter(point -> !request.assumedMounts().contains(point) && !isRefused(point, request))
+                .map(point -> describe(point) + "; after a reboot, the run waits until it is mounted again")
+                .toList();
+    }
+
+    private boolean isRefused(String point, MaintenanceRequest request) {
+        return !request.assumedMounts().contains(point)
+                && uses.stream()
+                        .anyMatch(
+                                use -> use.point().equals(point) && use.isGuest() && !request.assumesStart(use.user()));
+    }
+
+    private String describe(String point) {
+        return "nothing is known to mount %s at boot, but it is needed for %s"
+                .formatted(point, MountUse.users(uses, point));
+    }
+
+    /** Returns the checkpoint with these mounts. No guest has to wait for a manual mount that none of them needs. */
+    Checkpoint record(Checkpoint state) {
+        List<String> late = new ArrayList<>(manual);
+        uses.stream().filter(MountUse::isGuest).forEach(use -> late.remove(use.point()));
+        return state.with(
+                        Checkpoint.Key.MOUNTS, uses.stream().map(MountUse::text).toList())
+                .with(Checkpoint.Key.LATE_MOUNTS, late);
+    }
+}

@@ -1,0 +1,35 @@
+package holdfast.operation.maintenance;
+
+import holdfast.base.text.Plural;
+import java.util.List;
+
+/**
+ * A mount point that a directory storage or a running guest has its files on.
+ *
+ * @param user the ID of the storage, or a guest such as {@code vm:100}
+ */
+record MountUse(String user, String point) {
+    boolean isGuest() {
+        return user.contains(":");
+    }
+
+    /** Names the users of a mount point. */
+    static String users(List<MountUse> uses, String point) {
+        return Plural.list(
+                uses.stream()
+                        .filter(use -> use.point.equals(point))
+                        .map(use -> use.isGuest() ? use.user : "the storage " + use.user)
+                        .toList(),
+                8);
+    }
+
+    /** The form that journals store. */
+    String text() {
+        return user + " " + point;
+    }
+
+    static MountUse parse(String text) {
+        String[] words = text.split(" ", 2);
+        return new MountUse(words[0], words[1]);
+    }
+}

@@ -1,0 +1,84 @@
+package holdfast.operation.maintenance;
+
+import holdfast.base.text.Plural;
+import holdfast.model.proxmox.GuestStarts;
+import holdfast.model.proxmox.StartObstacle;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Decides which of the things that a guest lacks for a planned start are refusals, and which are warnings. */
+final class StartForecast {
+    final List<String> refusals = new ArrayList<>();
+    final List<String> warnings = new ArrayList<>();
+    private final MaintainedNode node;
+    private final MaintenanceRequest request;
+
+    /**
+     * Evaluates the moves.
+     *
+     * @param here the result of the node itself
+     * @param elsewhere those of the other members, which the choice of the targets has already considered
+     */
+    StartForecast(
+            MaintainedNode node,
+            MaintenanceRequest request,
+            List<GuestMove> moves,
+            GuestStarts here,
+            Map<String, GuestStarts> elsewhere) {
+        this.node = node;
+        this.request = request;
+        for (GuestMove move : moves) {
+            if (move.action() == GuestMove.Action.SHUTDOWN) {
+                List<StartObstacle> obstacles = here.of(move.guest(), StartObstacle.Mode.START);
+                add(move, obstacles, "start again after its shutdown");
+                if (obstacles.isEmpty()) {
+                    adviseOnTargets(move, elsewhere);
+                }
+            } else {
+                add(move, here.of(move.guest(), StartObstacle.Mode.MIGRATION), "return to " + node.name());
+                warnOfTargets(move, elsewhere);
+            }
+        }
+    }
+
+    private void add(GuestMove move, List<StartObstacle> obstacles, String start) {
+        List<String> lines = new ArrayList<>();
+        for (StartObstacle obstacle : obstacles) {
+            if (obstacle.isCertain() && !request.assumesStart(move.guest())) {
+                lines.add(obstacle.describe(start));
+                lines.add("on %s, %s".formatted(node.name(), obstacle.repair()));
+            } else if (obstacle.certainty() == StartObstacle.Certainty.DOUBTFUL) {
+                warnings.add(obstacle.describe(start));
+            } else {
+                warnings.add(obstacle.describe(start) + "; " + obstacle.repair());
+            }
+        }
+        if (!lines.isEmpty()) {
+            lines.add("to continue regardless, add --assume-starts " + Job.id(move.guest()));
+            refusals.add(String.join("\n", lines));
+        }
+    }
+
+    private void warnOfTargets(GuestMove move, Map<String, GuestStarts> elsewhere) {
+        elsewhere.forEach((member, starts) -> {
+            boolean mayBeTarget = move.managed() || member.equals(move.detail());
+            for (StartObstacle obstacle : starts.of(move.guest(), StartObstacle.Mode.MIGRATION)) {
+                if (mayBeTarget && !obstacle.isCertain()) {
+                    warnings.add(obstacle.describe("start on " + member));
+                }
+            }
+        });
+    }
+
+    /** The reason why a guest cannot move already names what the members lack. This adds the repair. */
+    private void adviseOnTargets(GuestMove move, Map<String, GuestStarts> elsewhere) {
+        Map<StartObstacle, List<String>> members = new LinkedHashMap<>();
+        elsewhere.forEach((member, starts) -> starts.againstMigration(move.guest())
+                .filter(obstacle -> move.detail().contains(obstacle.requirement()))
+                .ifPresent(obstacle -> members.computeIfAbsent(obstacle, first -> new ArrayList<>())
+                        .add(member)));
+        members.forEach((obstacle, names) -> warnings.add(obstacle.repairOn(Plural.list(names, 8))));
+    }
+}

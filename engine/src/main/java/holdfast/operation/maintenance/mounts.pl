@@ -1,0 +1,106 @@
+# Prints the mount behind each directory storage and behind each path in @ARGV. Mount.java describes the rows.
+# Given: sections.pl, etc-pve.pl, units.pl.
+$time_limit = 5;
+
+sub unescaped { my ($text) = @_; return $text =~ s/\\([0-7]{3})/chr oct $1/ger }
+sub is_within { my ($path, $directory) = @_; return $directory eq "/" || index("$path/", "$directory/") == 0 }
+
+# Resolves symbolic links. On a file system that hangs, the path stays as it is.
+sub canonical {
+    my ($path) = @_;
+    my ($printed, $status) = output("realpath", "-m", "--", $path);
+    return $status ? $path =~ s{(?<=.)/+$}{}r : $printed =~ s/\n\z//r;
+}
+
+# The access also makes autofs mount the file system.
+sub responds {
+    my ($path) = @_;
+    my ($printed, $status) = output("stat", "-f", "--", "$path/.");
+    return !$status || $printed =~ /No such file|Not a directory|Permission denied/;
+}
+
+sub mount_table {
+    my @table;
+    for (split /\n/, slurp("/proc/self/mountinfo") // give_up("/proc/self/mountinfo: $!")) {
+        my ($device, $point, $type) = /^\d+ \d+ (\S+) \S+ (\S+) .*? - (\S+)/ or give_up("/proc/self/mountinfo has an invalid line");
+        push @table, { device => $device, point => unescaped($point), type => $type };
+    }
+    return @table;
+}
+
+# Returns the source of each mount point that /etc/fstab mounts at boot or on access. It is empty unless it is a bind mount.
+sub fstab {
+    my %sources;
+    for (grep { !/^\s*(?:#|$)/ } split /\n/, needed("/etc/fstab")) {
+        my ($source, $point, undef, $options) = map { unescaped($_) } split;
+        my %has = map { s/=.*//r => 1 } split /,/, $options // "";
+        next if $has{noauto} && !grep { $has{"x-systemd.$_"} } qw(automount wanted-by required-by);
+        $sources{ canonical($point) } = $has{bind} || $has{rbind} ? canonical($source) : "" if ($point // "") =~ m{^/};
+    }
+    return \%sources;
+}
+
+my (%storage, @mounts, $fstab, %returns);
+
+sub mount_of {
+    my ($path) = @_;
+    my @above = sort { length $a->{point} <=> length $b->{point} } grep { $_->{type} ne "autofs" && is_within($path, $_->{point}) } @mounts;
+    return $above[-1] // { point => "/" };
+}
+
+sub has_unit {
+    my ($point) = @_;
+    my $since = "ActiveEnterTimestampMonotonic";
+    my ($printed, $status) = show_units("FragmentPath,WantedBy,RequiredBy,$since", "--", $point, "systemd-journald.socket");
+    give_up("systemctl show $point: $printed", $status) if $status;
+    my ($unit, $first_unit) = unit_properties($printed);
+    # What was mounted before systemd started its first unit comes from the initramfs or from a container's manager.
+    return 1 if $unit->{$since} && $unit->{$since} < $first_unit->{$since};
+    my $users = "$unit->{WantedBy} $unit->{RequiredBy}";
+    # A unit that was generated from /etc/fstab outlives its line, so there only a service that needs it counts.
+    return $users =~ /\.service\b/ if $unit->{FragmentPath} =~ m{^/run/systemd/generator};
+    return $unit->{FragmentPath} =~ m{^/(?!run/)} && $users =~ /\.(?:service|target)\b/;
+}
+
+sub is_mounted_at_boot {
+    my ($mount) = @_;
+    my $point = $mount->{point};
+    return 1 if $point =~ m{^/(?:run|etc/pve|(?:dev|proc|sys)(?:/.*)?)?$};
+    return 1 if grep { $_->{type} !~ /^(?:dir|btrfs)$/ && is_within($point, $_->{path}) } values %storage;
+    return 1 if grep { $_->{type} eq "autofs" && is_within($point, $_->{point}) } @mounts;
+    # ZFS mounts each dataset once. A further mount of it is a bind mount.
+    return 1 if $mount->{type} eq "zfs" && $mount == (grep { $_->{device} eq $mount->{device} } @mounts)[0];
+    $fstab //= fstab();
+    return has_unit($point) if !exists $fstab->{$point};
+    return !$fstab->{$point} || returns(mount_of($fstab->{$point}));
+}
+
+sub returns {
+    my ($mount) = @_;
+    return $returns{ $mount->{point} } if exists $returns{ $mount->{point} };
+    # A directory can be bound onto itself.
+    $returns{ $mount->{point} } = 1;
+    return $returns{ $mount->{point} } = is_mounted_at_boot($mount);
+}
+
+if (-d "/etc/pve") {
+    mounted();
+    my ($node) = needed("/proc/sys/kernel/hostname") =~ /^([^.\s]+)/;
+    %storage = storages(needed("/etc/pve/storage.cfg"));
+    delete @storage{ grep { ($storage{$_}{nodes} // $node) !~ /(?:^|[,; ])\Q$node\E(?:[,; ]|$)/ } keys %storage };
+    $storage{$_}{path} //= $_ eq "local" ? "/var/lib/vz" : "/mnt/pve/$_" for keys %storage;
+}
+my %path_of = ((map { $_ => $_ } @ARGV), map { $_ => $storage{$_}{path} } grep { $storage{$_}{type} =~ /^(?:dir|btrfs)$/ } keys %storage);
+my (@rows, %hangs);
+@mounts = mount_table();
+for my $subject (sort keys %path_of) {
+    my $path = $path_of{$subject};
+    # Each file system that hangs is waited for only once.
+    my $responds = !$hangs{ mount_of($path)->{point} } && responds($path);
+    @mounts = mount_table();
+    my $mount = mount_of($responds ? canonical($path) : $path);
+    $hangs{ $mount->{point} } = 1 if !$responds && $mount->{point} ne "/";
+    push @rows, join "\t", $subject, $mount->{point} =~ tr/\t\n/  /r, returns($mount) ? "boot" : "manual", $responds ? "responds" : "hangs";
+}
+section("mounts", join "\n", @rows);
+section("finished");

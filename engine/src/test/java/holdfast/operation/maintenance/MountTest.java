@@ -1,0 +1,80 @@
+package holdfast.operation.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.remote.probe.Probe;
+import holdfast.testkit.FakeSource;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs {@code mounts.pl} on a storage whose path is a link into the mount {@code DISK}. */
+final class MountTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        # at boot | file systems | /etc/fstab | the mount's unit
+        false | ext4       | '' | ''
+        true  | ext4       | UUID=1 DISK/ ext4 nofail | ''
+        false | ext4       | '#UUID=1 DISK ext4 nofail' | FragmentPath=/run/systemd/generator/a.mount WantedBy=local-fs.target
+        false | ext4       | UUID=1 DISK ext4 noauto | ''
+        true  | ext4       | UUID=1 DISK ext4 noauto,x-systemd.automount | ''
+        true  | ext4       | /usr DISK none bind | ''
+        false | ext4       | /by-hand/vm DISK none bind | ''
+        true  | ext4       | '' | FragmentPath=/etc/systemd/system/a.mount WantedBy=multi-user.target
+        false | ext4       | '' | FragmentPath=/etc/systemd/system/a.mount
+        true  | ext4       | '' | ActiveEnterTimestampMonotonic=10
+        true  | zfs        | '' | ''
+        false | zfs zfs    | '' | ''
+        true  | autofs nfs | '' | ''
+        """)
+    void mountIsKnownOnlyIfSomethingMountsItAtBoot(
+            boolean atBoot, String types, String fstab, String unit, @TempDir Path directory) throws IOException {
+        Path root = directory.toRealPath();
+        Path disk = root.resolve("data disk");
+        String escaped = disk.toString().replace(" ", "\\040");
+        Path link = Files.createSymbolicLink(root.resolve("link"), Files.createDirectories(disk.resolve("vm")));
+        Files.createDirectory(root.resolve("local"));
+        Files.writeString(
+                root.resolve("storage.cfg"),
+                "dir: data\n\tpath %s\n\nnfs: nas\n\ndir: far\n\tpath /far\n\tnodes another-node\n".formatted(link));
+        Files.writeString(root.resolve("fstab"), fstab.replace("DISK", escaped));
+        StringBuilder table = new StringBuilder(
+                "1 0 8:1 / / rw - ext4 a rw\n2 1 8:2 / /by-hand rw - ext4 b rw\n3 1 0:3 / /mnt/pve/nas rw - nfs4 c rw\n");
+        for (String type : types.split(" ", -1)) {
+            table.append("4 1 8:4 / %s rw shared:1 - %s d rw\n".formatted(escaped, type));
+        }
+        Files.writeString(root.resolve("mountinfo"), table);
+        Files.writeString(
+                root.resolve("units"),
+                "ActiveEnterTimestampMonotonic=90 %s".formatted(unit).strip().replace(' ', '\n')
+                        + "\n\nActiveEnterTimestampMonotonic=50\n");
+        Probe<Map<String, Mount>> probe = Mount.probe(List.of("/mnt/pve/nas/images"));
+        String script = probe.commands()
+                .findFirst()
+                .orElseThrow()
+                .command()
+                .replace("\"/etc/pve", "\"" + root)
+                .replace("/etc/fstab", root + "/fstab")
+                .replace("/proc/self", root.toString())
+                .replace("output(\"systemctl\"", "output(\"sh\", \"-c\", \"cat %s/units\"".formatted(root));
+
+        Process shell = new ProcessBuilder("env", "LC_ALL=C", "/bin/sh", "-c", script).start();
+        String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(probe.read(new FakeSource().outputs("maintenance.mounts", output))
+                        .orThrow())
+                .isEqualTo(Map.of(
+                        "data",
+                        new Mount(disk.toString(), atBoot, true),
+                        "local",
+                        new Mount("/", true, true),
+                        "/mnt/pve/nas/images",
+                        new Mount("/mnt/pve/nas", true, true)));
+    }
+}
