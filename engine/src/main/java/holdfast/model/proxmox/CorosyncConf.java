@@ -71,10 +71,11 @@ public record CorosyncConf(
      * The QDevice as configured (corosync-qdevice(8)).
      *
      * @param votes {@code votes}; one less than there are members by default, where all of these have one vote
+     * @param hasExplicitVotes whether {@code votes} is set
      * @param algorithm {@code net.algorithm}, such as {@code ffsplit}
      * @param host {@code net.host}: where qnetd runs
      */
-    public record Device(int votes, String algorithm, String host) {}
+    public record Device(int votes, boolean hasExplicitVotes, String algorithm, String host) {}
 
     /**
      * The options of votequorum(5).
@@ -299,6 +300,7 @@ public record CorosyncConf(
         String votes = flat.get("quorum.device.votes");
         return Optional.of(new Device(
                 votes == null ? byDefault : number(votes),
+                votes != null,
                 flat.getOrDefault("quorum.device.net.algorithm", ""),
                 flat.getOrDefault("quorum.device.net.host", "")));
     }

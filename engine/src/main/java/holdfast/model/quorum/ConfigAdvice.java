@@ -94,6 +94,7 @@ public final class ConfigAdvice {
         faults.forEach(fault -> steps.addAll(fault.steps()));
         if (inQuorum.isEmpty() && needsCorrection()) {
             correctWithoutQuorum();
+            restoreDevice();
             return;
         }
         boolean changesShared = !inQuorum.isEmpty() && repairInQuorum();
@@ -104,6 +105,21 @@ public final class ConfigAdvice {
         }
         if (!restarted.isEmpty()) {
             steps.add("then on %s: systemctl restart corosync".formatted(String.join(", ", restarted)));
+        }
+        restoreDevice();
+    }
+
+    /** With conflicting options, the client fails until its start limit, and pvecm qdevice setup does not enable it. */
+    private void restoreDevice() {
+        if (optionConflicts().isEmpty()
+                || sharedConf.flatMap(CorosyncConf::device).isEmpty()) {
+            return;
+        }
+        RestartAdvice.ofBlockedDevice(cluster).ifPresent(steps::add);
+        if (!restarted.isEmpty()
+                || cluster.responding().stream().anyMatch(ClusterState.RespondingMember::lacksDevice)) {
+            steps.add(
+                    "then on every member: systemctl reset-failed corosync-qdevice; systemctl enable --now corosync-qdevice");
         }
     }
 
@@ -162,6 +178,9 @@ public final class ConfigAdvice {
         if (needsCorrection()) {
             steps.add("do not restart corosync or reboot a member until the file is corrected");
         }
+        if (!optionConflicts().isEmpty()) {
+            RestartAdvice.ofRemovingTwoNode(cluster).ifPresent(steps::add);
+        }
         steps.add("while the cluster has quorum, on %s: cp %s %s".formatted(node, SHARED_FILE, COPY));
         steps.add("in that copy, %sset config_version to %d"
                 .formatted(needsCorrection() ? correction() + ", and " : "", nextVersion()));
@@ -193,7 +212,20 @@ public final class ConfigAdvice {
     }
 
     private String correction() {
-        return rejoin.isSharedFileRejected() ? "correct the error" : "restore the settings that the members run";
+        if (!rejoin.isSharedFileRejected()) {
+            return "restore the settings that the members run";
+        }
+        List<String> edits = new ArrayList<>();
+        // An error of corosync -t hides those of the quorum options.
+        if (!rejoin.sharedError().orThrow().equals(shared.flatMap(QuorumOptions::error))) {
+            edits.add("correct the error");
+        }
+        optionConflicts().forEach(conflict -> edits.add(conflict.correction()));
+        return String.join(", ", edits);
+    }
+
+    private List<QuorumOptions.Conflict> optionConflicts() {
+        return sharedConf.map(QuorumOptions::conflicts).orElse(List.of());
     }
 
     /** Loads a valid shared file, which needs a restart only for the settings that a reload leaves as they are. */

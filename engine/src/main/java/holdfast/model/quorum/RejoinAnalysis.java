@@ -67,7 +67,7 @@ final class RejoinAnalysis {
         List<Optional<String>> errors = new ArrayList<>();
         for (StartingMember member : members) {
             if (isSame(member.sharedText().orElse(Optional.empty()), sharedText)) {
-                member.start().sharedError().ifKnown(errors::add);
+                member.sharedError().ifKnown(errors::add);
             }
         }
         return errors;
@@ -101,7 +101,12 @@ final class RejoinAnalysis {
         if (member.start().error() instanceof Reading.Unknown<?>(var why)) {
             unread.put(member.node(), "corosync -t has no result (%s)".formatted(why));
         } else if (error.isEmpty()) {
-            compare(member, usesShared, conflicts);
+            Optional<String> optionError = member.bootText().flatMap(QuorumOptions::error);
+            if (optionError.isPresent()) {
+                faults.add(rejection(member, usesShared, isRejectedByAll, optionError.get()));
+            } else {
+                compare(member, usesShared, conflicts);
+            }
         } else if (!isExplained(error.get(), member, wrongNames)) {
             faults.add(rejection(member, usesShared, isRejectedByAll, error.get()));
         }

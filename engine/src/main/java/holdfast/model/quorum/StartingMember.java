@@ -27,6 +27,12 @@ record StartingMember(String node, MemberState state, CorosyncStart start) {
                 : sharedText().orElse(Optional.empty());
     }
 
+    /** Why corosync would not start with the shared file; empty if it would. */
+    Reading<Optional<String>> sharedError() {
+        Optional<String> text = sharedText().orElse(Optional.empty());
+        return start.sharedError().map(error -> error.or(() -> text.flatMap(QuorumOptions::error)));
+    }
+
     /** Whether both files exist and are equal. */
     static boolean isSame(Optional<String> one, Optional<String> other) {
         return one.isPresent() && one.map(String::strip).equals(other.map(String::strip));

@@ -69,7 +69,7 @@ final class CorosyncConfTest {
                         List.of(
                                 new CorosyncConf.ConfNode("pve1", 1, 1, List.of("10.0.0.11", "10.1.0.11")),
                                 new CorosyncConf.ConfNode("pve2", 2, 2, List.of("10.0.0.12", "10.1.0.12"))),
-                        Optional.of(new CorosyncConf.Device(1, "ffsplit", "192.0.2.9")),
+                        Optional.of(new CorosyncConf.Device(1, true, "ffsplit", "192.0.2.9")),
                         OptionalInt.empty(),
                         CorosyncConf.Rules.NONE,
                         new CorosyncConf.Protection("knet", "aes256", "sha256"),

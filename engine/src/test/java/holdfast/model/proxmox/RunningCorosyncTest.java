@@ -76,12 +76,12 @@ final class RunningCorosyncTest {
     @Test
     void deviceVotesComeFromMap() {
         assertThat(CorosyncConf.parseMap(map("device-lms")).device())
-                .contains(new CorosyncConf.Device(2, "lms", "192.0.2.20"));
+                .contains(new CorosyncConf.Device(2, true, "lms", "192.0.2.20"));
         assertThat(CorosyncConf.parseMap(map("device-lms")).votes()).isEqualTo(5);
         assertThat(CorosyncConf.parseMap(map("device-lms").replaceFirst("quorum.device.votes.*\n", ""))
                         .device())
                 .as("the default is the number of members minus one")
-                .contains(new CorosyncConf.Device(2, "lms", "192.0.2.20"));
+                .contains(new CorosyncConf.Device(2, false, "lms", "192.0.2.20"));
     }
 
     @Test
