@@ -65,7 +65,6 @@ final class RecordedRejoinTest {
     @CsvSource(delimiter = '|', textBlock = """
             new-key       | differs from the key of pve1     | root@10.9.0.11:/etc/corosync/authkey /etc/corosync/authkey
             missing-key   | authkey is missing               | root@10.9.0.11:/etc/corosync/authkey /etc/corosync/authkey
-            unloaded-key  | has changed on every member      | corosync-cfgtool -R
             newer-local   | 10.9.0.33 for pve3               | on pve3: cp /etc/pve/corosync.conf /etc/corosync/corosync.conf
             lost-names    | c-pve1 does not resolve          | '10.9.0.11 c-pve1', '10.9.0.12 c-pve2'
             wrong-name    | c-pve1 resolves to 10.9.0.99     | '10.9.0.11 c-pve1'
@@ -169,6 +168,26 @@ final class RecordedRejoinTest {
         assertThat(steps(cluster.status(1)))
                 .contains("the cluster would lose quorum")
                 .doesNotContain(RESTART);
+    }
+
+    @Test
+    void keyWrittenOnEveryMemberIsUncertainUntilReload() {
+        RecordedCluster cluster = in("unloaded-key");
+
+        assertThat(cluster.beforeReboot().decision()).isEqualTo(NO_GO);
+        assertThat(cluster.beforeReboot().reasons())
+                .singleElement()
+                .asString()
+                .startsWith("pve3 may not rejoin")
+                .contains("was written on every member");
+        assertThat(steps(cluster.beforeReboot()))
+                .contains("corosync-cfgtool -R")
+                .doesNotContain(RESTART);
+        assertThat(cluster.beforeRepair().decision()).isEqualTo(GO);
+        cluster.check()
+                .withSubjects(
+                        "no-rejoin pve1 UNLOADED_KEY", "no-rejoin pve2 UNLOADED_KEY", "no-rejoin pve3 UNLOADED_KEY");
+        cluster.edit(ALL, START, "changed", "loaded").check().passes();
     }
 
     @Test

@@ -39,7 +39,9 @@ sub key_age {
     my $started = (stat "/var/run/corosync.pid")[9] // return "changed";
     return "loaded" if $touched <= $started;
     return "touched" if $written <= $started || $text =~ /^\s*to_syslog\s*:\s*no/m;
-    my ($reloads) = output(qw(journalctl -q -o cat -u corosync -n 1 --grep), "Config reload requested", "--since", "\@$written");
+    # journald cannot always determine a message's unit. Any user can choose an identifier, so that counts only for root.
+    my @sender = qw(_SYSTEMD_UNIT=corosync.service + SYSLOG_IDENTIFIER=corosync _UID=0);
+    my ($reloads) = output(qw(journalctl -q -o cat -n 1 --grep), "Config reload requested", "--since", "\@$written", @sender);
     return $reloads =~ /^\s*\[CFG/m ? "loaded" : "changed";
 }
 

@@ -5,6 +5,7 @@ import holdfast.base.text.Shell;
 import holdfast.model.proxmox.CorosyncStart;
 import holdfast.model.proxmox.CorosyncStart.Age;
 import holdfast.model.quorum.RejoinFault.Cause;
+import holdfast.model.quorum.RejoinFault.Effect;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -65,7 +66,10 @@ final class KeyComparison {
                     faults.add(new RejoinFault(
                             holder.node(),
                             Cause.UNLOADED_KEY,
-                            file + " has changed on every member since corosync loaded it"));
+                            file
+                                    + " was written on every member after corosync loaded it, so it may differ from the running key",
+                            List.of(),
+                            Effect.UNCERTAIN));
                 }
             }
         }

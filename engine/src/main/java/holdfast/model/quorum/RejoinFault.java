@@ -25,7 +25,7 @@ public record RejoinFault(String node, Cause cause, String why, List<String> ste
         LINK_NAME,
         /** The member's key file. */
         KEY,
-        /** The key files of all members, which no running corosync has loaded. */
+        /** The key files of all members, which were written after corosync loaded them. */
         UNLOADED_KEY,
         /** Anything else for which corosync rejects the shared file on this member only. */
         ENVIRONMENT,
