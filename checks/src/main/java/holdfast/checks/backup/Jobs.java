@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Checks that the backup jobs are enabled, succeed, remove old backups, and select every guest. */
@@ -39,7 +40,14 @@ import java.util.function.Predicate;
         })
 public final class Jobs implements Check.OfCluster<Jobs.Facts> {
 
-    record Facts(String node, List<Guest> guests, BackupJobs config, GuestPools pools, boolean hasMaxfiles) {
+    /** @param orphans the guests of nodes that no longer exist */
+    record Facts(
+            String node,
+            List<Guest> guests,
+            Set<Guest> orphans,
+            BackupJobs config,
+            GuestPools pools,
+            boolean hasMaxfiles) {
         boolean prunes(Section job) {
             return config.prunes(job, hasMaxfiles);
         }
@@ -59,6 +67,7 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                 (cluster, jobs) -> new Facts(
                         cluster.getKey().nodeName(),
                         cluster.getValue().guests().orThrow(),
+                        OrphanedGuests.of(cluster.getKey(), cluster.getValue()),
                         jobs.getKey().getKey(),
                         jobs.getKey().getValue(),
                         jobs.getValue()
@@ -90,6 +99,13 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                 jobs.stream().map(first.config()::selection).toList();
         List<String> exempted = new ArrayList<>();
         for (Guest guest : first.guests()) {
+            boolean isOrphan = first.orphans().contains(guest);
+            if (isOrphan) {
+                faults.add(
+                        FaultId.of("no-node", guest.serviceId()),
+                        OrphanedGuests.describe(guest),
+                        OrphanedGuests.repair(guest));
+            }
             if (selections.stream().anyMatch(selection -> selection.test(guest))) {
                 continue;
             }
@@ -97,6 +113,12 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                     first.pools().exemption(policy.backup().guestsWithout(), Integer.toString(guest.id()));
             if (exemption.isPresent()) {
                 exempted.add(exemption.get());
+            } else if (isOrphan) {
+                // Waivers store this subject, but no job can help until the guest has a node.
+                faults.add(
+                        FaultId.of("no-job", guest.serviceId()),
+                        OrphanedGuests.describe(guest),
+                        OrphanedGuests.repair(guest));
             } else {
                 faults.add(
                         FaultId.of("no-job", guest.serviceId()),

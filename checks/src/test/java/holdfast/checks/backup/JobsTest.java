@@ -1,6 +1,7 @@
 package holdfast.checks.backup;
 
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
 
@@ -17,12 +18,13 @@ final class JobsTest {
             "{\"ids\": {\"100\": {\"node\": \"pve1\", \"type\": \"qemu\"}, \"201\": {\"node\": \"pve1\", \"type\": \"lxc\"}}}";
 
     private int release = 8;
+    private String files = section("vmlist", GUESTS);
 
     private CheckBench node(String jobs) {
         return bench(
                 new Jobs(),
                 RecordedMember.of("quorate", "pve1")
-                        .outputs("cluster.files", section("vmlist", GUESTS) + finished())
+                        .outputs("cluster.files", files + finished())
                         .outputs(
                                 "node.facts",
                                 section("kernel", "6.8.12-11-pve")
@@ -102,5 +104,38 @@ final class JobsTest {
         job("\tvmid 100\n" + keep, "", "")
                 .under("backup: {guests_without: [201]}")
                 .passes("exempted by policy");
+    }
+
+    private CheckBench guestsOn(String node, String sharedFile, String selection) {
+        files = sharedFile + section("vmlist", GUESTS.replace("pve1", node));
+        return job("\t%s\n\tmaxfiles 3\n".formatted(selection), "", "");
+    }
+
+    @Test
+    void guestsOfFormerNodeAreNamedAlthoughJobSelectsThem() {
+        guestsOn("old", absent("corosync.conf"), "all 1")
+                .fails("vm:100 belongs to the former node old")
+                .withSubjects("no-node ct:201", "no-node vm:100")
+                .advising("mv /etc/pve/nodes/old/qemu-server/*.conf /etc/pve/qemu-server/")
+                .advising("mv /etc/pve/nodes/old/lxc/*.conf /etc/pve/lxc/");
+    }
+
+    @Test
+    void guestOfFormerNodeKeepsItsSubjectButIsNotSentToJob() {
+        guestsOn("old", absent("corosync.conf"), "vmid 100")
+                .withSubjects("no-job ct:201", "no-node ct:201", "no-node vm:100")
+                .notAdvising("to a job");
+    }
+
+    @Test
+    void unscannedMemberOfEitherCorosyncConfIsNoFormerNode() {
+        guestsOn("pve3", absent("corosync.conf"), "all 1").passes();
+        guestsOn("pve4", section("corosync.conf", "nodelist {\nnode {\nname: pve4\n}\n}\n"), "all 1")
+                .passes();
+    }
+
+    @Test
+    void unlistedNodeIsUnknownIfSharedFileIsInvalid() {
+        guestsOn("pve4", section("corosync.conf", "nodelist {\n"), "all 1").isUnknown("corosync.conf");
     }
 }
