@@ -104,6 +104,10 @@ public final class Margin implements Check.OfCluster<MemberState> {
     }
 
     private static List<String> advice(ClusterState cluster) {
+        if (!cluster.isQuorate()) {
+            // Neither a QDevice nor a member can be added without quorum.
+            return List.of("restore quorum first; to see the steps: holdfast quorum");
+        }
         String restore = "restore the missing votes: see cluster.votes";
         if (cluster.deviceMember().isEmpty() && twoNodeMembers(cluster).isEmpty()) {
             return List.of(

@@ -17,6 +17,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.MemberState;
+import holdfast.model.quorum.VoteAdvice;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -73,46 +74,47 @@ public final class Quorum implements Check.OfCluster<MemberState> {
         ClusterState.RespondingMember first = lost.get(0);
         holdfast.model.proxmox.Quorum count = first.count();
         String absent = String.join(", ", first.absent());
-        return Optional.of(
-                FaultId.addTo(
-                                fail(
-                                        "%s: %d of %d votes are present and %d are needed%s; /etc/pve is read-only without quorum",
-                                        lost.size() == cluster.responding().size()
-                                                ? "the cluster has no quorum"
-                                                : "quorum is lost on %s but not on the other members"
-                                                        .formatted(MemberProbes.names(lost)),
-                                        count.total(),
-                                        count.expected(),
-                                        count.needed(),
-                                        // Enough votes but no quorum: not all members have been seen since corosync
-                                        // started.
-                                        count.total() >= count.needed()
-                                                        && count.flags().contains("WaitForAll")
-                                                ? ", and wait_for_all requires every member to have joined once"
-                                                : ""),
-                                MemberProbes.ids(cluster))
-                        .expected("quorate on every member")
-                        .comparedOn(
-                                "no-quorum",
-                                lost.stream()
-                                        .map(ClusterState.RespondingMember::node)
-                                        .toList())
-                        .comparedOn("wait-for-all", count.flags().contains("WaitForAll"))
-                        .actual("not quorate on " + MemberProbes.names(lost))
-                        .evidence(evidence)
-                        .remedy(
-                                MemberProbes.refused(
-                                        "the cluster needs %s%s"
-                                                .formatted(
-                                                        Plural.count(
-                                                                Math.max(1, count.needed() - count.total()),
-                                                                "more vote"),
-                                                        absent.isEmpty()
-                                                                ? ""
-                                                                : ", which %s can provide".formatted(absent)),
-                                        "bring the missing members back online, and check on each: systemctl status corosync pve-cluster",
-                                        "or repair their links: corosync-cfgtool -s",
-                                        "do not run 'pvecm expected' while the other partition may be running: it causes split-brain")));
+        return Optional.of(FaultId.addTo(
+                        fail(
+                                "%s: %d of %d votes are present and %d are needed%s; /etc/pve is read-only without quorum",
+                                lost.size() == cluster.responding().size()
+                                        ? "the cluster has no quorum"
+                                        : "quorum is lost on %s but not on the other members"
+                                                .formatted(MemberProbes.names(lost)),
+                                count.total(),
+                                count.expected(),
+                                count.needed(),
+                                // Enough votes but no quorum: not all members have been seen since corosync
+                                // started.
+                                count.total() >= count.needed() && count.flags().contains("WaitForAll")
+                                        ? ", and wait_for_all requires every member to have joined once"
+                                        : ""),
+                        MemberProbes.ids(cluster))
+                .expected("quorate on every member")
+                .comparedOn(
+                        "no-quorum",
+                        lost.stream().map(ClusterState.RespondingMember::node).toList())
+                .comparedOn("wait-for-all", count.flags().contains("WaitForAll"))
+                .actual("not quorate on " + MemberProbes.names(lost))
+                .evidence(evidence)
+                .remedy(MemberProbes.refused(
+                        "the cluster needs %s%s"
+                                .formatted(
+                                        Plural.count(Math.max(1, count.needed() - count.total()), "more vote"),
+                                        absent.isEmpty() ? "" : ", which %s can provide".formatted(absent)),
+                        advice(cluster).toArray(String[]::new))));
+    }
+
+    private static List<String> advice(ClusterState cluster) {
+        List<String> steps = new ArrayList<>(List.of(
+                "bring the missing members back online, and check on each: systemctl status corosync pve-cluster",
+                "or repair their links: corosync-cfgtool -s",
+                "do not run 'pvecm expected' while the other partition may be running: it causes split-brain"));
+        if (!cluster.isQuorate()) {
+            // A scan does not show the advice of cluster.votes if an unreachable node explains that failure.
+            steps.addAll(VoteAdvice.removalWithoutQuorum(cluster));
+        }
+        return steps;
     }
 
     /** A stopped corosync reports no votes, but the node responded and its pmxcfs reports that quorum is lost. */

@@ -16,6 +16,7 @@ import holdfast.model.proxmox.CorosyncConf;
 import holdfast.model.proxmox.Quorum;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.MemberState;
+import holdfast.model.quorum.VoteAdvice;
 import holdfast.remote.probe.Probe;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,9 @@ import java.util.stream.Stream;
             "Proxmox VE Administration Guide, Cluster Manager, Quorum; Corosync External Vote Support"
         })
 public final class Votes implements Check.OfCluster<MemberState> {
+
+    private static final String REMOVE_MEMBER =
+            "if the member is permanently gone, remove it from another member while the cluster is quorate: pvecm delnode NAME";
 
     @Override
     public Probe<MemberState> probe(Policy policy) {
@@ -96,7 +100,8 @@ public final class Votes implements Check.OfCluster<MemberState> {
                                 .formatted(configured),
                         "make sure that no other partition of the cluster is running",
                         "bring the missing members back online%s".formatted(absent.isEmpty() ? "" : ": " + absent),
-                        "when all members are online: pvecm expected %d".formatted(configured))));
+                        "when all members are online: pvecm expected %d".formatted(configured),
+                        "or, if a member is permanently gone, remove it: pvecm delnode NAME")));
     }
 
     /** corosync raises the expected votes as members join, so a low setting shows only after a restart. */
@@ -146,8 +151,7 @@ public final class Votes implements Check.OfCluster<MemberState> {
             why.add("%s %s missing".formatted(String.join(", ", absent), Plural.of(absent.size(), "is", "are")));
             advice.add(
                     "start or repair the missing member, then check its status: systemctl status corosync pve-cluster; corosync-cfgtool -s");
-            advice.add(
-                    "if the member is permanently gone, remove it from another member while the cluster is quorate: pvecm delnode NAME");
+            advice.addAll(cluster.isQuorate() ? List.of(REMOVE_MEMBER) : VoteAdvice.removalWithoutQuorum(cluster));
         }
         if (!without.isEmpty()) {
             why.add("the QDevice's %s not counted on %s"

@@ -122,6 +122,7 @@ final class QuorumTest {
                         Severity.CRITICAL,
                         "the cluster has no quorum: 1 of 3 votes are present and 2 are needed; /etc/pve is read-only")
                 .advising("do not run 'pvecm expected'")
+                .advising("a removal without quorum")
                 .refusesToFix("'pvecm expected': the cluster needs 1 more vote, which cnode2, cnode3 can provide");
     }
 

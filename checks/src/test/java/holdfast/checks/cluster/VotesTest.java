@@ -64,7 +64,27 @@ final class VotesTest {
     @Test
     void minorityReportsMissingMembers() {
         bench(new Votes(), in("not-quorate").source())
-                .failsAs(Severity.HIGH, "only 1 of 3 votes are present: pve2, pve3 are missing");
+                .failsAs(Severity.HIGH, "only 1 of 3 votes are present: pve2, pve3 are missing")
+                .advising("without quorum: holdfast checks cluster.votes")
+                .notAdvising("pvecm delnode");
+    }
+
+    @Test
+    void lastOfTwoMembersRestoresQuorumBeforeRemoval() {
+        MemberFixture last = in("two-node-waits-for-all");
+
+        bench(new Votes(), last.source())
+                .advising("make sure that it is powered off")
+                .advising("on pve1: pvecm expected 1 && sleep 10 && pvecm delnode pve2")
+                .notAdvising("while the cluster is quorate");
+        bench(new Margin(), last.source()).advising("restore quorum first").notAdvising("pvecm");
+    }
+
+    @Test
+    void quorumIsNotForcedWhileMissingMemberIsUp() {
+        bench(new Votes(), in("not-quorate").source(), in("not-quorate").as(2).source())
+                .advising("first reconnect the members that are up")
+                .notAdvising("removal without quorum");
     }
 
     @Test

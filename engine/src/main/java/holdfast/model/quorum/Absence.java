@@ -44,6 +44,11 @@ record Absence(String name, Kind kind) {
         return absences;
     }
 
+    /** Whether the member's host is known to be running. */
+    boolean isUp() {
+        return kind != Kind.UNREACHABLE && kind != Kind.NOT_QUERIED;
+    }
+
     private static Kind kind(ClusterState.MemberView view) {
         return switch (view.state()) {
             case Reading.Unknown<MemberState> unknown ->
@@ -87,12 +92,8 @@ record Absence(String name, Kind kind) {
         return describe.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", describe));
     }
 
-    /**
-     * Returns the steps that bring the members back.
-     *
-     * @param quorate whether the cluster has quorum, without which {@code pvecm delnode} fails
-     */
-    static List<String> remedies(List<Absence> absences, boolean quorate) {
+    /** Returns the steps that bring the members back, or remove them. */
+    static List<String> remedies(List<Absence> absences, ClusterState cluster) {
         List<String> remedies = new ArrayList<>();
         byKind(absences).forEach((kind, members) -> {
             String names = String.join(", ", members);
@@ -110,14 +111,20 @@ record Absence(String name, Kind kind) {
                             "if this is a reboot, wait for %s (--wait 15m); otherwise check power, network and console"
                                     .formatted(names);
                     });
-            if (kind == Kind.UNREACHABLE || kind == Kind.NOT_QUERIED) {
-                remedies.add(
-                        quorate
-                                ? "if a member is permanently gone, remove it by running this on another member: pvecm delnode "
-                                        + (members.size() == 1 ? names : "NAME")
-                                : "members cannot be removed without quorum; if they will never return, see docs/guides/recover.md");
-            }
         });
+        List<String> down = absences.stream()
+                .filter(absence -> !absence.isUp())
+                .map(Absence::name)
+                .toList();
+        if (down.isEmpty()) {
+            return remedies;
+        }
+        if (cluster.isQuorate()) {
+            remedies.add("if a member is permanently gone, remove it by running this on another member: pvecm delnode "
+                    + (down.size() == 1 ? down.getFirst() : "NAME"));
+        } else {
+            remedies.addAll(VoteAdvice.removalWithoutQuorum(cluster));
+        }
         return remedies;
     }
 }

@@ -268,6 +268,11 @@ public final class ClusterState {
         return unresponsive;
     }
 
+    /** Whether any responding member has quorum. */
+    public boolean isQuorate() {
+        return responding.stream().anyMatch(member -> member.count().quorate());
+    }
+
     /** Returns the member that represents the cluster, preferring quorate members and then larger partitions. */
     public Optional<RespondingMember> referenceMember() {
         return referenceMember(responding);

@@ -288,13 +288,11 @@ public final class QuorumAssessment {
         List<Absence> absences = cluster.referenceMember()
                 .map(responder -> Absence.of(cluster, responder, query.without()))
                 .orElse(List.of());
-        boolean quorate =
-                cluster.responding().stream().anyMatch(member -> member.count().quorate());
         next.addAll(Absence.remedies(
                 absences.stream()
                         .filter(absence -> !config.repairs(absence.name()))
                         .toList(),
-                quorate));
+                cluster));
         if (missingReported) {
             return "";
         }

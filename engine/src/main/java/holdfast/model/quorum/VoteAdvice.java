@@ -1,8 +1,12 @@
 package holdfast.model.quorum;
 
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.model.proxmox.CorosyncConf;
 import java.util.List;
+import java.util.Set;
 
-/** What {@code holdfast quorum} and {@code cluster.margin} both say about spare votes that cannot be relied on. */
+/** What {@code holdfast quorum} and the cluster checks both say about missing and unreliable votes. */
 public final class VoteAdvice {
 
     public static final String ADD_DEVICE =
@@ -24,5 +28,30 @@ public final class VoteAdvice {
 
     public static String deviceOn(String member) {
         return "the QDevice runs on %s and would be lost with it".formatted(member);
+    }
+
+    /** Returns how to remove members that never return from a cluster without quorum, in which pvecm delnode fails. */
+    public static List<String> removalWithoutQuorum(ClusterState cluster) {
+        ClusterState.RespondingMember present = cluster.referenceMember().orElseThrow();
+        List<Absence> absences = Absence.of(cluster, present, Set.of());
+        if (absences.isEmpty()) {
+            return List.of();
+        }
+        if (absences.stream().anyMatch(Absence::isUp)) {
+            return List.of("a member can be removed only with quorum, so first reconnect the members that are up");
+        }
+        List<String> names = absences.stream().map(Absence::name).toList();
+        // Each of several removals can cost quorum again, and corosync always expects the votes of a QDevice.
+        if (names.size() > 1 || present.conf().flatMap(CorosyncConf::device).isPresent()) {
+            return List.of(
+                    "if %s will never return, follow the steps for a removal without quorum: holdfast checks cluster.votes"
+                            .formatted(String.join(", ", names)));
+        }
+        String gone = names.getFirst();
+        // pmxcfs becomes quorate a few seconds after corosync.
+        return List.of(
+                "if %s is permanently gone, make sure that it is powered off and never starts again".formatted(gone),
+                "only then, restore quorum and remove it; on %s: pvecm expected %d && sleep 10 && pvecm delnode %s"
+                        .formatted(present.node(), present.count().total(), Shell.word(Clean.line(gone, 64))));
     }
 }
