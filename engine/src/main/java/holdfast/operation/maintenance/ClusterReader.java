@@ -156,7 +156,8 @@ public final class ClusterReader {
     static NodeException explained(String node, NodeException e) {
         String summary = switch (e.phase()) {
             case WAIT, RESOLVE, CONNECT -> "does not respond";
-            case AUTHENTICATE -> "responds, but refuses the login, as is normal during a shutdown or boot; if that lasts, check pve-cluster, which root's keys need";
+            case AUTHENTICATE ->
+                "responds, but refuses the login, as is normal during a shutdown or boot; if that lasts, check pve-cluster, which root's keys need";
             case HOST_KEY, BECOME, PROBE, DONE -> "responds, but the login fails";
         };
         return new NodeException(e, e.phase(), "%s %s\n%s", node, summary, e.why());
