@@ -81,7 +81,7 @@ record BootUnits(String target, List<Unit> services, List<Fault> faults) {
     enum Kind {
         /** A program or script cannot be run. */
         PROGRAM,
-        /** An environment file or a working directory is missing. */
+        /** A file or directory of the execution environment is missing. */
         FILE,
         /** A user or group is missing. */
         ACCOUNT,
@@ -91,6 +91,8 @@ record BootUnits(String target, List<Unit> services, List<Fault> faults) {
         UNIT_MISSING,
         /** A required unit is masked. */
         UNIT_MASKED,
+        /** A unit of {@code Requisite=} has no job. */
+        UNIT_NOT_STARTED,
         /** The subject is systemd's reason for rejecting the unit. */
         REJECTED,
         /** The unit's last start has failed. */

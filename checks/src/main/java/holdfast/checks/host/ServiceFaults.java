@@ -46,7 +46,9 @@ record ServiceFaults(BootUnits units, HostSetup host, boolean needsNftables) {
                         .computeIfAbsent(fault.files(), first -> new ArrayList<>())
                         .add(fault);
             } else if (!followsFromMaskedService(fault)) {
-                found.add(new Found(failure(fault), fault.requiredBy(), fault.isCertain()));
+                // Whether the failure of a required unit stops a service depends on their order and timing.
+                boolean isOwn = fault.requiredBy().contains(fault.unit());
+                found.add(new Found(failure(fault), fault.requiredBy(), isOwn && fault.isCertain()));
             }
         }
         for (List<Fault> cycles : cyclesByFiles.values()) {
@@ -174,6 +176,7 @@ record ServiceFaults(BootUnits units, HostSetup host, boolean needsNftables) {
             case ACCOUNT -> "its user or group %s does not exist".formatted(subject);
             case CONDITION -> "%s is not met".formatted(subject);
             case UNIT_MASKED -> "it requires %s, which is masked".formatted(subject);
+            case UNIT_NOT_STARTED -> "it requires %s to be running, which a boot does not start".formatted(subject);
             case REJECTED -> "systemd rejects the unit: " + subject;
             case FAILED -> "it is in the state failed";
             case CYCLE ->
@@ -192,6 +195,7 @@ record ServiceFaults(BootUnits units, HostSetup host, boolean needsNftables) {
             case UNIT_MASKED ->
                 "remove the dependency from %s, or unmask the unit: systemctl unmask %s"
                         .formatted(files, Shell.word(fault.subject()));
+            case UNIT_NOT_STARTED -> "enable " + fault.subject() + removal;
             case CONDITION -> "meet the condition, or remove it from " + files + reload;
             case REJECTED ->
                 "correct %s until this test passes: systemd-analyze verify --man=no %s"

@@ -30,6 +30,22 @@ sub suspects {
 # A path below /run may be created during the boot.
 sub is_absent { my ($path) = @_; return $path =~ m{^/(?!(?:var/)?run/)[^*?\[\$]+$} && !-e $path }
 
+# Returns the program, its interpreter, or the script that it is to run, if one of them is missing.
+sub missing_program {
+    my ($program, @arguments) = @_;
+    my @places = $program =~ m{^/} ? $program : map { "$_/$program" } qw(/usr/local/sbin /usr/local/bin /usr/sbin /usr/bin /sbin /bin);
+    my ($found) = grep { -f && -x } @places or return $program;
+    if ($program =~ m{(?:^|/)(?:sh|bash|perl|python3|env)$}) {
+        my ($first) = grep { !/^-/ } @arguments;
+        # Only a single command certainly fails.
+        return grep { is_absent($_) } ($first // "") =~ m{^(/[\w./-]+)(?: [^;|&]*)?$};
+    }
+    open(my $in, "<", $found) or return;
+    read $in, my $head, 200;
+    close $in;
+    return grep { is_absent($_) } $head =~ m{\A#! *(/\S+)};
+}
+
 # The messages of verify do not suffice here: they include the commands that stop or reload a unit, and systemd 252 tests
 # only the first command of each setting.
 sub command_faults {
@@ -37,13 +53,11 @@ sub command_faults {
     my @faults;
     for my $key (qw(ExecCondition ExecStartPre ExecStart ExecStartPost)) {
         for my $command (setting($unit, $key)) {
-            my ($program, $script) = map { s/^"|"$//gr } $command =~ /("(?:\\.|[^"])*"|\S+)/g;
-            my @places = $program =~ m{^/} ? $program : map { "$_/$program" } qw(/usr/local/sbin /usr/local/bin /usr/sbin /usr/bin /sbin /bin);
-            my $lacks_script = $program =~ m{(?:^|/)(?:sh|bash|perl|python3|env)$} && is_absent($script // "");
-            next if !$lacks_script && grep { -f && -x } @places;
-            my $missing = $lacks_script ? $script : $program;
+            my @words = map { s/^"|"$//gr } $command =~ /("(?:\\.|[^"])*"|\S+)/g;
+            my ($missing) = missing_program(@words) or next;
+            my $named = index($command, $missing) < 0 ? $words[0] : $missing;
             # The prefix "-" lets a command fail. A path with a specifier such as %h is not in the file literally.
-            my @files = files_with($unit, $key, qr/(?!["']?[+!:]*[-@]|[ \t])(?:.*?\Q$missing\E|\S*%)/);
+            my @files = files_with($unit, $key, qr/(?!["']?[+!:]*[-@]|[ \t])(?:.*?\Q$named\E|\S*%)/);
             push @faults, ["program", $missing, $files[-1]] if @files;
         }
     }
@@ -54,10 +68,16 @@ sub command_faults {
 sub environment_faults {
     my ($unit) = @_;
     my @faults;
-    for my $key (qw(EnvironmentFile WorkingDirectory)) {
-        next if $key eq "WorkingDirectory" && setting($unit, "StateDirectory");
-        my @files = files_with($unit, $key, qr{[/%]}) or next;
-        push @faults, map { ["file", $_, $files[-1]] } grep { is_absent($_) } setting($unit, $key);
+    # systemd creates these directories itself.
+    my $creates_directories = setting($unit, qw(StateDirectory CacheDirectory LogsDirectory));
+    for my $key (qw(EnvironmentFile WorkingDirectory ReadWritePaths ReadOnlyPaths InaccessiblePaths StandardOutput StandardError)) {
+        my @paths = map { $key =~ /Paths$/ ? split : $_ } setting($unit, $key);
+        push @paths, map { s{/[^/]*$}{}r } setting($unit, "${key}File", "${key}FileToAppend", "${key}FileToTruncate");
+        for my $path (grep { is_absent($_) && !($creates_directories && m{^/var/(?:lib|cache|log)/}) } @paths) {
+            # The prefix "-" makes a path optional.
+            my @files = files_with($unit, $key, qr{(?:.*[ \t:])?(?:\Q$path\E|(?:/\S*)?%)}) or next;
+            push @faults, ["file", $path, $files[-1]];
+        }
     }
     return @faults if grep { $_ eq "yes" } setting($unit, "DynamicUser");
     my @accounts = ((grep { !defined getpwnam $_ } setting($unit, "User")), grep { !defined getgrnam $_ } setting($unit, "Group"));
@@ -74,12 +94,13 @@ sub unmet {
 }
 
 # An unmet condition is normal, unless it would skip a service that runs now. An unmet assertion is always a failure.
+# The files in /run say nothing about the next boot.
 sub condition_faults {
     my ($unit, $must_run) = @_;
     my @faults;
     for my $kind ("Assert", $must_run ? "Condition" : ()) {
         my @files = grep { is_local($_) } files_with($unit, qr/$kind\w+/, "") or next;
-        push @faults, map { ["condition", $_, @files] } unmet($unit, $kind);
+        push @faults, map { ["condition", $_, @files] } grep { !m{=[|!]*/(?:var/)?run/} } unmet($unit, $kind);
     }
     return @faults;
 }
@@ -94,6 +115,9 @@ sub dependency_faults {
         if ($other =~ /\.device$/ && !-e "/run/systemd/container") {
             my %states = states($other);
             $kind = "unit-missing" if $states{$other}{ActiveState} ne "active";
+        }
+        elsif (!$has_boot_job{$other} && grep { $_ eq $other } related($unit, "Requisite")) {
+            $kind ||= "unit-not-started" if !load_error($other) && grep { $_ eq $other } related($unit, "After");
         }
         next if !$kind;
         my @files = (files_with($unit, "Requires|Requisite|BindsTo", qr/.*\Q$other\E/), grep { -l } "/etc/systemd/system/$unit.requires/$other");

@@ -59,6 +59,25 @@ final class BootUnitsRealTest {
                         "rescue.target"));
     }
 
+    @ParameterizedTest
+    @EnumSource(Release.class)
+    @Tag("exhaustive")
+    void faultsThatVerifyDoesNotReportAreFound(Release release) {
+        examine(
+                release,
+                Map.of(
+                        "writable-path",
+                        "/srv/recordings",
+                        "log-directory",
+                        "/srv/log",
+                        "shell-command",
+                        "/root/vpn.sh",
+                        "interpreter",
+                        "/usr/bin/python2",
+                        "requisite",
+                        "vpn.service"));
+    }
+
     private void examine(Release release, Map<String, String> causes) {
         RealCluster cluster = SharedCluster.fresh(release);
         RealFix bench = new RealFix(cluster, directory);

@@ -55,6 +55,18 @@ case $1 in
         ln -s /dev/null $S/vpn.service
         ;;
     alias-drop-in) drop_in sshd "$GONE" ;;
+    writable-path) drop_in ssh '[Service]\nReadWritePaths=-/opt/gone /tmp /srv/recordings' ;;
+    log-directory) drop_in ssh '[Service]\nStandardOutput=append:/srv/log/ssh.log' ;;
+    shell-command) drop_in ssh '[Service]\nExecStartPre=/bin/sh -c "/root/vpn.sh PLANTED-SECRET"' ;;
+    interpreter)
+        unit wait.py '#!/usr/bin/python2'
+        chmod +x $S/wait.py
+        drop_in ssh "[Service]\nExecStartPre=$S/wait.py"
+        ;;
+    requisite)
+        unit vpn.service '[Service]\nExecStart=/bin/true'
+        drop_in ssh '[Unit]\nRequisite=vpn.service\nAfter=vpn.service'
+        ;;
     rescue-target) systemctl set-default -q rescue.target ;;
     harmless)
         mkdir -p /mnt/scratch /run/systemd/system/ssh.service.d

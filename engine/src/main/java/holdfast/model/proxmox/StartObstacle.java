@@ -104,7 +104,7 @@ public record StartObstacle(
     public String repairOn(String members) {
         return switch (kind) {
             case MACHINE ->
-                "to let %s move, upgrade %s first: holdfast maintain --upgrade --in-place".formatted(guest, members);
+                "to let %s move, upgrade %s first, for example with --upgrade --in-place".formatted(guest, members);
             case HOOKSCRIPT ->
                 "to let %s move, copy its hookscript to %s and make it executable, or put it on a shared storage"
                         .formatted(guest, members);

@@ -48,6 +48,9 @@ sub test_volume {
     my ($storage) = PVE::Storage::parse_volume_id($volume);
     my $options = $storages->{ids}{$storage};
     my $plugin = PVE::Storage::Plugin->lookup($options->{type});
+    # Proxmox VE 9 would create this file for an external Ceph cluster, as pvestatd does for every active storage.
+    my $would_write = $options->{type} eq "rbd" && $options->{monhost} && defined &PVE::CephConfig::ceph_create_configuration;
+    $is_active{$storage} = 0 if $would_write && !-e "/etc/pve/priv/ceph/$storage.conf";
     $is_active{$storage} //= eval { ($plugin->status($storage, $options, {}))[3] } || 0;
     return "the storage $storage is not active" if !$is_active{$storage};
     my $path = $options->{path} ? PVE::Storage::path($storages, $volume) : "";
@@ -65,6 +68,8 @@ sub need_volume {
     return 1 if need($start, $kind eq "image" ? $kind : "storage", $key, $volume, sub {
         PVE::Storage::storage_check_enabled($storages, $storage);
         PVE::QemuServer::check_volume_storage_type($storages, $volume) if $start->{is_vm} && $kind ne "snippet";
+        my $is_container_image = !$start->{is_vm} && (PVE::Storage::parse_volname($storages, $volume))[6] eq "raw";
+        die "the storage $storage does not allow containers\n" if $is_container_image && !$storages->{ids}{$storage}{content}{rootdir};
         return;
     });
     my $is_copied = $start->{mode} eq "migration" && $kind =~ /^(?:volume|cloud-init)$/ && !$storages->{ids}{$storage}{shared};
@@ -145,10 +150,14 @@ sub examine_container {
     my ($start) = @_;
     PVE::LXC::Config->foreach_volume($start->{config}, sub {
         my ($key, $mount) = @_;
+        # A start allocates a pending volume that has only a size.
+        return if $mount->{volume} =~ /^[^:\/]+:[\d.]+$/;
         need_volume($start, $mount->{type} eq "volume" ? "volume" : "path", $key, $mount->{volume});
     });
-    for my $entry (grep { $_->[0] eq "lxc.mount.entry" && $_->[1] !~ /\boptional\b/ } @{ $start->{config}{lxc} // [] }) {
-        need_volume($start, "path", $entry->[0], s/\\040/ /gr) for $entry->[1] =~ m{^(/\S+)};
+    for my $entry (grep { $_->[0] eq "lxc.mount.entry" && $_->[1] =~ m{^/} } @{ $start->{config}{lxc} // [] }) {
+        my $path = (split " ", $entry->[1])[0] =~ s/\\040/ /gr;
+        # An optional path that exists now must still have its mount after a reboot.
+        need_volume($start, "path", $entry->[0], $path) if $entry->[1] !~ /\boptional\b/ || -e $path;
     }
     return;
 }

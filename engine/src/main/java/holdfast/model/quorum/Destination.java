@@ -6,6 +6,7 @@ import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.proxmox.MigrationFacts;
 import holdfast.model.proxmox.MigrationPrecondition.Disk;
+import holdfast.model.proxmox.StartObstacle;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -52,6 +53,11 @@ final class Destination {
 
     private List<Disk> copied(GuestConfig guest) {
         return migration.map(known -> known.copied(guest, name, placement)).orElse(List.of());
+    }
+
+    /** Whether anything that the guest needs may be missing here. */
+    boolean mayNotStart(GuestConfig guest) {
+        return !starts.of(guest.id(), StartObstacle.Mode.MIGRATION).isEmpty();
     }
 
     static String image(String storage) {

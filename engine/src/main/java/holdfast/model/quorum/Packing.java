@@ -110,7 +110,8 @@ final class Packing {
                 .ifPresent(lack -> lacking.put(member, lack)));
         Optional<Destination> target = members.stream()
                 .filter(member -> !lacking.containsKey(member) && member.free >= guest.memory())
-                .min(preference);
+                .min(Comparator.comparing((Destination member) -> member.mayNotStart(guest))
+                        .thenComparing(preference));
         if (target.isPresent()) {
             return put(guest, target.get());
         }

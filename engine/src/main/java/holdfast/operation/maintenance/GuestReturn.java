@@ -5,6 +5,7 @@ import holdfast.remote.node.NodeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ final class GuestReturn {
     private final NodeTracker tracker;
     private final JobRunner jobs;
     private final HaMaintenance ha;
+    private final MountComparison mounts;
 
     GuestReturn(MaintainedNode node, MaintenanceRequest request, Operations operations, NodeTracker tracker) {
         this.node = node;
@@ -30,6 +32,7 @@ final class GuestReturn {
         this.tracker = tracker;
         this.jobs = new JobRunner(operations, tracker);
         this.ha = new HaMaintenance(node, operations, tracker);
+        this.mounts = new MountComparison(node, operations, tracker);
     }
 
     private List<GuestMove> moves() {
@@ -60,7 +63,10 @@ final class GuestReturn {
 
     /** Returns the guests. An abort starts no further node, so it only reports a guest that has stopped. */
     void moveBack(boolean isAbort) throws StopException, InterruptedException, NodeException {
-        List<GuestMove> moves = moves();
+        // A guest that waits for a mount must not keep the guest that serves it from starting.
+        List<GuestMove> moves = moves().stream()
+                .sorted(Comparator.comparing(this::waitsForMount))
+                .toList();
         if (!ha.isOwn()) {
             awaitHa(moves.stream().filter(GuestMove::isMovedByHa).toList());
         }
@@ -80,6 +86,9 @@ final class GuestReturn {
             if (move.interrupts()) {
                 tracker.sleepUntil(nextStart, "the startup delay of the previous guest");
             }
+            if (waitsForMount(move)) {
+                awaitMounts(move, isAbort ? request.briefly() : request.waitLimit());
+            }
             if (wasShutDown) {
                 start(move);
             } else {
@@ -92,6 +101,25 @@ final class GuestReturn {
             nextStart = move.interrupts() ? tracker.now().plus(move.startup().up()) : nextStart;
         }
         ha.refuseErrors(moves);
+    }
+
+    private boolean waitsForMount(GuestMove move) {
+        return mounts.hasLateMount(move.guest()) && !request.assumesStart(move.guest());
+    }
+
+    private void awaitMounts(GuestMove move, Duration atMost) throws StopException, InterruptedException {
+        List<String> unmet = tracker.unmet(
+                atMost,
+                () -> mounts.missing(move.guest(), /* withLate= */ true).stream()
+                        .map(why -> "%s cannot return yet: %s".formatted(move.guest(), why))
+                        .toList());
+        if (!unmet.isEmpty()) {
+            tracker.add(Checkpoint.Key.NOT_RETURNED, List.of(move.guest()));
+            throw new StopException(
+                    String.join("\n", unmet),
+                    "mount it on the node; if the guest's hookscript does that, add --assume-starts "
+                            + Job.id(move.guest()));
+        }
     }
 
     private void start(GuestMove move) throws StopException, InterruptedException, NodeException {

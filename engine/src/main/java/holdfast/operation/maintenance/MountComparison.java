@@ -5,6 +5,7 @@ import holdfast.remote.node.Phase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Compares a node's mounts with those at the gate. Proxmox VE reports an empty mount point as an active storage. */
 record MountComparison(MaintainedNode node, Operations operations, NodeTracker tracker) {
@@ -40,13 +41,38 @@ record MountComparison(MaintainedNode node, Operations operations, NodeTracker t
                         .formatted(use.point(), MountUse.users(lost, use.point()));
     }
 
+    /** Whether the guest needs a mount that was not required before the first guest returned. */
+    boolean hasLateMount(String guest) {
+        return recorded().anyMatch(use -> use.user().equals(guest) && isLate(use));
+    }
+
+    /** Describes the mounts that a guest needs and that are not in place. */
+    List<String> missing(String guest, boolean withLate) {
+        if (recorded().noneMatch(use -> use.user().equals(guest))) {
+            return List.of();
+        }
+        try {
+            return lost(withLate).stream()
+                    .filter(use -> use.user().equals(guest))
+                    .map(use -> use.point() + " is not mounted")
+                    .toList();
+        } catch (NodeException e) {
+            return List.of("its mounts cannot be read: " + e.why());
+        }
+    }
+
+    private Stream<MountUse> recorded() {
+        return tracker.state().get(Checkpoint.Key.MOUNTS).stream().map(MountUse::parse);
+    }
+
+    private boolean isLate(MountUse use) {
+        return tracker.state().get(Checkpoint.Key.LATE_MOUNTS).contains(use.point());
+    }
+
     /** Returns the recorded uses whose file system is not in place now. */
-    List<MountUse> lost(boolean withLate) throws NodeException {
-        List<MountUse> recorded = tracker.state().get(Checkpoint.Key.MOUNTS).stream()
-                .map(MountUse::parse)
-                .filter(use -> withLate
-                        || !tracker.state().get(Checkpoint.Key.LATE_MOUNTS).contains(use.point()))
-                .toList();
+    private List<MountUse> lost(boolean withLate) throws NodeException {
+        List<MountUse> recorded =
+                recorded().filter(use -> withLate || !isLate(use)).toList();
         if (recorded.isEmpty()) {
             return List.of();
         }

@@ -19,13 +19,18 @@ record MountPlan(List<MountUse> uses, List<String> manual) {
     static final MountPlan NONE = new MountPlan(List.of(), List.of());
 
     static MountPlan read(Operations operations, MaintainedNode node, GuestPlan guests) throws NodeException {
-        Set<String> paths = new TreeSet<>();
+        Set<String> needs = new TreeSet<>();
+        guests.needs().values().forEach(needs::addAll);
+        Set<String> paths = new TreeSet<>(
+                needs.stream().filter(need -> need.startsWith("/")).toList());
         guests.starts().paths().values().forEach(paths::addAll);
         Map<String, Mount> mounts = new TreeMap<>(operations.mounts(node.name(), paths));
         Map<MountUse, Mount> used = new LinkedHashMap<>();
         mounts.forEach((subject, mount) -> {
             boolean isStorage = !subject.startsWith("/");
-            if (isStorage && mount.responds()) {
+            // An unused storage may be offline now, and get its disk back at boot.
+            boolean matters = !mount.point().equals(Mount.ROOT) || needs.contains(subject);
+            if (isStorage && mount.responds() && matters) {
                 used.put(new MountUse(subject, mount.point()), mount);
             }
         });
@@ -58,7 +63,8 @@ record MountPlan(List<MountUse> uses, List<String> manual) {
                         describe(point),
                         "add it to /etc/fstab on the node, with the option nofail; to see its source: findmnt -o SOURCE,UUID,FSTYPE "
                                 + Shell.word(point),
-                        "if your own script mounts it at boot, add --assume-mounted " + Shell.word(point)));
+                        "if your own script mounts it at boot, add --assume-mounted " + Shell.word(point),
+                        "if a guest's hookscript mounts it, add --assume-starts with the ID of that guest"));
             }
         }
         return refusals;
@@ -72,10 +78,12 @@ record MountPlan(List<MountUse> uses, List<String> manual) {
     }
 
     private boolean isRefused(String point, MaintenanceRequest request) {
-        return !request.assumedMounts().contains(point)
-                && uses.stream()
-                        .anyMatch(
-                                use -> use.point().equals(point) && use.isGuest() && !request.assumesStart(use.user()));
+        return !request.assumedMounts().contains(point) && isNeededBeforeStart(point, request);
+    }
+
+    private boolean isNeededBeforeStart(String point, MaintenanceRequest request) {
+        return uses.stream()
+                .anyMatch(use -> use.point().equals(point) && use.isGuest() && !request.assumesStart(use.user()));
     }
 
     private String describe(String point) {
@@ -84,9 +92,10 @@ record MountPlan(List<MountUse> uses, List<String> manual) {
     }
 
     /** Returns the checkpoint with these mounts. No guest has to wait for a manual mount that none of them needs. */
-    Checkpoint record(Checkpoint state) {
-        List<String> late = new ArrayList<>(manual);
-        uses.stream().filter(MountUse::isGuest).forEach(use -> late.remove(use.point()));
+    Checkpoint record(Checkpoint state, MaintenanceRequest request) {
+        List<String> late = manual.stream()
+                .filter(point -> !isNeededBeforeStart(point, request))
+                .toList();
         return state.with(
                         Checkpoint.Key.MOUNTS, uses.stream().map(MountUse::text).toList())
                 .with(Checkpoint.Key.LATE_MOUNTS, late);

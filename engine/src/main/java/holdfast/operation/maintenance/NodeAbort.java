@@ -244,13 +244,11 @@ final class NodeAbort {
                 .filter(move -> !status.guests().contains(move.guest()))
                 .toList();
         Set<String> working = comparison.working();
-        List<MountUse> lostMounts = comparison.mounts().lost(/* withLate= */ false);
+
         boolean keepsHaGuests = false;
         for (GuestMove move : away) {
             List<String> obstacles = new ArrayList<>(comparison.missing(move.guest(), working));
-            lostMounts.stream()
-                    .filter(use -> use.user().equals(move.guest()))
-                    .forEach(use -> obstacles.add(use.point() + " is not mounted"));
+            obstacles.addAll(comparison.mounts().missing(move.guest(), /* withLate= */ false));
             if (move.managed()) {
                 status.stoppedHaServices().forEach(unit -> obstacles.add(unit + " is not running"));
             }

@@ -154,7 +154,7 @@ final class NodeMaintenance {
                 .toList());
         NodeStatus status = status();
         tracker.save(comparison
-                .record(findings.record(plan.mounts().record(tracker.state()), before))
+                .record(findings.record(plan.mounts().record(tracker.state(), request), before))
                 .with(
                         Checkpoint.Key.GUESTS,
                         plan.guests().stream().map(GuestMove::text).toList())

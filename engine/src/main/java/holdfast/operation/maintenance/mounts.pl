@@ -35,6 +35,9 @@ sub fstab {
         my ($source, $point, undef, $options) = map { unescaped($_) } split;
         my %has = map { s/=.*//r => 1 } split /,/, $options // "";
         next if $has{noauto} && !grep { $has{"x-systemd.$_"} } qw(automount wanted-by required-by);
+        # A line may still name a disk that was replaced.
+        my $device = $source =~ s{^((?:PART)?UUID)="?([^"]+)"?$}{/dev/disk/by-\L$1\E/$2}r;
+        next if $device =~ m{^/dev/[^:]+$} && -d "/dev/disk" && !-e $device;
         $sources{ canonical($point) } = $has{bind} || $has{rbind} ? canonical($source) : "" if ($point // "") =~ m{^/};
     }
     return \%sources;

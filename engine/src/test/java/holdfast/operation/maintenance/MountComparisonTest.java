@@ -87,4 +87,39 @@ final class MountComparisonTest extends SimulatedRuns {
                 : entry);
         assertThat(statuses(resume(EVERYTHING, false))).containsOnly("DONE");
     }
+
+    @Test
+    void unreadableMountsKeepOnlyTheirGuestsFromAbort() throws InterruptedException {
+        SimulatedFleet.Guest other = fleet.addGuest("vm:101", "a1", false);
+        node.afterBoot = () -> node.mountsAreUnreadable = true;
+        start(ASSUMING);
+        assertThat(reasons(resume(accepting(ASSUMING), true))).contains("vm:100 was not returned");
+        assertThat(other.node).isEqualTo("a1");
+    }
+
+    @Test
+    void guestWaitsForMountThatAnotherGuestServes() throws InterruptedException {
+        SimulatedFleet.Guest server = fleet.addGuest("vm:101", "a1", false);
+        server.movable = false;
+        server.serves = "nas";
+        assertThat(reasons(start(ASSUMING))).contains("vm:100 cannot return yet: /mnt/nas is not mounted");
+        assertThat(fleet.started).contains("start-101").doesNotContain("start-100");
+
+        node.nasMount = BY_HAND;
+        assertThat(statuses(resume(ASSUMING, false))).containsOnly("DONE");
+    }
+
+    @Test
+    void guestWhoseHookscriptMountsItsStorageStartsWithoutIt() throws InterruptedException {
+        start(with(EVERYTHING, Checkpoint.Key.ASSUMED_STARTS, "100"));
+        assertThat(fleet.started).contains("start-100");
+    }
+
+    @Test
+    void unusedStorageMayGetItsDiskBackAtBoot() throws InterruptedException {
+        guest.storage = "local";
+        node.nasMount = null;
+        node.afterBoot = () -> node.nasMount = BY_HAND;
+        assertThat(statuses(start(EVERYTHING))).containsOnly("DONE");
+    }
 }

@@ -20,7 +20,8 @@ final class MountTest {
     @CsvSource(delimiter = '|', textBlock = """
         # at boot | file systems | /etc/fstab | the mount's unit
         false | ext4       | '' | ''
-        true  | ext4       | UUID=1 DISK/ ext4 nofail | ''
+        false | ext4       | UUID=replaced DISK ext4 nofail | ''
+            true  | ext4       | UUID=1 DISK/ ext4 nofail | ''
         false | ext4       | '#UUID=1 DISK ext4 nofail' | FragmentPath=/run/systemd/generator/a.mount WantedBy=local-fs.target
         false | ext4       | UUID=1 DISK ext4 noauto | ''
         true  | ext4       | UUID=1 DISK ext4 noauto,x-systemd.automount | ''
@@ -40,6 +41,7 @@ final class MountTest {
         String escaped = disk.toString().replace(" ", "\\040");
         Path link = Files.createSymbolicLink(root.resolve("link"), Files.createDirectories(disk.resolve("vm")));
         Files.createDirectory(root.resolve("local"));
+        Files.createDirectories(root.resolve("dev/disk/by-uuid/1"));
         Files.writeString(
                 root.resolve("storage.cfg"),
                 "dir: data\n\tpath %s\n\nnfs: nas\n\ndir: far\n\tpath /far\n\tnodes another-node\n".formatted(link));
@@ -61,6 +63,7 @@ final class MountTest {
                 .command()
                 .replace("\"/etc/pve", "\"" + root)
                 .replace("/etc/fstab", root + "/fstab")
+                .replace("/dev/", root + "/dev/")
                 .replace("/proc/self", root.toString())
                 .replace("output(\"systemctl\"", "output(\"sh\", \"-c\", \"cat %s/units\"".formatted(root));
 

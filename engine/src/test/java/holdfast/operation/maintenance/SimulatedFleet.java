@@ -96,6 +96,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         /** The mount behind the storage "nas"; null while it is not mounted. */
         Mount nasMount = new Mount("/mnt/nas", true, true);
 
+        boolean mountsAreUnreadable;
         final List<StartObstacle> startObstacles = new ArrayList<>();
 
         Instant aptLockedUntil = Instant.EPOCH;
@@ -507,6 +508,9 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     @Override
     public Map<String, Mount> mounts(String node, Collection<String> paths) throws NodeException {
         return operation(() -> {
+            if (reach(node).mountsAreUnreadable) {
+                throw new NodeException(Phase.PROBE, "timed out");
+            }
             Mount root = new Mount("/", true, true);
             Mount nas = reach(node).nasMount;
             boolean isServed =
