@@ -193,7 +193,7 @@ sub fault_rows {
 # Naming the usual dependencies at once saves further runs of verify. It does not affect the result.
 my @usual = qw(sysinit.target network.target network-online.target time-sync.target time-set.target tmp.mount sshd-keygen.service
     ifupdown2-pre.service systemd-udevd.service rrdcached.service pve-storage.target remote-fs.target pvefw-logger.service
-    spiceproxy.service);
+    spiceproxy.service lxc.service lxc-net.service lxcfs.service);
 my %state = states(@ARGV);
 my $log = load_units(@ARGV, @usual);
 my ($boot) = $log =~ m{Creating \S+/start job\n(.*?)(?:Creating \S+/start job\n|\z)}ms or give_up("systemd-analyze verify planned no boot");
