@@ -11,6 +11,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -43,6 +44,12 @@ final class ArchitectureTest {
             .and(not(assignableTo(ExtendedCheck.class)))
             .and(not(resideInAnyPackage("holdfast.audit.checkfile", "holdfast.checks")));
 
+    /** Matches calls, method references and field accesses by the member's full name. */
+    private static DescribedPredicate<JavaAccess<?>> member(String regex) {
+        return DescribedPredicate.describe(
+                regex, access -> access.getTarget().getFullName().matches(regex));
+    }
+
     /** Excludes test directories and test JARs. */
     static final class MainClassesOnly implements ImportOption {
         @Override
@@ -51,70 +58,54 @@ final class ArchitectureTest {
         }
     }
 
+    /** The checks, and every package of holdfast that they may use. */
+    private static final String[] EVALUATION = {
+        "holdfast.checks.*..",
+        "holdfast.model..",
+        "holdfast.audit.check",
+        "holdfast.remote.remedy",
+        "holdfast.remote.cached",
+        "holdfast.remote.probe",
+        "holdfast.base.text"
+    };
+
     @ArchTest
     static final ArchRule checks_are_pure = classes()
             .that()
             .resideInAPackage("holdfast.checks.*..")
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "holdfast.checks.*..",
-                    "holdfast.model.access",
-                    "holdfast.model.accounts",
-                    "holdfast.audit.check",
-                    "holdfast.remote.remedy",
-                    "holdfast.model.fact",
-                    "holdfast.model.fact.linux",
-                    "holdfast.remote.cached",
-                    "holdfast.model.netfilter",
-                    "holdfast.remote.probe",
-                    "holdfast.model.policy",
-                    "holdfast.model.proxmox",
-                    "holdfast.model.record",
-                    "holdfast.model.quorum",
-                    "holdfast.model.service",
-                    "holdfast.model.vulnerability",
-                    "holdfast.base.text",
-                    "java.lang..",
-                    "java.util..",
-                    "java.time..",
-                    "com.github.difflib..",
-                    "org.jspecify..",
-                    "com.google.errorprone.annotations..")
+            .onlyDependOnClassesThat(resideInAnyPackage(EVALUATION)
+                    .or(resideInAnyPackage(
+                            "java.lang..",
+                            "java.util..",
+                            "java.time..",
+                            "com.github.difflib..",
+                            "org.jspecify..",
+                            "com.google.errorprone.annotations..")))
             .because("a check that does its own I/O, sleeps or prints cannot be shared, planned or tested");
 
     @ArchTest
     static final ArchRule checks_do_not_access_the_local_machine = noClasses()
             .that()
-            .resideInAnyPackage(
-                    "holdfast.checks.*..",
-                    "holdfast.model.access",
-                    "holdfast.model.accounts",
-                    "holdfast.audit.check",
-                    "holdfast.remote.probe",
-                    "holdfast.model.proxmox",
-                    "holdfast.model.record",
-                    "holdfast.model.quorum")
+            .resideInAnyPackage(EVALUATION)
             .should()
             .dependOnClassesThat()
-            .belongToAnyOf(System.class, Runtime.class, Thread.class, ProcessBuilder.class, java.time.Clock.class);
+            .belongToAnyOf(Runtime.class, Thread.class, ProcessBuilder.class, java.util.Timer.class)
+            .orShould()
+            .dependOnClassesThat()
+            .haveNameMatching("java\\.util\\.concurrent\\.(?!ConcurrentHashMap|atomic\\.).*")
+            .orShould()
+            .accessTargetWhere(member("java\\.lang\\.System\\.(?!arraycopy).*|java\\..*\\.parallel(?:Stream)?\\(\\)"));
 
     @ArchTest
     static final ArchRule checks_do_not_read_the_clock = noClasses()
             .that()
-            .resideInAnyPackage(
-                    "holdfast.checks.*..",
-                    "holdfast.model.access",
-                    "holdfast.model.accounts",
-                    "holdfast.audit.check",
-                    "holdfast.remote.probe",
-                    "holdfast.model.proxmox",
-                    "holdfast.model.record",
-                    "holdfast.model.quorum")
+            .resideInAnyPackage(EVALUATION)
             .should()
-            .callMethod(java.time.Instant.class, "now")
+            .dependOnClassesThat()
+            .belongToAnyOf(java.time.Clock.class, java.time.InstantSource.class, java.util.Calendar.class)
             .orShould()
-            .callMethod(java.time.LocalDate.class, "now")
+            .accessTargetWhere(member("java\\.time\\.\\w+\\.now\\(.*|java\\.util\\.Date\\.<init>\\(\\)"))
             .because("the same facts must always give the same result");
 
     @ArchTest

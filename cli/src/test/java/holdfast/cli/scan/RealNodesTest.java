@@ -66,6 +66,15 @@ class RealNodesTest {
         assertThat(run.code()).isZero();
     }
 
+    /** The other scans of containers have longer limits, because other tests load the machine. */
+    @Test
+    @Tag("exhaustive")
+    void nodeIsReadWithinShippedTimeLimits() {
+        Invocation run = scan("ops", "-l", "pve1", "--time-factor", "1");
+        assertThat(run.with("unknown")).as(run.problems()).isEmpty();
+        assertThat(run.code()).isZero();
+    }
+
     /** Process starts are most of a scan's cost on a node (bench/README.md). */
     @Test
     @Tag("exhaustive")
