@@ -2,26 +2,16 @@ package holdfast.cli.fix;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
-import holdfast.audit.result.ClusterResult;
-import holdfast.audit.result.Finding;
-import holdfast.audit.result.NodeResult;
-import holdfast.audit.result.PlanDocument;
-import holdfast.audit.result.Run;
-import holdfast.audit.scan.FixObstacles;
 import holdfast.audit.scan.Scan;
-import holdfast.base.problem.ExitCode;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
-import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
-import holdfast.cli.console.PolicyAdvice;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
-import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.CheckSelection;
@@ -32,31 +22,19 @@ import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.options.TemplatesOption;
 import holdfast.cli.scan.HostArguments;
-import holdfast.cli.scan.Waivers;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
-import holdfast.inventory.ansible.AnsibleConfig;
-import holdfast.operation.fix.Disputes;
-import holdfast.operation.fix.KeyRemovals;
-import holdfast.operation.fix.Outcome;
-import holdfast.operation.fix.Plan;
-import holdfast.operation.fix.Planner;
-import holdfast.operation.fix.PolicyDifferences;
-import holdfast.operation.fix.Rollout;
-import holdfast.operation.fix.TargetPlan;
-import holdfast.operation.journal.Entry.State;
+import holdfast.operation.fix.FixRequest;
+import holdfast.operation.fix.FixWorkflow;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -207,201 +185,58 @@ public final class FixCommand implements Callable<Integer> {
                             recorded.resolveKey(node.target()),
                             revoke ? node.policy().revokingInUse() : node.policy()))
                     .toList();
+            FixRequest request = new FixRequest(
+                    loaded,
+                    nodes,
+                    others(loaded, nodes),
+                    checks,
+                    templates,
+                    reconcile.isEnabled(),
+                    reconcile.overwritten(),
+                    Set.copyOf(restoredKeys),
+                    quorumOverrides,
+                    options.forks.reads(),
+                    options.forks.changes(),
+                    Operator.name(),
+                    Operator.machine());
             try (Archive archive = run.fleet().openArchive()) {
-                return fix(
-                        run, archive, new Inputs(loaded, nodes, registry, checks, templates, quorumOverrides, files));
+                return fix(run, archive, request, registry, files);
             }
         }
     }
 
-    /** What the options name, loaded and validated. */
-    private record Inputs(
-            Inventory inventory,
-            List<Assignment> nodes,
+    private int fix(
+            JournaledRun run,
+            Archive archive,
+            FixRequest request,
             CheckRegistry registry,
-            List<Check<?>> checks,
-            Templates templates,
-            List<String> quorumOverrides,
-            List<RunOptions.ReportFile> files) {
-
-        List<String> checkIds() {
-            return checks.stream().map(Check::id).toList();
-        }
-    }
-
-    private int fix(JournaledRun run, Archive archive, Inputs in) throws InterruptedException {
+            List<RunOptions.ReportFile> files)
+            throws InterruptedException {
         FleetContext fleet = run.fleet();
-        int size = in.nodes().size();
         Scan scan = new Scan(
                         fleet.sessions(),
-                        in.checks(),
-                        options.forks.reads(),
+                        request.checks(),
+                        request.readForks(),
                         fleet.notices().progress(),
-                        in.templates())
+                        request.templates())
                 .remembering(archive.past(/* deep= */ true).approvedIn(options.series(inventory, selection.words())))
-                .against(in.inventory(), inventory.sources)
+                .against(request.inventory(), inventory.sources)
                 .forFix();
         InventoryEditor editor =
-                new InventoryEditor(in.inventory(), fleet.hostNames(), inventory::load, ssh.personalUser());
-        Scan.Result before = fleet.withProgress(size, () -> scan.run(in.nodes()));
-        review.requireEntire(before, in.inventory());
-        before.missedMembers(in.inventory()).forEach(fleet.notices());
-        Planner planner = new Planner(
-                fleet.sessions(),
-                in.checks(),
-                in.templates(),
-                options.forks.changes(),
-                in.quorumOverrides(),
-                Operator.name(),
-                Operator.machine());
-        List<String> unreachable = before.nodes().stream()
-                .filter(node -> node.state() != NodeResult.State.OK)
-                .map(NodeResult::name)
-                .toList();
-        boolean isDryRun = fixing.confirmation().isDryRun();
-        KeyRemovals removals = new KeyRemovals(
-                fleet.sessions(),
-                options.forks.changes(),
-                Operator.name(),
-                in.quorumOverrides(),
-                // Nothing can be resumed if --limit left out the member that is down, or if a saved plan lacks it.
-                RunOptions.program()
-                        + (unreachable.isEmpty() || review.involvesFile()
-                                ? " fix"
-                                : " fix --resume " + (isDryRun ? "RUN" : run.id())));
-        Disputes disputes = new Disputes(in.inventory(), before, in.checks());
-        PolicyDifferences differences = fleet.withProgress(
-                size,
-                () -> PolicyDifferences.of(
-                        before, in.checks(), fleet.sessions(), in.templates(), in.inventory(), options.forks.reads()));
-        Plan plan = fleet.withProgress(size, () -> {
-            Scan.Result wanted = disputes.withheld(scan);
-            if (reconcile.isEnabled()) {
-                wanted = differences.addTo(wanted, reconcile.overwritten(), disputes::againstReconciling);
-            }
-            Planner.Restoring restoring = new Planner.Restoring(Set.copyOf(restoredKeys), others(in));
-            return removals.describe(disputes.addTo(planner.plan(wanted, editor, restoring)), before);
-        });
-        DifferenceView unchanged =
-                new DifferenceView(reconcile.isEnabled() ? List.of() : differences.all(), differences.unknown());
-        ChangeReport report = new ChangeReport(run, options, fixing, in.registry());
+                new InventoryEditor(request.inventory(), fleet.hostNames(), inventory::load, ssh.personalUser());
+        ChangeReport report = new ChangeReport(run, options, fixing, registry);
         report.select(named);
-        PolicyAdvice entries = PolicyAdvice.of(
-                in.inventory(), before, Shell.word(RunOptions.program()), inventory.policyCommandOptions());
-        report.place(entries);
-        report.name(unchanged);
-        Inventory shared = inventory.withoutExtraVars(in.inventory());
-        AnsibleConfig ansible = inventory.ansible.ofAnsible();
-        List<PlanLine> advice = Stream.concat(
-                        Stream.concat(notProxmox(plan, before).stream(), securityKey(before).stream()),
-                        new AnsibleAdvice(plan.changing(), before, shared, ansible).summary(options.verbose()).stream())
-                .toList();
-        PlanDocument document = PlanDocuments.of(
-                run.id(),
-                plan,
-                before,
-                in.registry(),
-                fixing.timer(fleet.sessions().factor()));
-        boolean differs = review.differs(document, before, in.registry(), report.planView());
-        // Recorded as a dry run, so that --resume cannot apply what was not reviewed.
-        Confirmation confirmation = differs ? new Confirmation(true, false) : fixing.confirmation();
-        Optional<String> saved = review.save(document.withTexts(entries::placed));
-        List<PlanLine> placedAdvice = advice.stream()
-                .map(line -> new PlanLine(line.label(), entries.placed(line.text(), line.hosts()), line.hosts()))
-                .toList();
-        if (confirmation.isDryRun()) {
-            List<PlanLine> remarks = Stream.concat(placedAdvice.stream(), unchanged.lines().stream())
-                    .toList();
-            report.include(document.with(PlanRemarks.of(plan, in.registry(), remarks, unknownResults(before))));
-        }
-        if (!confirmation.isDryRun()) {
-            report.plan(plan, unreachable, unknownResults(before), advice);
-        } else if (options.printed().isPresent()) {
-            placedAdvice.stream().flatMap(line -> line.text().lines()).forEach(fleet.notices());
-        }
-        Rollout.Settings settings = fixing.rollout(
-                run,
-                options.forks.changes(),
-                in.quorumOverrides(),
-                /* clustersFirst= */ false,
-                /* restartsNothing= */ false);
-        ChangeOperation.Result done = new ChangeOperation(run, confirmation, settings, editor)
-                .loggingTargets()
-                .withTemplates(in.templates().customNames())
-                .resumingWith(partlyRead(before))
-                .execute(plan, scope(fleet, in), unreachable);
-        archive.saveConfigChanges(done.configChanges());
-        Scan.Result after =
-                done.touched() ? fleet.withProgress(size, () -> scan.run(switched(in.nodes(), done))) : before;
-        if (after.seen().stream()
-                .allMatch(seen -> seen.source().matches(source -> source.login().byKey()))) {
-            report.omitPasswordOption();
-        }
-        Run result = run.result(
-                        options.context(inventory, fleet.hosts(), in.registry(), selection.words()),
-                        in.checkIds(),
-                        Changes.onNodes(after.nodes(), plan, done.outcomes()),
-                        Changes.onClusters(after.clusters(), plan, done.outcomes()))
-                .withWaivers(Waivers.reviewed(in.registry(), in.inventory(), in.nodes(), after, run.started()));
-        Runnable console = differs
-                ? () -> {}
-                : isDryRun
-                        ? () -> report.dryRunOfFix(done, result, unknownResults(before), advice)
-                        : () -> report.afterFix(done, result, unreachable, review.hasSavedPlan());
-        int ofState = differs
-                ? (unreachable.isEmpty() ? ExitCode.NEGATIVE : ExitCode.INCOMPLETE)
-                : review.isDetailed
-                        ? review.exitCode(document, before, result, selection.namesChecks(), isDryRun)
-                        : result.exitCode(options.failOn);
-        int code = report.finish(
-                done,
-                result,
-                done.exitCode(reconcile.exitCode(ofState, differences, plan)),
-                archive,
-                in.files(),
-                console);
-        saved.or(review::rest).ifPresent(fleet.notices());
-        new AnsibleAdvice(applied(done), before, shared, ansible).notices().forEach(fleet.notices());
-        return code;
-    }
-
-    /** Returns the hosts of the clusters that have a member that was not read. */
-    private static List<String> partlyRead(Scan.Result scan) {
-        return scan.clusters().stream()
-                .map(ClusterResult::members)
-                .filter(hosts -> FixObstacles.unreadMembers(scan.seen().stream()
-                                .filter(seen -> hosts.contains(
-                                        seen.assignment().target().name()))
-                                .flatMap(seen -> seen.membership().stream())
-                                .toList())
-                        .isPresent())
-                .flatMap(List::stream)
-                .toList();
-    }
-
-    /** An inventory that is shared with Ansible also lists guests and other servers. */
-    private static Optional<PlanLine> notProxmox(Plan plan, Scan.Result scan) {
-        Set<String> changed = plan.changing().stream()
-                .map(target -> target.executor().target().name())
-                .collect(Collectors.toSet());
-        List<String> names = scan.nodes().stream()
-                .filter(node -> node.facts().filter(facts -> !facts.isProxmox()).isPresent())
-                .map(NodeResult::name)
-                .filter(changed::contains)
-                .toList();
-        return names.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new PlanLine(
-                        "note",
-                        "not Proxmox VE, but in this plan: %s; to leave hosts out, use -l, or set limit in holdfast.yml"
-                                .formatted(Plural.list(names, 20))));
+        FixConsole console = new FixConsole(
+                run, scope(fleet, request), archive, request, registry, editor, report, options, fixing, review);
+        FixWorkflow.Result<FixConsole.Shown> result =
+                new FixWorkflow(fleet.sessions(), scan, editor, request).run(console);
+        return console.finish(result, selection, reconcile, files);
     }
 
     /** Returns the hosts that --limit or the project's limit leaves out. */
-    private List<Assignment> others(Inputs in) {
-        Set<String> selected =
-                in.nodes().stream().map(node -> node.target().name()).collect(Collectors.toSet());
-        return in.inventory().hosts().stream()
+    private List<Assignment> others(Inventory loaded, List<Assignment> nodes) {
+        Set<String> selected = nodes.stream().map(node -> node.target().name()).collect(Collectors.toSet());
+        return loaded.hosts().stream()
                 .filter(host -> !selected.contains(host.name())
                         && !host.access().foreign()
                         && host.unusable().isEmpty())
@@ -410,10 +245,10 @@ public final class FixCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private JournaledRun.Scope scope(FleetContext fleet, Inputs in) {
+    private JournaledRun.Scope scope(FleetContext fleet, FixRequest request) {
         return new JournaledRun.Scope(
                 fleet.hostNames(),
-                in.checkIds(),
+                request.checks().stream().map(Check::id).toList(),
                 Optional.empty(),
                 Stream.of(
                                 customTemplates.arguments(),
@@ -426,46 +261,6 @@ public final class FixCommand implements Callable<Integer> {
                         .flatMap(List::stream)
                         .toList(),
                 recorded.directory());
-    }
-
-    private static Optional<PlanLine> securityKey(Scan.Result scan) {
-        return scan.seen().stream()
-                .filter(seen -> seen.source().matches(source -> source.login().usesSecurityKey()))
-                .findAny()
-                .map(
-                        seen -> new PlanLine(
-                                "note",
-                                "you log in with a security key: each of the many logins to each node needs a touch, and a missed one rolls that node's change back"));
-    }
-
-    /** Returns the nodes with the logins that the applied changes have given them. */
-    private static List<Assignment> switched(List<Assignment> nodes, ChangeOperation.Result done) {
-        return nodes.stream()
-                .map(new Plan(applied(done), List.of(), List.of())::switched)
-                .toList();
-    }
-
-    private static List<TargetPlan> applied(ChangeOperation.Result done) {
-        return done.outcomes().stream()
-                .filter(outcome -> outcome.state() == State.APPLIED)
-                .map(Outcome::plan)
-                .toList();
-    }
-
-    /** Nodes that could not be read are listed by name instead. */
-    private static List<String> unknownResults(Scan.Result scan) {
-        Map<String, List<String>> places = new TreeMap<>();
-        BiConsumer<String, List<Finding>> add = (name, findings) -> findings.stream()
-                .filter(finding -> finding.status() == Finding.Status.UNKNOWN)
-                .forEach(finding -> places.computeIfAbsent(finding.check(), first -> new ArrayList<>())
-                        .add(name));
-        scan.nodes().stream()
-                .filter(node -> node.state() == NodeResult.State.OK)
-                .forEach(node -> add.accept(node.name(), node.findings()));
-        scan.clusters().forEach(cluster -> add.accept("cluster " + cluster.name(), cluster.findings()));
-        return places.entrySet().stream()
-                .map(check -> check.getKey() + " on " + Plural.list(check.getValue(), 3))
-                .toList();
     }
 
     private RecordedOptions resume(String wanted) {

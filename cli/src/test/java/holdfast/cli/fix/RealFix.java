@@ -181,7 +181,7 @@ final class RealFix {
                             .map(node -> new Assignment(target(node, user), wanted))
                             .toList());
             return new Planner(sessions(connector), selected, templates, 4, List.of(), "tester", "lab")
-                    .plan(scanned, InventoryLogins.READ_ONLY, new Planner.Restoring(Set.of(), List.of()));
+                    .plan(scanned, InventoryLogins.READ_ONLY, List.of());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Keeps a missing approval from acting as a revocation: a plan leaves each {@link Dispute} as it is, and says so. */
-public final class Disputes {
+final class Disputes {
 
     private final Inventory inventory;
     private final Scan.Result scanned;
@@ -40,7 +40,7 @@ public final class Disputes {
     private final Map<String, Policy> policies = new HashMap<>();
     private final List<Dispute> disputes = new ArrayList<>();
 
-    public Disputes(Inventory inventory, Scan.Result scanned, List<Check<?>> checks) {
+    Disputes(Inventory inventory, Scan.Result scanned, List<Check<?>> checks) {
         this.inventory = inventory;
         this.scanned = scanned;
         List<ClusterHosts> clusters = scanned.clusterHosts(inventory);
@@ -85,7 +85,7 @@ public final class Disputes {
     }
 
     /** Returns the result to plan from. A policy can change what is read, so the nodes are scanned again if one differs. */
-    public Scan.Result withheld(Scan scan) throws InterruptedException {
+    Scan.Result withheld(Scan scan) throws InterruptedException {
         List<Assignment> before =
                 scanned.seen().stream().map(Scan.Seen::assignment).toList();
         List<Assignment> after = before.stream()
@@ -139,7 +139,7 @@ public final class Disputes {
     }
 
     /** Returns why a node's files must not be reconciled with its policy: that policy may lack what is meant for it. */
-    public Optional<Remedy.Refused> againstReconciling(String node) {
+    Optional<Remedy.Refused> againstReconciling(String node) {
         Optional<Host> host = inventory.host(node);
         for (OverrideGap gap : gaps) {
             if (host.filter(gap::concerns).isPresent()) {
@@ -172,7 +172,7 @@ public final class Disputes {
     }
 
     /** Returns the plan with a refusal for the disputed entries. */
-    public Plan addTo(Plan plan) {
+    Plan addTo(Plan plan) {
         Stream<Refusal> refusals = disputes.stream()
                 .filter(dispute -> failed(dispute.target(), dispute.check()))
                 .map(dispute -> refusal(of(dispute.target(), dispute.check())));

@@ -83,22 +83,14 @@ public final class Planner {
     }
 
     /**
-     * What decides whether an access that a run has ended is restored.
-     *
-     * @param keys the fingerprints of the keys that the operator restores on purpose
-     * @param others the inventory's hosts that are not selected, whose records are read if they are cluster members
-     */
-    public record Restoring(Set<String> keys, List<Assignment> others) {}
-
-    /**
      * Plans the fixes for a scan.
      *
+     * @param withheld the refusals of the earlier stages, which the plan lists first
      * @throws InterruptedException if the thread is interrupted; nothing was changed
      */
-    public Plan plan(Scan.Result scan, InventoryLogins inventory, Restoring restoring) throws InterruptedException {
-        List<Refusal> refusals = new ArrayList<>();
-        Scan.Result scanned = new EndedAccess(sessions, checks, restoring.keys(), restoring.others(), forks)
-                .withheld(new OffboardedUsers(sessions, forks).withheld(scan), refusals);
+    public Plan plan(Scan.Result scanned, InventoryLogins inventory, List<Refusal> withheld)
+            throws InterruptedException {
+        List<Refusal> refusals = new ArrayList<>(withheld);
         List<Draft> drafts = Drafts.of(AliasMerger.of(scanned), checks, refusals);
         Predicate<Draft> isAccount = draft -> draft.account().isPresent();
         List<TargetPlan> accounts = make(drafts.stream().filter(isAccount).toList(), Map.of(), refusals);

@@ -1,0 +1,37 @@
+package holdfast.operation.fix;
+
+import holdfast.audit.check.Check;
+import holdfast.base.template.Templates;
+import holdfast.inventory.Assignment;
+import holdfast.inventory.Inventory;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What a {@link FixWorkflow} is to do.
+ *
+ * @param nodes the selected hosts, each with its policy
+ * @param unselected the inventory's other hosts, whose records of ended access are read if they are cluster members
+ * @param reconciles whether holdfast's own files are also updated where their checks pass
+ * @param overwritten the files whose manual edits that may discard
+ * @param restoredKeys the fingerprints of the removed keys that the operator restores on purpose
+ * @param ignoreQuorum the clusters for which the operator disabled the quorum check
+ * @param readForks how many nodes are read in parallel
+ * @param changeForks how many are planned in parallel
+ * @param operator the local user, as the nodes record it
+ * @param controller this machine, likewise
+ */
+public record FixRequest(
+        Inventory inventory,
+        List<Assignment> nodes,
+        List<Assignment> unselected,
+        List<Check<?>> checks,
+        Templates templates,
+        boolean reconciles,
+        Set<String> overwritten,
+        Set<String> restoredKeys,
+        List<String> ignoreQuorum,
+        int readForks,
+        int changeForks,
+        String operator,
+        String controller) {}

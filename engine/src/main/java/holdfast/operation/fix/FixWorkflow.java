@@ -1,0 +1,138 @@
+package holdfast.operation.fix;
+
+import holdfast.audit.scan.Scan;
+import holdfast.operation.journal.Entry;
+import holdfast.remote.session.Sessions;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The stages of {@code holdfast fix}, in their order. Only the fifth changes a node.
+ *
+ * <p>A failed check proposes a remedy, which is a part of its finding. The stages before the plan add remedies to the
+ * findings, or replace them with refusals. The {@link Planner} then plans whatever remedies remain.
+ *
+ * @param scan runs the selected checks
+ * @param logins switches the inventory to the administrator account, if the fix creates one
+ */
+public record FixWorkflow(Sessions sessions, Scan scan, InventoryLogins logins, FixRequest request) {
+
+    /**
+     * The part of a fix that needs a terminal.
+     *
+     * @param <A> what the caller needs from the fifth stage for its report
+     */
+    public interface Frontend<A extends Applied> {
+        <T> T showingProgress(Task<T> task) throws InterruptedException;
+
+        /** Receives the first scan. It can end the run by throwing, as for a saved plan that needs other hosts. */
+        void scanned(Scan.Result scan);
+
+        /** Returns the command that completes this run on the nodes that it could not change. */
+        String retryCommand(Scan.Result scan);
+
+        /** Shows the plan, prompts, and passes it to a {@link Rollout}. A dry run or a declined plan has no outcomes. */
+        A confirmAndApply(Planned planned) throws InterruptedException;
+    }
+
+    /** A stage that contacts the nodes. */
+    public interface Task<T> {
+        T run() throws InterruptedException;
+    }
+
+    /**
+     * The result of the first four stages.
+     *
+     * @param before the first scan, with all its failures, including those whose fixes are withheld
+     */
+    public record Planned(Scan.Result before, PolicyDifferences differences, Plan plan) {}
+
+    /** What became of each target of the plan. */
+    public interface Applied {
+        List<Outcome> outcomes();
+
+        /** The targets whose changes were verified and confirmed. */
+        default List<TargetPlan> confirmed() {
+            return outcomes().stream()
+                    .filter(outcome -> outcome.state() == Entry.State.APPLIED)
+                    .map(Outcome::plan)
+                    .toList();
+        }
+    }
+
+    /** A finished run, with the scan that its report and its exit code are based on. */
+    public record Result<A>(Planned planned, A applied, Scan.Result after) {}
+
+    public <A extends Applied> Result<A> run(Frontend<A> frontend) throws InterruptedException {
+        // 1. Read the nodes, and evaluate the checks.
+        Scan.Result before = frontend.showingProgress(() -> scan.run(request.nodes()));
+        frontend.scanned(before);
+
+        // 2. Compare the files that earlier fixes wrote with the policy. This precedes stage 3, which can widen a
+        // node's
+        // policy, so that the reported differences are those from the policy that the user wrote.
+        PolicyDifferences differences = frontend.showingProgress(() -> PolicyDifferences.of(
+                before, request.checks(), sessions, request.templates(), request.inventory(), request.readForks()));
+
+        // 3. Withhold what is disputed or ended, and 4. plan the rest.
+        String retry = frontend.retryCommand(before);
+        Plan plan = frontend.showingProgress(() -> plan(withhold(before, differences), before, retry));
+        Planned planned = new Planned(before, differences, plan);
+
+        // 5. Apply. The Rollout orders the targets, and an Applier changes and verifies each, or rolls it back.
+        A applied = frontend.confirmAndApply(planned);
+
+        // 6. Read again, also after a rollback, so that the report shows the nodes as they are now.
+        boolean mayHaveChanged =
+                applied.outcomes().stream().anyMatch(outcome -> outcome.state() != Entry.State.NOT_TOUCHED);
+        Scan.Result after = mayHaveChanged ? frontend.showingProgress(() -> readAgain(applied)) : before;
+        return new Result<>(planned, applied, after);
+    }
+
+    /** The findings with the remedies that may be planned, and the reasons for those that were withheld. */
+    private record Permitted(Scan.Result findings, Disputes disputes, List<Refusal> endedAccess) {}
+
+    /** The order of these steps decides which access survives. */
+    private Permitted withhold(Scan.Result before, PolicyDifferences differences) throws InterruptedException {
+        // An access is disputed if the policy approves it for only some of the hosts that it may be meant for. A fix
+        // must not end it. This comes first, because it can scan again, which would discard the work of the other
+        // steps.
+        Disputes disputes = new Disputes(request.inventory(), before, request.checks());
+        Scan.Result findings = disputes.withheld(scan);
+
+        // With --reconcile, the differences become remedies too, except on a node whose policy is in doubt.
+        if (request.reconciles()) {
+            findings = differences.addTo(findings, request.overwritten(), disputes::againstReconciling);
+        }
+
+        // An outdated policy must not restore a Proxmox VE user, an account or a key that an earlier run has removed.
+        // This comes last, so that it also covers the remedies that the steps above have added.
+        findings = new OffboardedUsers(sessions, request.changeForks()).withheld(findings);
+        List<Refusal> ended = new ArrayList<>();
+        findings = new EndedAccess(
+                        sessions, request.checks(), request.restoredKeys(), request.unselected(), request.changeForks())
+                .withheld(findings, ended);
+        return new Permitted(findings, disputes, ended);
+    }
+
+    private Plan plan(Permitted permitted, Scan.Result before, String retry) throws InterruptedException {
+        Planner planner = new Planner(
+                sessions,
+                request.checks(),
+                request.templates(),
+                request.changeForks(),
+                request.ignoreQuorum(),
+                request.operator(),
+                request.controller());
+        Plan plan = permitted.disputes().addTo(planner.plan(permitted.findings(), logins, permitted.endedAccess()));
+        // Only the finished plan shows which keys are removed. This adds notes on where they would still work.
+        return new KeyRemovals(sessions, request.changeForks(), request.operator(), request.ignoreQuorum(), retry)
+                .describe(plan, before);
+    }
+
+    /** A confirmed change can have disabled root's login, so each node is read with the login that it has now. */
+    private Scan.Result readAgain(Applied applied) throws InterruptedException {
+        Plan confirmed = new Plan(applied.confirmed(), List.of(), List.of());
+        return scan.run(request.nodes().stream().map(confirmed::switched).toList());
+    }
+}
