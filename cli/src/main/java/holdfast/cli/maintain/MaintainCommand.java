@@ -210,6 +210,10 @@ public final class MaintainCommand implements Callable<Integer> {
                 guard.acquire();
                 MaintenanceState state = MaintenanceState.read(environment.runs(), run);
                 if (resume != null && state.wasAborted()) {
+                    if (state.nodes().stream().anyMatch(node -> state.step(node).holdsNode())) {
+                        throw new UsageError("run %s cannot be resumed, because its abort has begun; to finish that: %s"
+                                .formatted(state.origin(), NextSteps.command("--abort", state.origin())));
+                    }
                     throw new UsageError("run %s was aborted; start a new run".formatted(state.origin()));
                 }
                 List<String> commands = OperatorCommand.stillRunning(state.origin());

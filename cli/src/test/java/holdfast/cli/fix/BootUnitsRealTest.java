@@ -56,7 +56,7 @@ final class BootUnitsRealTest {
                         "user",
                         "chrony.service.d/local.conf",
                         "rescue-target",
-                        "rescue.target"));
+                        "set-default"));
     }
 
     @ParameterizedTest

@@ -16,7 +16,7 @@ sub need {
     $kind = "unread" if $error =~ / line \d+/;
     # Snippets are read, and a container's volumes are activated, before the hookscript runs.
     my $precedes_hookscript = $kind =~ /^(?:hookscript|snippet|machine|cpu)$/ || !$start->{is_vm} && $kind =~ /^(?:volume|storage)$/;
-    my $certainty = $doubt || $kind eq "unread" ? "doubtful" : $start->{config}{hookscript} && !$precedes_hookscript ? "hookscript" : "certain";
+    my $certainty = $doubt || $kind eq "unread" ? "doubtful" : $start->{has_hookscript} && !$precedes_hookscript ? "hookscript" : "certain";
     push @obstacles, join "\t", map { tr/\t\n/  /r } @$start{qw(guest mode)}, $certainty, $kind, $key, $subject, $error;
     return 1;
 }
@@ -85,8 +85,11 @@ sub need_hookscript {
     my $script = $start->{config}{hookscript} or return;
     return need($start, "hookscript", "hookscript", $script, sub {
         # This also fails for a storage that was removed.
-        PVE::Storage::path($storages, $script);
-        return test_volume($start, $script) || !PVE::GuestHelpers::check_hookscript($script, $storages);
+        my $path = PVE::Storage::path($storages, $script);
+        my $doubt = test_volume($start, $script);
+        die "$path is not an executable snippet\n" if !$doubt && !eval { PVE::GuestHelpers::check_hookscript($script, $storages) };
+        $start->{has_hookscript} = 1;
+        return $doubt;
     });
 }
 

@@ -151,7 +151,7 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
             set.add("noout on " + String.join(", ", get(Key.NOOUT)));
         }
         if (step.holdsNode() && !away.isEmpty()) {
-            set.add("guests that may not be back: " + Plural.list(away, 20));
+            set.add("guests to return or start:  " + Plural.list(away, 20));
         }
         return set;
     }

@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import holdfast.base.text.Plural;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.remote.node.NodeException;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Decides whether a node may be maintained, and what happens to each of its guests. Changes nothing. */
@@ -115,6 +117,9 @@ record Gate(Operations operations, MaintenanceRequest request) {
         MountPlan mounts = request.mayReboot() ? MountPlan.read(operations, node, guests) : MountPlan.NONE;
         warnings.addAll(starts.warnings);
         warnings.addAll(mounts.warnings(request));
+        if (request.mayReboot() && !guests.moves().isEmpty()) {
+            warnings.addAll(unconfiguredBridges(node, guests));
+        }
         List<String> osds = request.inPlace() ? List.of() : osds(status.cephDaemons());
         remarks.put(Remark.STARTED_AT_BOOT, request.mayReboot() ? guests.startedAtBoot() : List.of());
         boolean shutsDown = guests.moves().stream().anyMatch(move -> move.action() == GuestMove.Action.SHUTDOWN);
@@ -149,6 +154,31 @@ record Gate(Operations operations, MaintenanceRequest request) {
                 true,
                 guests.needs(),
                 mounts);
+    }
+
+    /** A script may create such a bridge at boot, so it is no refusal. */
+    private List<String> unconfiguredBridges(MaintainedNode node, GuestPlan guests) throws NodeException {
+        Set<String> configured = operations.interfaces(node.name());
+        boolean hasOtherNetworkManager = configured.stream().allMatch(row -> row.endsWith(" lo"));
+        if (hasOtherNetworkManager) {
+            return List.of();
+        }
+        Set<String> bridges = new TreeSet<>();
+        operations.ports(node.name()).forEach(row -> bridges.add(row.substring(row.indexOf(' ') + 1)));
+        List<String> warnings = new ArrayList<>();
+        for (String bridge : bridges) {
+            List<String> users = guests.moves().stream()
+                    .map(GuestMove::guest)
+                    .filter(guest ->
+                            guests.needs().getOrDefault(guest, Set.of()).contains(bridge))
+                    .toList();
+            if (!users.isEmpty() && !configured.contains("up " + bridge)) {
+                warnings.add(
+                        "%s may not start after a reboot, because the bridge %s is not in /etc/network/interfaces; add it there"
+                                .formatted(Plural.list(users, 8), bridge));
+            }
+        }
+        return warnings;
     }
 
     List<OpenFinding> readiness(MaintainedNode node) throws NodeException, InterruptedException {

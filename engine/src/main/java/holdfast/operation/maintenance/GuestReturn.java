@@ -130,7 +130,7 @@ final class GuestReturn {
             tracker.add(Checkpoint.Key.NOT_RETURNED, List.of(move.guest()));
             throw new StopException(
                     String.valueOf(e.getMessage()),
-                    "--resume and --abort try again, or with --accept-changes leave the guest stopped");
+                    "correct the cause and try again, or add --accept-changes to leave the guest stopped");
         }
     }
 
@@ -250,7 +250,8 @@ final class GuestReturn {
                                 : guest
                                         + (node.isPartial()
                                                 ? " runs on no member that could be read"
-                                                : " is no longer running")));
+                                                : " is no longer running; to start it: "
+                                                        + new Job.Start(guest).command())));
         here.stream()
                 .filter(guest -> !before.contains(guest))
                 .sorted()

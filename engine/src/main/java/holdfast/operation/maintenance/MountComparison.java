@@ -37,7 +37,7 @@ record MountComparison(MaintainedNode node, Operations operations, NodeTracker t
         return use.point().equals(Mount.ROOT)
                 ? "the storage %s was on the root file system, and another mount now hides its files"
                         .formatted(use.user())
-                : "%s is not mounted as before, or does not respond; it is needed for %s"
+                : "%s is not mounted as before, or does not respond; mount it again for %s"
                         .formatted(use.point(), MountUse.users(lost, use.point()));
     }
 

@@ -58,11 +58,13 @@ record MountPlan(List<MountUse> uses, List<String> manual) {
         List<String> refusals = new ArrayList<>();
         for (String point : manual) {
             if (isRefused(point, request)) {
+                String field = point.replace(" ", "\\040");
                 refusals.add(String.join(
                         "\n",
                         describe(point),
-                        "add it to /etc/fstab on the node, with the option nofail; to see its source: findmnt -o SOURCE,UUID,FSTYPE "
-                                + Shell.word(point),
+                        "add it to /etc/fstab on the node, with the option nofail, and then run: systemctl daemon-reload",
+                        "  for a disk:       UUID=ITS_UUID %s auto nofail 0 2".formatted(field),
+                        "  for a bind mount: SOURCE_DIRECTORY %s none bind,nofail 0 0".formatted(field),
                         "if your own script mounts it at boot, add --assume-mounted " + Shell.word(point),
                         "if a guest's hookscript mounts it, add --assume-starts with the ID of that guest"));
             }
@@ -73,7 +75,8 @@ record MountPlan(List<MountUse> uses, List<String> manual) {
     List<String> warnings(MaintenanceRequest request) {
         return manual.stream()
                 .filter(point -> !request.assumedMounts().contains(point) && !isRefused(point, request))
-                .map(point -> describe(point) + "; after a reboot, the run waits until it is mounted again")
+                .map(point -> describe(point)
+                        + "; after a reboot, the guests return first, and the run then waits until it is mounted again")
                 .toList();
     }
 
@@ -87,7 +90,7 @@ record MountPlan(List<MountUse> uses, List<String> manual) {
     }
 
     private String describe(String point) {
-        return "nothing is known to mount %s at boot, but it is needed for %s"
+        return "%s is not configured to be mounted at boot, but it is needed for %s"
                 .formatted(point, MountUse.users(uses, point));
     }
 

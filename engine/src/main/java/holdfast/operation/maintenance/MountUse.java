@@ -18,7 +18,7 @@ record MountUse(String user, String point) {
         return Plural.list(
                 uses.stream()
                         .filter(use -> use.point.equals(point))
-                        .map(use -> use.isGuest() ? use.user : "the storage " + use.user)
+                        .map(use -> use.isGuest() ? use.user : "the storage '%s'".formatted(use.user))
                         .toList(),
                 8);
     }

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 /** Records what works on a node before its maintenance, and requires it again before guests return. */
 record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operations operations, NodeTracker tracker) {
 
-    static final String ADVICE = "repair the node, or add --accept-changes to return its guests as it is";
+    static final String ADVICE = "repair the node, or add --accept-changes to return its guests regardless";
 
     private static final String STORAGE = "storage ";
     private static final String BOOTED = "the node booted kernel ";

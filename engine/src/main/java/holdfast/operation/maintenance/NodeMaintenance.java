@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import holdfast.base.text.Shell;
 import holdfast.model.quorum.Headroom;
 import holdfast.remote.node.NodeException;
 import java.util.ArrayList;
@@ -357,8 +358,9 @@ final class NodeMaintenance {
         StopException.throwIfAny(status.failedUnits().stream()
                 .filter(unit ->
                         !tracker.state().get(Checkpoint.Key.FAILED_UNITS).contains(unit))
-                .map(unit -> "the unit %s has failed; repair it, or clear its state with 'systemctl reset-failed'"
-                        .formatted(unit))
+                .map(unit ->
+                        "the unit %s has failed; repair it, or clear its state with 'systemctl reset-failed'; to see its error: journalctl -b -u %s"
+                                .formatted(unit, Shell.word(unit)))
                 .toList());
         return starting;
     }

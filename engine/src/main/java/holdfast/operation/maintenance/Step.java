@@ -17,7 +17,7 @@ public enum Step {
     DONE;
 
     /** Whether a node at this step may have flags set or guests elsewhere. */
-    boolean holdsNode() {
+    public boolean holdsNode() {
         return this != GATE && compareTo(SCAN) < 0;
     }
 

@@ -197,6 +197,6 @@ class GuestMovesTest extends SimulatedRuns {
         fleet.nodes.get("a1").afterBoot = () -> fleet.nodes.get("a1").rejectsGuests = true;
         assertThat(reasons(start(EVERYTHING))).contains("start-100 failed", "--accept-changes");
         assertThat(resume(accepting(EVERYTHING), true).getFirst().remarks().get(Remark.GUEST_CHANGES))
-                .containsExactly("vm:100 is no longer running");
+                .containsExactly("vm:100 is no longer running; to start it: qm start 100");
     }
 }

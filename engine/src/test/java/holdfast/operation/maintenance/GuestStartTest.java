@@ -158,4 +158,15 @@ final class GuestStartTest extends SimulatedRuns {
                 .contains("a1 check where each guest can run")
                 .endsWith("a1 ");
     }
+
+    @Test
+    void bridgeThatWasMadeByHandIsWarning() throws InterruptedException {
+        fleet.addGuest("vm:100", "a1", false).bridge = "vmbr1";
+        assertThat(plan(EVERYTHING).getFirst().remarks().get(Remark.WARNINGS)).isEmpty();
+        fleet.nodes.get("a1").interfaces.remove("up vmbr1");
+        assertThat(plan(EVERYTHING).getFirst().remarks().get(Remark.WARNINGS))
+                .singleElement()
+                .asString()
+                .contains("vm:100", "vmbr1");
+    }
 }

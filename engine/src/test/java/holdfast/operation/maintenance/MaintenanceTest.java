@@ -261,7 +261,7 @@ class MaintenanceTest extends SimulatedRuns {
                 .contains("HA maintenance mode", "noout on osd.1", "vm:101", "lock");
 
         assertThat(resume(EVERYTHING, true).getFirst().stillSet())
-                .containsExactly("HA maintenance mode", "guests that may not be back: vm:100, vm:101");
+                .containsExactly("HA maintenance mode", "guests to return or start:  vm:100, vm:101");
         assertThat(fleet.locks).isEmpty();
         assertThat(fleet.nodes.get("a1").noout).isFalse();
         assertThat(resume(accepting(EVERYTHING), true).getFirst().stillSet())

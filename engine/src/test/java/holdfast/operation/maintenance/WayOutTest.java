@@ -247,7 +247,8 @@ class WayOutTest extends SimulatedRuns {
         NodeOutcome outcome = resume(EVERYTHING, true).getFirst();
 
         assertThat(outcome.status()).isEqualTo(NodeOutcome.Status.ABORTED);
-        assertThat(outcome.remarks().get(Remark.GUEST_CHANGES)).containsExactly("vm:101 is no longer running");
+        assertThat(outcome.remarks().get(Remark.GUEST_CHANGES))
+                .containsExactly("vm:101 is no longer running; to start it: qm start 101");
     }
 
     @Test

@@ -113,6 +113,7 @@ final class HealthyNode {
                         """)
                 .file("/etc/fstab", "UUID=6d1e0f9a-root / ext4 errors=remount-ro 0 1\n")
                 .file("/dev/disk/by-uuid/6d1e0f9a-root", "")
+                .file("/proc/self/mountinfo", "29 1 252:1 / / rw,relatime - ext4 /dev/mapper/pve-root rw\n")
                 .file("/proc/1/mounts", "/dev/mapper/pve-root / ext4 rw,relatime,errors=remount-ro 0 0\n")
                 .file("/etc/hosts", "127.0.0.1 localhost\n192.0.2.%d %s\n".formatted(10 + number, name))
                 .file("/proc/net/fib_trie", """
