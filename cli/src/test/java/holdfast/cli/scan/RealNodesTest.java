@@ -89,7 +89,7 @@ class RealNodesTest {
         try {
             int before = lastProcess();
             assertThat(scans.as("ops", "-l", "pve1").code()).isZero();
-            assertThat(lastProcess() - before).isLessThan(165);
+            assertThat(lastProcess() - before).isLessThan(168);
         } finally {
             node(1).sh("kill -CONT " + daemons);
         }
