@@ -196,7 +196,7 @@ record ServiceFaults(BootUnits units, HostSetup host, boolean needsNftables) {
                 "remove the dependency from %s, or unmask the unit: systemctl unmask %s"
                         .formatted(files, Shell.word(fault.subject()));
             case UNIT_NOT_STARTED -> "enable " + fault.subject() + removal;
-            case CONDITION -> "meet the condition, or remove it from " + files + reload;
+            case CONDITION -> "satisfy %s, or remove it from %s%s".formatted(fault.subject(), files, reload);
             case REJECTED ->
                 "correct %s until this test passes: systemd-analyze verify --man=no %s"
                         .formatted(files, Shell.word(fault.unit()));
