@@ -2,7 +2,7 @@ package holdfast.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,8 +43,8 @@ final class BuiltInAdviceTest {
         assertThat(programs).contains("chmod", "chage", "pve8to9", "pam-auth-update", "sort");
         assertThat(programs)
                 .filteredOn(program ->
-                        Advice.of("run: " + program + " -x").command().isEmpty())
-                .as("missing in Advice.PROGRAMS")
+                        AdviceLayout.of("run: " + program + " -x").command().isEmpty())
+                .as("missing in AdviceLayout.PROGRAMS")
                 .isEmpty();
     }
 }

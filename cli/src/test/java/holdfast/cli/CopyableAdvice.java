@@ -2,7 +2,7 @@ package holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class CopyableAdvice {
         assertThat(steps).isNotEmpty();
         List<String> broken = new ArrayList<>();
         for (String step : steps) {
-            Advice advice = Advice.of(step);
+            AdviceLayout advice = AdviceLayout.of(step);
             boolean command = !advice.command().isEmpty() && !advice.command().matches("[a-z_]+: \\{.*");
             if (COMMAND.matcher(advice.instruction()).find() || (command && !isValidShell(advice.command()))) {
                 broken.add(step);

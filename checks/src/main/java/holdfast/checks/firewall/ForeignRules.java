@@ -1,6 +1,6 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Shell;
 import holdfast.checks.firewall.FirewallFile.Rule;
@@ -160,7 +160,7 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
                 .filter(rule -> rule.matches("\\d+/udp") && wide.contains(rule.replace("udp", "tcp")))
                 .map(rule -> rule.replace("/udp", ""));
         Stream<String> delete = Stream.concat(both, wide.stream()).map("ufw delete allow "::concat);
-        return Advice.block(
+        return AdviceLayout.block(
                 "on %s, allow the required clients, and only then delete the wide rules".formatted(access.node()),
                 List.of(Stream.concat(allow, delete).distinct().collect(Collectors.joining(" &&\n"))));
     }

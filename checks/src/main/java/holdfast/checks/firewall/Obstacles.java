@@ -1,6 +1,6 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
@@ -115,7 +115,8 @@ final class Obstacles {
 
         Reason advising(String... advice) {
             Stream.of(advice)
-                    .forEach(step -> steps.add(Advice.isBlock(step) ? Clean.block(step) : Clean.line(step, MAX_LINE)));
+                    .forEach(step ->
+                            steps.add(AdviceLayout.isBlock(step) ? Clean.block(step) : Clean.line(step, MAX_LINE)));
             return this;
         }
     }
@@ -187,7 +188,8 @@ final class Obstacles {
                         Map.Entry::getKey,
                         LinkedHashMap::new,
                         Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
-        commands.forEach((where, lines) -> advice.add(Advice.block("add these rules, as root on " + where, lines)));
+        commands.forEach(
+                (where, lines) -> advice.add(AdviceLayout.block("add these rules, as root on " + where, lines)));
         advice.addAll(all(reason -> reason.steps));
         String order = advice.isEmpty() ? "" : "then ";
         all(reason -> reason.lastSteps).forEach(step -> advice.add(order + step));
@@ -197,7 +199,7 @@ final class Obstacles {
         }
         List<String> drops = all(reason -> reason.drops);
         if (!drops.isEmpty()) {
-            advice.add(Advice.block(
+            advice.add(AdviceLayout.block(
                     "to block unwanted traffic instead, leave it out above, and add its rule under Firewall for the node",
                     drops));
         }

@@ -1,6 +1,6 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -177,11 +177,11 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
                                 .formatted(
                                         user.orElse("%s has the WireGuard tunnel %s".formatted(access.node(), tunnel))))
                 .advising(
-                        Advice.block(
+                        AdviceLayout.block(
                                 "in /etc/wireguard/%s.conf, give each [Peer] an Endpoint and this line"
                                         .formatted(tunnel),
                                 List.of("PersistentKeepalive = 25")),
-                        Advice.block(
+                        AdviceLayout.block(
                                 "load the file, as root on " + access.node(),
                                 List.of("wg-quick strip %1$s | wg addconf %1$s /dev/stdin"
                                         .formatted(Shell.word(tunnel)))),

@@ -17,11 +17,12 @@ import holdfast.checks.host.Startup.Loader;
 import holdfast.model.policy.Policy;
 import holdfast.model.service.LoadFault;
 import holdfast.model.service.NextLoad;
-import holdfast.model.service.Service;
+import holdfast.model.service.ServiceProbe;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -77,7 +78,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     @Override
     public Probe<Facts> probe(Policy policy) {
         Probe<Reading<NextLoad>> sshd = Probe.both(
-                Probe.attempt(Service.SSHD.probe(policy)),
+                Probe.attempt(ServiceProbe.of(Service.SSHD, policy)),
                 new Probe.Login(),
                 // Another host key does not lock the operator out.
                 (output, login) -> output.then(known ->

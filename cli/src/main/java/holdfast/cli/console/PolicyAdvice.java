@@ -5,7 +5,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.scan.Scan;
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.inventory.ClusterHosts;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -164,7 +164,7 @@ public final class PolicyAdvice {
         }
         lines.removeLast();
         String placed = String.join("\n", lines);
-        return isForStoredRuns() ? Advice.ofOlderRun(placed) : placed;
+        return isForStoredRuns() ? AdviceLayout.ofOlderRun(placed) : placed;
     }
 
     private boolean isForStoredRuns() {

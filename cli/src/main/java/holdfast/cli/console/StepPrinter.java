@@ -1,6 +1,6 @@
 package holdfast.cli.console;
 
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import java.io.PrintStream;
 import java.util.List;
 
@@ -45,8 +45,8 @@ public final class StepPrinter {
     /** Prints one step for these nodes and clusters. */
     public void print(String text, List<String> places) {
         String step = typed.policy().placed(text, places);
-        Advice parsed = Advice.of(step);
-        Advice advice = new Advice(parsed.instruction(), typed.completed(parsed.command()));
+        AdviceLayout parsed = AdviceLayout.of(step);
+        AdviceLayout advice = new AdviceLayout(parsed.instruction(), typed.completed(parsed.command()));
         String oneLine =
                 prefix + step.substring(0, step.length() - parsed.command().length()) + advice.command();
         if (!oneLine.contains("\n") && Text.width(oneLine) <= terminal.columns()) {

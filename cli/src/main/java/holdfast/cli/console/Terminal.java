@@ -1,6 +1,6 @@
 package holdfast.cli.console;
 
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -140,7 +140,7 @@ public record Terminal(
         (outIsTerminal
                                 && Text.width(text) > columns
                                 && !text.contains("\n")
-                                && Advice.of(text).command().isEmpty()
+                                && AdviceLayout.of(text).command().isEmpty()
                         ? Text.wrap(indent, text.strip(), columns)
                         : List.of(text))
                 .forEach(out::println);

@@ -1,6 +1,6 @@
 package holdfast.cli.console;
 
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Shell;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -91,7 +91,7 @@ public record TypedCommand(
 
     /** Adds the program path and connection options to a holdfast command. Other commands are returned unchanged. */
     public String completed(String command) {
-        if (!line.isEmpty() && command.equals(Advice.INIT)) {
+        if (!line.isEmpty() && command.equals(AdviceLayout.INIT)) {
             return program + " init" + initOptions();
         }
         return line.isEmpty() || !command.startsWith("holdfast ")

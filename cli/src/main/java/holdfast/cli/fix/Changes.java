@@ -4,7 +4,7 @@ import holdfast.audit.result.AppliedChange;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.PlannedCommand;
@@ -47,7 +47,7 @@ final class Changes {
                                 && refusal.check().equals(finding.check()))
                         // The finding's own advice would approve a disputed entry for all hosts.
                         .filter(refusal ->
-                                finding.fixable() || refusal.instead().stream().anyMatch(Advice::isSync))
+                                finding.fixable() || refusal.instead().stream().anyMatch(AdviceLayout::isSync))
                         .findFirst()
                         .map(refusal -> finding.refused(refusal.why(), refusal.instead()))
                         .orElse(finding);

@@ -1,7 +1,7 @@
 package holdfast.cli.fix;
 
 import holdfast.audit.scan.Alias;
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -115,7 +115,7 @@ public final class FixView {
         }
         out.println("  to repair it, as root on the node's console:");
         for (String step : access.repair()) {
-            Advice advice = Advice.of(Clean.line(step));
+            AdviceLayout advice = AdviceLayout.of(Clean.line(step));
             if (advice.command().isEmpty()) {
                 out.println("    " + advice.instruction());
             } else {

@@ -2,7 +2,7 @@ package holdfast.cli.fix;
 
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.PlanDocument.Remark;
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.PlannedCheck;
 import holdfast.operation.fix.Refusal;
@@ -45,7 +45,7 @@ final class PlanRemarks {
             if (!refusal.instead().isEmpty()) {
                 remarks.add(new Remark(
                         "to resolve " + refusal.check(),
-                        String.join("\n", Advice.recommended(refusal.instead())),
+                        String.join("\n", AdviceLayout.recommended(refusal.instead())),
                         refusal.target(),
                         /* isBlock= */ true));
             }

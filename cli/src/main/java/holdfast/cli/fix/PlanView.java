@@ -2,7 +2,7 @@ package holdfast.cli.fix;
 
 import holdfast.audit.result.Causes;
 import holdfast.audit.scan.Alias;
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.StepPrinter;
@@ -337,7 +337,7 @@ public final class PlanView {
         }
         return refusal.check().startsWith("access.") && refusal.instead().size() > 1 && !typed.selectsChecks()
                 ? List.of()
-                : Advice.recommended(refusal.instead());
+                : AdviceLayout.recommended(refusal.instead());
     }
 
     private static String reasons(Refusal refusal) {

@@ -12,7 +12,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Terminal;
@@ -387,12 +387,14 @@ public final class ConsoleView {
 
     /** Prints a step without wrapping its command, so that it can be copied. */
     private void step(String label, String step) {
-        if (Advice.isBlock(step)) {
-            labelled(label, Advice.of(step).instruction() + ":");
-            Clean.block(Advice.of(step).command()).lines().forEach(line -> out.println(" ".repeat(INDENT + 10) + line));
+        if (AdviceLayout.isBlock(step)) {
+            labelled(label, AdviceLayout.of(step).instruction() + ":");
+            Clean.block(AdviceLayout.of(step).command())
+                    .lines()
+                    .forEach(line -> out.println(" ".repeat(INDENT + 10) + line));
             return;
         }
-        String copy = Advice.of(step).command();
+        String copy = AdviceLayout.of(step).command();
         String head = " ".repeat(INDENT) + Text.pad(label.isEmpty() ? "" : label + ":", 10);
         Text.wrap(head, step.substring(0, step.length() - copy.length()) + copy.replace(' ', '\0'), terminal.columns())
                 .forEach(line -> out.println(line.replace('\0', ' ')));

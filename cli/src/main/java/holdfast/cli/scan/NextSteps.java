@@ -3,7 +3,7 @@ package holdfast.cli.scan;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.TypedCommand;
@@ -57,13 +57,13 @@ record NextSteps(TypedCommand typed, boolean verbose) {
             lines.add("evidence and alternatives: " + withoutReports() + " -v");
         }
         if (!isShard && needsInit(run)) {
-            lines.add("next: " + typed.completed(Advice.INIT));
+            lines.add("next: " + typed.completed(AdviceLayout.INIT));
         } else if (fixable && run.findings().anyMatch(Finding::fixable) && fix().isPresent()) {
             lines.add((isShard ? "next (covers all shards): " : "next: ") + fix().get());
         } else if (run.findings()
                 .anyMatch(finding -> finding.refusal().isPresent()
-                        && finding.advice().stream().anyMatch(Advice::isSync))) {
-            lines.add("next: " + typed.completed(Advice.SYNC));
+                        && finding.advice().stream().anyMatch(AdviceLayout::isSync))) {
+            lines.add("next: " + typed.completed(AdviceLayout.SYNC));
         } else if (outage(run).isPresent()) {
             lines.add(restore(outage(run).get()));
         } else if (!isShard && canWaive(run)) {
@@ -157,7 +157,7 @@ record NextSteps(TypedCommand typed, boolean verbose) {
                 && (finding.check().equals("backup.cluster-config")
                         // A weak key has a higher severity, and an approval does not resolve it.
                         || (finding.check().equals("sshd.authorized-keys") && finding.severity() == Severity.LOW)
-                        || finding.advice().stream().anyMatch(Advice::isInit));
+                        || finding.advice().stream().anyMatch(AdviceLayout::isInit));
     }
 
     /** The evidence and the diffs of so many failures fill many screens, so these steps start smaller. */
@@ -171,7 +171,7 @@ record NextSteps(TypedCommand typed, boolean verbose) {
             lines.add("to see how to fix one: %s checks %s%s".formatted(typed.program(), worst, typed.checkOptions()));
         }
         if (!isShard && needsInit(run)) {
-            lines.add("next: " + typed.completed(Advice.INIT));
+            lines.add("next: " + typed.completed(AdviceLayout.INIT));
         } else if (fixable && run.findings().anyMatch(Finding::fixable)) {
             fix().ifPresent(fix -> lines.add((isShard ? "next (covers all shards): " : "next: ") + fix));
         } else if (outage(run).isPresent()) {

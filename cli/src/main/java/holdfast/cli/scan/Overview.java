@@ -11,7 +11,7 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.StepPrinter;
@@ -386,11 +386,11 @@ final class Overview {
             return;
         }
         finding.refusal().ifPresent(why -> wrapped("not fixed automatically: " + Clean.line(why)));
-        List<String> advice = new ArrayList<>(Advice.recommended(finding.advice()));
+        List<String> advice = new ArrayList<>(AdviceLayout.recommended(finding.advice()));
         boolean hasAlternatives = advice.size() < finding.advice().size();
         boolean omitsFiles =
-                hasAlternatives && finding.advice().stream().anyMatch(step -> step.startsWith(Advice.MANUALLY));
-        if (advice.stream().anyMatch(Advice::isInit)) {
+                hasAlternatives && finding.advice().stream().anyMatch(step -> step.startsWith(AdviceLayout.MANUALLY));
+        if (advice.stream().anyMatch(AdviceLayout::isInit)) {
             advice.remove(Lockout.KEEP_SESSION);
         }
         for (int i = 0; i < advice.size(); i++) {

@@ -2,7 +2,7 @@ package holdfast.cli.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.cli.Invocation;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
@@ -92,7 +92,7 @@ class UnloadedEditRealTest {
         assertThat(outcome.state()).isEqualTo(State.UNCONFIRMED);
         List<String> repair = outcome.lostAccess().orElseThrow().repair();
         assertThat(repair.getFirst()).contains("DenyUsers ops", OWN);
-        node.sh("rm " + OWN + "; " + Advice.of(repair.getLast()).command());
+        node.sh("rm " + OWN + "; " + AdviceLayout.of(repair.getLast()).command());
         assertLoginWorks();
     }
 

@@ -2,7 +2,7 @@ package holdfast.audit.result;
 
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.model.policy.Waiver;
 import holdfast.remote.remedy.Remedy;
 import java.util.List;
@@ -139,7 +139,7 @@ public record Finding(
     public Finding refusedInAdvance(String why, List<String> instead) {
         List<String> steps = Stream.of(
                         instead.stream(),
-                        advice.stream().limit(1).map(Advice.MANUALLY::concat),
+                        advice.stream().limit(1).map(AdviceLayout.MANUALLY::concat),
                         advice.stream().skip(1))
                 .flatMap(part -> part)
                 .toList();

@@ -8,12 +8,13 @@ import holdfast.model.proxmox.NodeFacts;
 import holdfast.model.proxmox.Quorum;
 import holdfast.model.service.LoadFault;
 import holdfast.model.service.NextLoad;
-import holdfast.model.service.Service;
+import holdfast.model.service.ServiceProbe;
 import holdfast.remote.node.HostKey;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -49,7 +50,7 @@ final class ProbePlan {
         this.policy = policy;
         ALWAYS.forEach(probe -> add(shared(probe, interner)));
         for (Service service : Service.FOR_ACCESS) {
-            Probe<Sections> probe = shared(service.probe(policy), interner);
+            Probe<Sections> probe = shared(ServiceProbe.of(service, policy), interner);
             services.put(service, probe);
             add(probe);
         }

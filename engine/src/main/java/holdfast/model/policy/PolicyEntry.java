@@ -1,6 +1,6 @@
 package holdfast.model.policy;
 
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.base.yaml.YamlEditor;
@@ -94,7 +94,7 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
     }
 
     public static String step(String instruction, Collection<PolicyEntry> entries) {
-        return Advice.block(
+        return AdviceLayout.block(
                 instruction,
                 entries.stream().map(PolicyEntry::command).distinct().toList());
     }
@@ -102,7 +102,7 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
     /** Returns only the instruction of such a step, and any other step unchanged. */
     public static String withoutEntries(String step) {
         return step.lines().anyMatch(line -> ofCommand(line).isPresent())
-                ? Advice.of(step).instruction()
+                ? AdviceLayout.of(step).instruction()
                 : step;
     }
 

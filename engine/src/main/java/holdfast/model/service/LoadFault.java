@@ -2,6 +2,8 @@ package holdfast.model.service;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.remote.remedy.LoadAction;
+import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

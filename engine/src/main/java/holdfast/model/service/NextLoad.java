@@ -5,6 +5,8 @@ import holdfast.model.policy.Policy;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.LoadAction;
+import holdfast.remote.remedy.Service;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;

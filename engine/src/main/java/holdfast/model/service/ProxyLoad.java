@@ -5,6 +5,8 @@ import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PrivateService;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.LoadAction;
+import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -11,6 +11,8 @@ import holdfast.model.service.SshdLogin.Line;
 import holdfast.model.service.SshdLogin.Role;
 import holdfast.remote.node.ssh.ClientAlgorithms;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.LoadAction;
+import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

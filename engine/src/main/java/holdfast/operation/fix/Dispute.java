@@ -1,6 +1,6 @@
 package holdfast.operation.fix;
 
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Host;
@@ -33,7 +33,7 @@ record Dispute(String target, String check, String entry, Origin origin, boolean
         @Override
         public List<String> instead() {
             return List.of(
-                    "to keep the access, extend or correct the override: " + Advice.SYNC,
+                    "to keep the access, extend or correct the override: " + AdviceLayout.SYNC,
                     "to end the access, delete the entry from the override");
         }
     }

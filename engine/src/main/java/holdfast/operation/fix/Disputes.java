@@ -6,7 +6,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Alias;
 import holdfast.audit.scan.Scan;
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.ClusterHosts;
@@ -148,7 +148,7 @@ final class Disputes {
                                 "%s %s, so the node's policy may be incomplete"
                                         .formatted(gap.override(), gap.problem()),
                                 1000),
-                        "extend or correct the override: " + Advice.SYNC));
+                        "extend or correct the override: " + AdviceLayout.SYNC));
             }
         }
         Policy assigned = policyOf(node);

@@ -1,8 +1,8 @@
 package holdfast.operation.fix;
 
 import holdfast.base.text.Shell;
-import holdfast.model.service.Service;
 import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Service;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;

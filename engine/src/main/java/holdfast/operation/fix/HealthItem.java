@@ -2,7 +2,7 @@ package holdfast.operation.fix;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
-import holdfast.model.service.Service;
+import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package holdfast.operation.fix;
 
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.remote.remedy.Remedy;
 import java.util.List;
 import java.util.stream.Stream;
@@ -31,7 +31,7 @@ final class PlanException extends Exception {
                     Stream.concat(reasons.stream(), other.reasons.stream())
                             .distinct()
                             .toList(),
-                    Advice.merged(instead, other.instead));
+                    AdviceLayout.merged(instead, other.instead));
         }
 
         static RefusalReason of(Remedy.Refused refused) {

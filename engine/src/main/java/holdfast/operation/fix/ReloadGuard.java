@@ -3,11 +3,10 @@ package holdfast.operation.fix;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
-import holdfast.model.service.LoadAction;
 import holdfast.model.service.LoadFault;
 import holdfast.model.service.LoadScope;
 import holdfast.model.service.NextLoad;
-import holdfast.model.service.Service;
+import holdfast.model.service.ServiceProbe;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.node.HostKey;
 import holdfast.remote.node.NodeException;
@@ -15,7 +14,9 @@ import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.LoadAction;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import holdfast.remote.session.RootSession;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -103,7 +104,7 @@ final class ReloadGuard {
             if (service == Service.PVEPROXY) {
                 api = ApiState.read(session, policy, true);
             }
-            switch (read(service, service.command(policy, LoadScope.VALIDATED))) {
+            switch (read(service, ServiceProbe.command(service, policy, LoadScope.VALIDATED))) {
                 case Reading.Unknown<NextLoad>(var why) -> refusals.put(service, unexamined(service, why));
                 case Reading.Known<NextLoad>(var load) -> {
                     List<LoadFault> remaining = remaining(service, load.faults());
@@ -205,8 +206,8 @@ final class ReloadGuard {
         boolean knowsOwnFiles = plan.commands().isEmpty();
         List<LoadFault> faults = new ArrayList<>();
         for (Service service : reloadedLast()) {
-            NextLoad load =
-                    read(service, service.command(policy, LoadScope.VALIDATED)).orElse(NextLoad.NOTHING);
+            NextLoad load = read(service, ServiceProbe.command(service, policy, LoadScope.VALIDATED))
+                    .orElse(NextLoad.NOTHING);
             for (LoadFault fault : load.faults()) {
                 boolean isInOtherFile =
                         fault.files().stream().anyMatch(file -> load.changed().contains(file) && !own.contains(file));
@@ -223,15 +224,15 @@ final class ReloadGuard {
 
     /** Returns the faults of the files that a service has loaded already. */
     List<LoadFault> loaded(Service service) throws NodeException {
-        return read(service, service.command(policy, LoadScope.ALL))
+        return read(service, ServiceProbe.command(service, policy, LoadScope.ALL))
                 .orElse(NextLoad.NOTHING)
                 .faults();
     }
 
     /** Examines the planned files; empty if the plan does not change them, or the result is unknown. */
     private Optional<NextLoad> planned(Service service, Map<String, String> backups) throws NodeException {
-        Optional<String> command =
-                new FileOverlay(plan.files(), backups).around(service.command(policy, LoadScope.VALIDATED), service);
+        Optional<String> command = new FileOverlay(plan.files(), backups)
+                .around(ServiceProbe.command(service, policy, LoadScope.VALIDATED), service);
         return command.isEmpty()
                 ? Optional.empty()
                 : read(service, command.get()).toOptional();

@@ -2,10 +2,10 @@ package holdfast.operation.fix;
 
 import holdfast.model.policy.Policy;
 import holdfast.model.service.LoadFault;
-import holdfast.model.service.Service;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Target;
 import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Service;
 import holdfast.remote.session.RootSession;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package holdfast.output.report;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Headlines;
 import holdfast.audit.result.Resolution;
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Waiver;
 import java.util.ArrayList;
@@ -391,7 +391,7 @@ final class FindingList {
                         .block(file.content(), MAX_FILE_LENGTH)
                         .raw("</pre></li>");
             }
-            Advice step = Advice.of(advice.get(i));
+            AdviceLayout step = AdviceLayout.of(advice.get(i));
             page.raw("<li class=\"step\">")
                     .block(
                             step.instruction()

@@ -1,6 +1,6 @@
 package holdfast.remote.remedy;
 
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -32,7 +32,7 @@ public final class Lockout {
 
     public static final String ADD_ACCOUNT =
             "list your name and public key in host.admins, so that the fix creates that account first; init proposes both: "
-                    + Advice.INIT;
+                    + AdviceLayout.INIT;
 
     private Lockout() {}
 

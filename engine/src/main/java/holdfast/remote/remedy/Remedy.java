@@ -1,7 +1,7 @@
 package holdfast.remote.remedy;
 
 import com.google.errorprone.annotations.FormatMethod;
-import holdfast.base.text.Advice;
+import holdfast.base.text.AdviceLayout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -242,7 +242,7 @@ public sealed interface Remedy {
         public List<String> advice() {
             List<String> steps = new ArrayList<>(instead);
             then.map(Steps::advice).filter(after -> !after.isEmpty()).ifPresent(after -> {
-                steps.add(Advice.MANUALLY + after.get(0));
+                steps.add(AdviceLayout.MANUALLY + after.get(0));
                 steps.addAll(after.subList(1, after.size()));
             });
             return steps;

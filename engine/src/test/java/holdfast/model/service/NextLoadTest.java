@@ -10,6 +10,7 @@ import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.OfferedAlgorithms;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Service;
 import holdfast.testkit.Transcripts;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package holdfast.model.service;
+package holdfast.remote.remedy;
 
 import java.util.Collections;
 import java.util.List;

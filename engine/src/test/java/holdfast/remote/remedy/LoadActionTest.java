@@ -1,4 +1,4 @@
-package holdfast.model.service;
+package holdfast.remote.remedy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

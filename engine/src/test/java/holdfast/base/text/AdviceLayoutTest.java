@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which part of an advice line is a command that can be copied, and which only looks like one. */
-final class AdviceTest {
+final class AdviceLayoutTest {
 
     @ParameterizedTest
     @CsvSource(
@@ -33,7 +33,7 @@ final class AdviceTest {
                 "an open quote: cat 'a § an open quote: cat 'a § ``",
             })
     void commandFollowsColonOrIsEntireLine(String step, String prose, String copy) {
-        Advice advice = Advice.of(step);
+        AdviceLayout advice = AdviceLayout.of(step);
         assertThat(advice.instruction()).isEqualTo(prose);
         assertThat(advice.command()).isEqualTo(copy);
     }
@@ -41,12 +41,12 @@ final class AdviceTest {
     @Test
     void commandWithEnvironmentVariableIsKeptOnOneLine() {
         String command = "useradd -m sam && echo 'a b' | EDITOR=tee visudo -f /etc/sudoers.d/sam";
-        assertThat(Advice.of(command)).isEqualTo(new Advice("", command));
+        assertThat(AdviceLayout.of(command)).isEqualTo(new AdviceLayout("", command));
     }
 
     @Test
     void mergedStepsKeepTheirOrderAndShareBlocks() {
-        assertThat(Advice.merged(List.of("paste:\na\nb", "remove"), List.of("paste:\na\nc", "allow", "remove")))
+        assertThat(AdviceLayout.merged(List.of("paste:\na\nb", "remove"), List.of("paste:\na\nc", "allow", "remove")))
                 .containsExactly("paste:\na\nb\nc", "allow", "remove");
     }
 }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * @param instruction the instruction; empty if the command is self-explanatory
  * @param command a shell command for the node, a holdfast command, a firewall rule or a policy snippet; empty if there is none
  */
-public record Advice(String instruction, String command) {
+public record AdviceLayout(String instruction, String command) {
 
     /** The command of a step that the set-up of a project performs. */
     public static final String INIT = "holdfast init";
@@ -49,18 +49,18 @@ public record Advice(String instruction, String command) {
             Set.of("on", "each", "it", "there", "and", "with", "which", "that", "them", "the");
 
     /** Splits a step into its two parts. */
-    public static Advice of(String step) {
+    public static AdviceLayout of(String step) {
         if (isBlock(step)) {
             String[] parts = step.split(":\n", 2);
-            return new Advice(parts[0], parts[1]);
+            return new AdviceLayout(parts[0], parts[1]);
         }
         for (int at = 0; at >= 0; at = after(step, at)) {
             String rest = step.substring(at);
             if (POLICY.matcher(rest).matches() || RULE.matcher(rest).matches() || isCommand(rest)) {
-                return new Advice(at == 0 ? "" : step.substring(0, at - 2), rest);
+                return new AdviceLayout(at == 0 ? "" : step.substring(0, at - 2), rest);
             }
         }
-        return new Advice(step, "");
+        return new AdviceLayout(step, "");
     }
 
     /** Omits the alternatives, which start with "or". A step for another situation starts with "or," and remains. */
@@ -87,7 +87,7 @@ public record Advice(String instruction, String command) {
 
     /** Turns the policy snippet at the end of a step that an older version has stored into a YAML block. */
     public static String ofOlderRun(String step) {
-        Advice advice = of(step);
+        AdviceLayout advice = of(step);
         if (advice.instruction.isEmpty() || !POLICY.matcher(advice.command).matches()) {
             return step;
         }
@@ -103,7 +103,7 @@ public record Advice(String instruction, String command) {
     /** Whether every command in the text starts a known program. An unquoted comma indicates a sentence. */
     private static boolean isCommand(String text) {
         List<String> parts = parts(text);
-        return !parts.isEmpty() && parts.stream().allMatch(Advice::startsProgram);
+        return !parts.isEmpty() && parts.stream().allMatch(AdviceLayout::startsProgram);
     }
 
     private static boolean startsProgram(String part) {
@@ -157,7 +157,7 @@ public record Advice(String instruction, String command) {
         List<String> all = new ArrayList<>(some);
         int next = all.size();
         for (String step : more.reversed()) {
-            int at = all.stream().map(Advice::identity).toList().indexOf(identity(step));
+            int at = all.stream().map(AdviceLayout::identity).toList().indexOf(identity(step));
             if (at < 0) {
                 all.add(next, step);
             } else {

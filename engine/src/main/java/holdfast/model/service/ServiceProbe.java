@@ -1,0 +1,68 @@
+package holdfast.model.service;
+
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Output;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
+import holdfast.remote.remedy.Service;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Examines what a service would load from its present files. */
+public final class ServiceProbe {
+
+    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final String COMMON =
+            SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER) + script("load.pl");
+    private static final String SSHD_SCRIPT = COMMON + SourceReader.code(SourceReader.KEY_FILES) + script("sshd.pl");
+    private static final String PROXY_SCRIPT = COMMON + script("pveproxy.pl");
+    private static final String PROXY_TRIAL = script("pveproxy-trial.pl");
+
+    private ServiceProbe() {}
+
+    private static String script(String name) {
+        return ScriptFile.beside(ServiceProbe.class, name);
+    }
+
+    /** Returns the probe of a scan, whose value is the input of {@link NextLoad#of}. */
+    public static Probe<Sections> of(Service service, Policy policy) {
+        return Probe.any(
+                "service." + service.label(), command(service, policy, LoadScope.CHANGED), LIMIT, ServiceProbe::parse);
+    }
+
+    private static Reading<Sections> parse(Output output) {
+        return output.ok()
+                ? Reading.known(Sections.parse(output.stdout()))
+                : Reading.unknown("%s", output.errorMessage());
+    }
+
+    /** Returns the command that examines the files. It changes nothing. */
+    public static String command(Service service, Policy policy, LoadScope scope) {
+        return switch (service) {
+            case SSHD -> perl(SSHD_SCRIPT, scope, SshdLoad.policyLogins(policy));
+            case PVEPROXY -> perl(PROXY_SCRIPT, scope, List.of(PROXY_TRIAL));
+            case CHRONY -> validator(service, "chronyd -p", scope);
+            case FAIL2BAN -> validator(service, "fail2ban-client -t", scope);
+            // rsyslog also starts with most of the errors that its validator reports.
+            case RSYSLOG -> validator(service, "rsyslogd -N1", LoadScope.CHANGED);
+        };
+    }
+
+    private static String validator(Service service, String command, LoadScope scope) {
+        List<String> arguments = new ArrayList<>(List.of(service.unit() + ".service", command));
+        arguments.addAll(service.paths());
+        return perl(COMMON + script("validator.pl"), scope, arguments);
+    }
+
+    private static String perl(String script, LoadScope scope, List<String> others) {
+        List<String> arguments = new ArrayList<>(others);
+        arguments.addFirst(scope.name().toLowerCase(Locale.ROOT));
+        return Perl.command(script, arguments.toArray(String[]::new));
+    }
+}
