@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A command whose program {@link Advice} does not know counts as prose, and can be wrapped. */
+/** A command whose program {@link AdviceLayout} does not know counts as prose, and can be wrapped. */
 final class BuiltInAdviceTest {
 
     /** In a Java or YAML string: a colon, then a word with an option or a path among its first three arguments. */

@@ -2,6 +2,7 @@ package holdfast.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.AdviceReader;
 import holdfast.base.problem.Problems;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEditor;
@@ -9,6 +10,8 @@ import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyFiles;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PolicyTarget;
+import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.ServiceLoads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +44,25 @@ public final class AdvisedCommands {
     private static final Set<String> VERIFIED = ConcurrentHashMap.newKeySet();
 
     private AdvisedCommands() {}
+
+    /** Verifies that a step declares what a reader takes its text to mean, and follows its policy entries. */
+    public static void verify(Advice step) {
+        Advice read = AdviceReader.ofCheckFile(step.toString());
+        assertThat(step.role()).as("role of: " + step).isEqualTo(read.role());
+        if (!(read.action() instanceof Advice.None)) {
+            assertThat(step.action()).as("action of: " + step).hasSameClassAs(read.action());
+        }
+        String command = step.layout().command();
+        assertDeclared(step.loads(), command.isEmpty() ? step.toString() : command);
+        verify(step.toString());
+    }
+
+    /** Verifies that each reload in a text is declared, so that a scan can withhold it. */
+    public static void assertDeclared(ServiceLoads declared, String text) {
+        assertThat(declared.and(ServiceLoads.foundIn(text)))
+                .as("loads of: " + text)
+                .isEqualTo(declared);
+    }
 
     /** Verifies the commands in one step, or in the text of a plan's line. */
     public static void verify(String step) {

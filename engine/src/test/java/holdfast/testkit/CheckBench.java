@@ -20,6 +20,7 @@ import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.ServiceLoads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -222,7 +223,7 @@ public final class CheckBench {
                 .isInstanceOfSatisfying(
                         Verdict.Fail.class,
                         failed -> assertThat(failed.advice())
-                                .anySatisfy(line -> assertThat(line).contains(step)));
+                                .anySatisfy(line -> assertThat(line.toString()).contains(step)));
         return this;
     }
 
@@ -232,7 +233,7 @@ public final class CheckBench {
                 .isInstanceOfSatisfying(
                         Verdict.Fail.class,
                         failed -> assertThat(failed.advice())
-                                .noneSatisfy(line -> assertThat(line).contains(step)));
+                                .noneSatisfy(line -> assertThat(line.toString()).contains(step)));
         return this;
     }
 
@@ -352,8 +353,20 @@ public final class CheckBench {
         Verdict verdict = verdict(members);
         if (verdict instanceof Verdict.Fail fail) {
             fail.advice().forEach(AdvisedCommands::verify);
+            if (fail.remedy().orElse(null) instanceof Remedy.Steps steps) {
+                steps.changes().forEach(CheckBench::declaresItsLoads);
+            }
+        } else if (verdict instanceof Verdict.Unknown unknown) {
+            AdvisedCommands.assertDeclared(unknown.loads(), unknown.because());
         }
         return verdict;
+    }
+
+    /** An undo has only the command in the journal, and must find the same services in it. */
+    private static void declaresItsLoads(Change change) {
+        if (change instanceof Change.Reload reload) {
+            assertThat(reload.loads()).as(reload.command()).isEqualTo(ServiceLoads.foundIn(reload.command()));
+        }
     }
 
     private void unreadIsNeverAPass(int positions) {

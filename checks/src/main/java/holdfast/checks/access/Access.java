@@ -26,6 +26,7 @@ import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -217,11 +218,9 @@ final class Access {
     /** Rewrites the suggested commands to spell user names as Proxmox VE does. */
     private Verdict.Fail withExactNames(Verdict.Fail fail) {
         Map<String, String> names = config().nativeNames();
-        List<String> steps = new ArrayList<>(fail.advice());
-        steps.replaceAll(step -> PveumAdvice.withExactNames(step, names));
-        return fail.remedy()
-                .map(remedy -> fail.remedy(remedy.advising(steps)))
-                .orElseGet(() -> fail.advice(steps.toArray(String[]::new)));
+        List<Advice> steps = new ArrayList<>(fail.advice());
+        steps.replaceAll(step -> step.reworded(text -> PveumAdvice.withExactNames(text, names)));
+        return fail.remedy().map(remedy -> fail.remedy(remedy.advising(steps))).orElseGet(() -> fail.advice(steps));
     }
 
     /** Returns why the data may be stale. A member without quorum has the files from when it lost quorum. */
@@ -552,7 +551,8 @@ final class Access {
      * @param advice commands that fix it
      * @param severity set if it differs from the check's severity
      */
-    record Violation(Fault fault, String name, String evidence, List<String> advice, Optional<Severity> severity) {
+    record Violation(
+            Fault fault, String name, String evidence, List<CharSequence> advice, Optional<Severity> severity) {
         Violation {
             advice = List.copyOf(advice);
         }
@@ -562,17 +562,17 @@ final class Access {
         }
     }
 
-    static Violation violation(Fault fault, String name, String evidence, String... advice) {
+    static Violation violation(Fault fault, String name, String evidence, CharSequence... advice) {
         return new Violation(fault, name, evidence, List.of(advice), Optional.empty());
     }
 
     /** Builds a failure that names its violations. If all of them have a severity, the highest applies. */
     static Verdict.Fail failFor(String message, List<Violation> violations) {
         String names = names(violations.stream().map(Violation::name).toList());
-        Set<String> commands = new LinkedHashSet<>();
+        Set<Advice> commands = new LinkedHashSet<>();
         violations.forEach(
                 violation -> violation.advice().stream().map(Access::bounded).forEach(commands::add));
-        List<String> advice =
+        List<CharSequence> advice =
                 new ArrayList<>(commands.stream().limit(MAX_COMMANDS).toList());
         if (commands.size() > MAX_COMMANDS) {
             advice.add("and " + Plural.count(commands.size() - MAX_COMMANDS, "more similar step"));
@@ -580,7 +580,7 @@ final class Access {
         Verdict.Fail fail = Verdict.fail("%s: %s", message, names)
                 .actual(names)
                 .evidence(truncated(violations.stream().map(Violation::evidence).toList()))
-                .advice(advice.toArray(String[]::new));
+                .advice(advice);
         fail = comparedOn(fail, violations);
         return violations.stream().allMatch(violation -> violation.severity().isPresent())
                 ? fail.severity(violations.stream()
@@ -606,10 +606,13 @@ final class Access {
      * Names in the file can be a megabyte long. An overlong command is cut so short that it cannot be mistaken for a
      * complete one.
      */
-    private static String bounded(String advice) {
-        return advice.length() <= MAX_COMMAND_LENGTH
-                ? advice
-                : "%s… (%d characters)".formatted(Clean.line(advice, 80), advice.length());
+    private static Advice bounded(CharSequence text) {
+        Advice step = Advice.of(text);
+        if (step.length() <= MAX_COMMAND_LENGTH) {
+            return step;
+        }
+        String start = "%s… (%d characters)".formatted(Clean.line(step.toString(), 80), step.length());
+        return new Advice(step.role(), start, new Advice.None(), step.loads());
     }
 
     private static List<String> truncated(List<String> lines) {

@@ -343,7 +343,7 @@ public final class Administrators implements AccessCheck {
     private static Violation violationOf(Access access, Principal subject, String members, String remark) {
         List<HeldRole> administratorRoles = administratorRoles(access, subject);
         Optional<Token> unseparated = access.config().token(subject.id()).filter(token -> !token.separated());
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         if (!access.config().user(UserConfig.ROOT).orElseThrow().isActive(access.now())) {
             advice.add("root@pam is disabled or expired: first make sure that another administrator can log in");
         }
@@ -354,8 +354,7 @@ public final class Administrators implements AccessCheck {
             administratorRoles.stream()
                     .flatMap(held -> held.grants().stream())
                     .filter(grant -> grant.subject().equals(subject))
-                    .forEach(
-                            grant -> advice.add("replace the entry with a narrower one: " + PveumAdvice.narrow(grant)));
+                    .forEach(grant -> advice.add(PveumAdvice.narrow("replace the entry with a narrower one", grant)));
             if (subject.kind() == Principal.Kind.USER && !isOnlyDirect(administratorRoles, subject)) {
                 advice.add(
                         "remove the user from the administrator groups: " + leaveAdministratorGroups(access, subject));

@@ -12,7 +12,7 @@ import java.util.List;
  * @param remedy the fix; a refusal without steps keeps the finding's own advice
  * @param commands the equivalent manual commands; empty if the finding's own advice covers them
  */
-record AdvisedRemedy(Remedy remedy, List<String> commands) {
+record AdvisedRemedy(Remedy remedy, List<? extends CharSequence> commands) {
     AdvisedRemedy {
         commands = List.copyOf(commands);
     }
@@ -21,7 +21,7 @@ record AdvisedRemedy(Remedy remedy, List<String> commands) {
         return new AdvisedRemedy(remedy, List.of());
     }
 
-    static AdvisedRemedy refused(String why, String... instead) {
+    static AdvisedRemedy refused(String why, CharSequence... instead) {
         return of(Remedy.refused(why, instead));
     }
 
@@ -38,7 +38,7 @@ record AdvisedRemedy(Remedy remedy, List<String> commands) {
     }
 
     Verdict.Fail on(Verdict.Fail fail) {
-        List<String> own = commands.isEmpty() ? fail.advice() : commands;
+        List<? extends CharSequence> own = commands.isEmpty() ? fail.advice() : commands;
         return fail.remedy(
                 remedy instanceof Remedy.Refused refused && !refused.instead().isEmpty()
                         ? refused

@@ -26,6 +26,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -135,8 +136,10 @@ public final class ApprovedList implements AccessCheck {
                                     "%s is not in the access list but cannot be removed: %s"
                                             .formatted(grant.description(), why),
                                     config.exists(grant.subject())
-                                            ? "approve intended changes by updating the access list: holdfast access export"
-                                            : "holdfast fix --checks access.orphaned-acls"),
+                                            ? Advice.holdfast(
+                                                    "approve intended changes by updating the access list",
+                                                    "access export")
+                                            : Advice.holdfast("", "fix --checks access.orphaned-acls")),
                             () -> simulation.remove(grant));
         }
         Access after = access.with(simulation.after());
@@ -158,7 +161,8 @@ public final class ApprovedList implements AccessCheck {
                     .forEach(left -> blockers.add(
                             "%s %s requires a manual change: %s"
                                     .formatted(left.what().label(), left.id(), describe(left)),
-                            "make the change manually, or approve the current state: holdfast access export"));
+                            Advice.holdfast(
+                                    "make the change manually, or approve the current state", "access export")));
         }
         if (!blockers.isEmpty()) {
             // Subjects with pending replacement entries are skipped: the fix must add those first.
@@ -204,7 +208,7 @@ public final class ApprovedList implements AccessCheck {
                             .map("if this is not intended, run: "::concat)
                             .orElse("change %s %s to match the access list"
                                     .formatted(difference.what().label(), difference.id())),
-                    "approve intended changes by updating the access list: holdfast access export");
+                    Advice.holdfast("approve intended changes by updating the access list", "access export"));
         }
     }
 
@@ -262,7 +266,8 @@ public final class ApprovedList implements AccessCheck {
                                 },
                                 what),
                 line(difference.line(), "%s: %s".formatted(what, describe(difference))),
-                List.of("review the differences with 'holdfast access diff', or approve them: holdfast access export"),
+                List.of(Advice.holdfast(
+                        "review the differences with 'holdfast access diff', or approve them", "access export")),
                 Optional.of(difference.administrative() ? Severity.HIGH : Severity.MEDIUM));
     }
 

@@ -11,6 +11,7 @@ import holdfast.model.access.LogPath;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -90,8 +91,9 @@ public final class DeniedCalls implements AccessCheck {
                                                                                 .sorted()
                                                                                 .toList(),
                                                                         3)),
-                                                "show the calls: holdfast access log --reads --since 48h --by "
-                                                        + Shell.word(who),
+                                                Advice.holdfast(
+                                                        "show the calls",
+                                                        "access log --reads --since 48h --by " + Shell.word(who)),
                                                 "grant the missing privilege or correct the client; if you do not know the client, revoke its credentials; the finding remains until these calls are older than yesterday"))));
         if (!violations.isEmpty()) {
             return Access.failFor("more than %d API calls in a day were denied".formatted(limit), violations)

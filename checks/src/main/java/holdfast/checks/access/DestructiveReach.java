@@ -388,10 +388,10 @@ public final class DestructiveReach implements AccessCheck {
     // ------------------------------------------------------------------ messages
 
     private static Violation violationOf(Access access, Excess excess) {
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         for (Grant grant : excess.entries()) {
-            advice.add("limit %s to a pool that contains only the guests it manages: %s"
-                    .formatted(grant.subject(), PveumAdvice.narrow(grant)));
+            advice.add(PveumAdvice.narrow(
+                    "limit %s to a pool that contains only the guests it manages".formatted(grant.subject()), grant));
         }
         advice.add(approvalAdvice(excess));
         return new Violation(
@@ -480,7 +480,7 @@ public final class DestructiveReach implements AccessCheck {
     }
 
     /** Advice on how to approve the permissions in the policy. */
-    private static String approvalAdvice(Excess excess) {
+    private static CharSequence approvalAdvice(Excess excess) {
         List<String> users = excess.subjects().stream()
                 .filter(subject -> subject.kind() == Principal.Kind.USER)
                 .map(Principal::toString)

@@ -21,6 +21,7 @@ import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
@@ -94,7 +95,8 @@ public final class ExpiredTokens implements AccessCheck {
                             "the access list marks %s as in_use".formatted(names(used)),
                             "give the client a new token, or extend the expiry date: pveum user token modify USER NAME --expire SECONDS",
                             "then remove in_use from the access list and scan again",
-                            "or remove the token anyway: holdfast fix --checks access.expired-tokens --revoke");
+                            Advice.or(Advice.holdfast(
+                                    "remove the token anyway", "fix --checks access.expired-tokens --revoke")));
                 }
                 yield removal(
                         access,

@@ -18,6 +18,7 @@ import holdfast.model.access.UserConfig.Group;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,7 +68,7 @@ public final class ExpiredUsers implements AccessCheck {
     private static Violation violationOf(
             UserConfig config, User user, List<Grant> grants, List<Group> groups, List<Token> tokens) {
         Map<String, Integer> left = new LinkedHashMap<>();
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         for (Grant grant : grants) {
             left.put("%s on %s".formatted(grant.role(), grant.path()), grant.line());
             advice.add(PveumAdvice.deleteAcl(grant));
@@ -82,7 +83,7 @@ public final class ExpiredUsers implements AccessCheck {
             left.put("token " + token.name(), token.line());
             advice.add(PveumAdvice.removeToken(config, token));
         }
-        advice.add("or delete the user if it is no longer needed: " + PveumAdvice.user("delete", user.id()));
+        advice.add(Advice.or("delete the user if it is no longer needed: " + PveumAdvice.user("delete", user.id())));
         return new Violation(
                 (user.enabled()
                                 ? Fault.of("expired-user", user.id()).with("expire", user.expires())

@@ -16,6 +16,7 @@ import holdfast.base.text.Plural;
 import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.TokenPolicy;
 import holdfast.model.policy.Policy;
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 
 /** Clients stop working when their token expires, and Proxmox VE gives no warning. */
@@ -48,16 +49,17 @@ public final class ExpiringTokens implements AccessCheck {
                                                 token.id(),
                                                 day(token.expires()),
                                                 count(days(access.now(), token.expires()), "day", "days"))),
-                        "if the token is still needed, create a replacement with the same permissions: holdfast token rotate %s --secret-file FILE"
-                                .formatted(PveumAdvice.quote(token.id())),
+                        Advice.holdfast(
+                                "if the token is still needed, create a replacement with the same permissions",
+                                "token rotate %s --secret-file FILE".formatted(PveumAdvice.quote(token.id()))),
                         "switch its clients to the new token, and repeat that command to remove the old one",
                         tokenPolicy.disallowExtension()
                                 ? "the expiry date cannot be extended: token-policy in datacenter.cfg sets disallow-expiry-extension"
-                                : "or extend the expiry date and keep the current secret: "
+                                : Advice.or("extend the expiry date and keep the current secret: "
                                         + PveumAdvice.modifyToken(
                                                 token,
                                                 PveumAdvice.expireIn(
-                                                        policy.access().tokenMaxDays(), tokenPolicy))))
+                                                        policy.access().tokenMaxDays(), tokenPolicy)))))
                 .toList();
         if (tokens.isEmpty()) {
             return pass("no API token expires within %s", Plural.count(warn, "day"))

@@ -2,8 +2,8 @@ package holdfast.checks.access;
 
 import holdfast.base.text.Plural;
 import holdfast.model.access.Principal;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,15 +18,15 @@ final class FixBlockers {
     private static final int MAX_STEPS = 12;
 
     private final List<String> reasons = new ArrayList<>();
-    private final Set<String> steps = new LinkedHashSet<>();
+    private final Set<Advice> steps = new LinkedHashSet<>();
 
-    void add(String reason, String... instead) {
+    void add(String reason, CharSequence... instead) {
         reasons.add(reason);
-        steps.addAll(Arrays.asList(instead));
+        steps.addAll(Advice.listOf(List.of(instead)));
     }
 
     /** Adds a reason whose step defines the permissions of a subject. */
-    void addUndefined(Principal subject, String reason, String define) {
+    void addUndefined(Principal subject, String reason, CharSequence define) {
         if (subject.kind() == Principal.Kind.TOKEN) {
             advise(PveumAdvice.findNeeds(subject.id()));
         }
@@ -34,8 +34,8 @@ final class FixBlockers {
     }
 
     /** Adds a step that the operator can still take manually. */
-    void advise(String step) {
-        steps.add(step);
+    void advise(CharSequence step) {
+        steps.add(Advice.of(step));
     }
 
     boolean isEmpty() {
@@ -47,8 +47,9 @@ final class FixBlockers {
         if (reasons.size() > MAX_REASONS) {
             why.add("and " + Plural.count(reasons.size() - MAX_REASONS, "more similar reason"));
         }
-        List<String> instead = new ArrayList<>(steps.stream().limit(MAX_STEPS).toList());
+        List<CharSequence> instead =
+                new ArrayList<>(steps.stream().limit(MAX_STEPS).toList());
         instead.add("then run the fix again");
-        return AdvisedRemedy.refused(String.join("; ", why), instead.toArray(String[]::new));
+        return AdvisedRemedy.refused(String.join("; ", why), instead.toArray(CharSequence[]::new));
     }
 }

@@ -14,6 +14,7 @@ import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -78,6 +79,6 @@ public final class IdleUsers implements AccessCheck {
                                                 .collect(Collectors.joining(", ", " (", ")"))
                                                 .replace(" ()", ""))),
                 PveumAdvice.modifyUser(user.id(), "--enable 0"),
-                "or delete the user if it is no longer needed: " + PveumAdvice.user("delete", user.id()));
+                Advice.or("delete the user if it is no longer needed: " + PveumAdvice.user("delete", user.id())));
     }
 }

@@ -110,7 +110,7 @@ public final class IneffectiveTokens implements AccessCheck {
                 "otherwise, remove the entry: " + PveumAdvice.deleteAcl(grant));
     }
 
-    private static String needed(Access access, Token token, Grant grant) {
+    private static CharSequence needed(Access access, Token token, Grant grant) {
         Principal user = Principal.user(token.user());
         SortedMap<String, Boolean> roles = new TreeMap<>();
         // A user's own entry overrides roles inherited from above or from a group.
@@ -123,7 +123,7 @@ public final class IneffectiveTokens implements AccessCheck {
                     .formatted(token.user());
         }
         return grant.path().equals("/") && isAdministrative(access, grant)
-                ? "if the token is needed, grant it and its user a narrower role: " + PveumAdvice.narrow(grant)
+                ? PveumAdvice.narrow("if the token is needed, grant it and its user a narrower role", grant)
                 : "if the token needs the role, grant it to the user too: "
                         + PveumAdvice.chain(roles.entrySet().stream()
                                 .map(role -> PveumAdvice.addAcl(grant.path(), user, role.getKey(), role.getValue()))

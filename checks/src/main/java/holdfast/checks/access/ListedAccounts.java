@@ -4,6 +4,7 @@ import holdfast.model.access.AccessList;
 import holdfast.model.access.Principal;
 import holdfast.model.access.Privileges;
 import holdfast.model.access.UserConfig;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.List;
@@ -63,7 +64,7 @@ final class ListedAccounts {
                         .anyMatch(group -> group.members().contains(subject.id()))) {
             blockers.add(
                     "%s is not created, because it would inherit a leftover ACL entry or membership".formatted(subject),
-                    "remove the leftover entries: holdfast fix --checks access.orphaned-acls");
+                    Advice.holdfast("remove the leftover entries", "fix --checks access.orphaned-acls"));
         }
     }
 

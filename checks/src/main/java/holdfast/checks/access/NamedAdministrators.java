@@ -9,6 +9,7 @@ import holdfast.model.access.TemporaryRole;
 import holdfast.model.access.UserConfig;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 
 /** Checks that a person with an account of their own can administer the cluster. */
@@ -26,7 +27,7 @@ public final class NamedAdministrators implements AccessCheck {
             "create a group for administrators, unless you have one: pveum group add admins && pveum acl modify / --groups admins --roles Administrator";
     static final String ADD_USER =
             "add an account for each person: pveum user add NAME@pve --groups admins && pveum passwd NAME@pve";
-    static final String APPROVE = "approve @admins as an administrator, on a terminal: holdfast init";
+    static final Advice APPROVE = Advice.of("approve @admins as an administrator, on a terminal", Advice.INIT);
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {

@@ -7,6 +7,7 @@ import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Grant;
 import holdfast.model.access.UserConfig.Token;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -132,7 +133,7 @@ final class PermissionSimulation {
         if (all.size() > MAX_CHANGES) {
             return AdvisedRemedy.refused(
                     "the fix requires %d commands, too many to review".formatted(all.size()),
-                    "review the differences: holdfast access diff",
+                    Advice.holdfast("review the differences", "access diff"),
                     "approve the intended changes with 'holdfast access export', then scan again");
         }
         List<String> undo = PveumFix.undoNotes(
@@ -151,7 +152,7 @@ final class PermissionSimulation {
      * change. Replacement permissions are verified before an entry is removed, and privilege separation is disabled
      * again if a token lacks its own permissions.
      */
-    private List<String> manualCommands(Permissions after) {
+    private List<CharSequence> manualCommands(Permissions after) {
         Map<Principal, List<String>> lines = new LinkedHashMap<>();
         grantCommands.forEach((subject, commands) -> lines.put(subject, new ArrayList<>(commands)));
         for (Token token : separatedTokens) {
@@ -164,7 +165,7 @@ final class PermissionSimulation {
                             .orElse(separate));
         }
         if (objectCommands.isEmpty() && removedGrants.isEmpty()) {
-            return lines.values().stream().map(PveumAdvice::chain).toList();
+            return lines.values().stream().<CharSequence>map(PveumAdvice::chain).toList();
         }
         List<String> commands = new ArrayList<>(objectCommands);
         lines.values().forEach(commands::addAll);
@@ -174,7 +175,7 @@ final class PermissionSimulation {
                 .forEach(subject -> verification(after, subject).ifPresent(commands::add));
         removedGrants.forEach(grant -> commands.add(PveumAdvice.deleteAcl(grant)));
         return commands.size() > MAX_MANUAL_COMMANDS
-                ? List.of("review the %d required commands: holdfast fix --check".formatted(commands.size()))
+                ? List.of(Advice.holdfast("review the %d required commands".formatted(commands.size()), "fix --check"))
                 : List.of(PveumAdvice.chain(commands));
     }
 

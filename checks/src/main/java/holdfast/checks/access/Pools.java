@@ -9,6 +9,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.model.access.Principal;
 import holdfast.model.access.TemporaryRole;
 import holdfast.model.policy.Policy;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -70,9 +71,10 @@ public final class Pools implements AccessCheck {
     }
 
     /** A group would extend one person's temporary grant to all of its members. */
-    private static String advice(String role) {
+    private static CharSequence advice(String role) {
         return TemporaryRole.parse(role)
-                .map(grant -> "wait until the temporary grant ends, or end it: holdfast access revoke " + grant.id())
+                .<CharSequence>map(grant -> Advice.holdfast(
+                        "wait until the temporary grant ends, or end it", "access revoke " + grant.id()))
                 .orElse("give the role to a group, add the user to that group, and remove the user's own ACL entry");
     }
 }

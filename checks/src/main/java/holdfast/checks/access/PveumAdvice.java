@@ -8,6 +8,7 @@ import holdfast.model.access.TokenPolicy;
 import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Grant;
 import holdfast.model.access.UserConfig.Token;
+import holdfast.remote.remedy.Advice;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -78,16 +79,18 @@ final class PveumAdvice {
     }
 
     /** For a user or group, adds an entry that the operator must fill in, and removes the old one after verifying it. */
-    static String narrow(Grant grant) {
+    static Advice narrow(String instruction, Grant grant) {
         if (grant.subject().kind() == Principal.Kind.TOKEN) {
-            return narrowToken(grant.subject().id());
+            return narrowToken(instruction, grant.subject().id());
         }
-        return chain(Stream.of(
-                        Stream.of(addAcl("PATH", grant.subject(), "ROLE", true)),
-                        verification(grant.subject(), "PATH", "PRIVILEGE"),
-                        Stream.of(deleteAcl(grant)))
-                .flatMap(commands -> commands)
-                .toList());
+        return Advice.onNode(
+                instruction,
+                chain(Stream.of(
+                                Stream.of(addAcl("PATH", grant.subject(), "ROLE", true)),
+                                verification(grant.subject(), "PATH", "PRIVILEGE"),
+                                Stream.of(deleteAcl(grant)))
+                        .flatMap(commands -> commands)
+                        .toList()));
     }
 
     /**
@@ -113,17 +116,17 @@ final class PveumAdvice {
     private static final String PVEUM = "pveum ";
 
     /** The step that limits a token to entries of its own. */
-    static String separate(Token token) {
-        return "print the commands that limit the token to what it uses: " + narrowToken(token.id());
+    static Advice separate(Token token) {
+        return narrowToken("print the commands that limit the token to what it uses", token.id());
     }
 
     /** The step that precedes advice in which the operator must fill in a token's paths and roles. */
-    static String findNeeds(String token) {
-        return "find the paths and roles that the token uses: " + narrowToken(token);
+    static Advice findNeeds(String token) {
+        return narrowToken("find the paths and roles that the token uses", token);
     }
 
-    private static String narrowToken(String token) {
-        return "holdfast token narrow " + quote(token);
+    private static Advice narrowToken(String instruction, String token) {
+        return Advice.holdfast(instruction, "token narrow " + quote(token));
     }
 
     static String modifyToken(Token token, String options) {

@@ -75,7 +75,7 @@ public final class RealmSecondFactor implements AccessCheck {
     }
 
     private static Violation violationOf(Access access, Realm realm) {
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         List<String> withoutTotp = new ArrayList<>();
         String locked = switch (access.files().factors()) {
             case Reading.Unknown<SecondFactors>(var why) -> "the users' TOTP status could not be read: " + why;

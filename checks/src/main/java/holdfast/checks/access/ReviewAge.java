@@ -10,6 +10,7 @@ import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.remote.cached.Review;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Advice;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -89,8 +90,9 @@ public final class ReviewAge implements Check.OfCluster<ReviewAge.Facts> {
                                 : "an approval from the last " + Plural.count(days, "day"))
                 .actual(last)
                 .advice(
-                        "review the permissions: holdfast access matrix",
-                        "then repeat this scan, and record the review: holdfast approve last --why 'access review' --for %dd"
-                                .formatted(days == 0 ? 90 : days));
+                        Advice.holdfast("review the permissions", "access matrix"),
+                        Advice.holdfast(
+                                "then repeat this scan, and record the review",
+                                "approve last --why 'access review' --for %dd".formatted(days == 0 ? 90 : days)));
     }
 }

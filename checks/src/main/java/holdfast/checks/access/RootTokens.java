@@ -14,6 +14,7 @@ import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 
 /** A {@code root@pam} token without privilege separation gives full access to every node, without a second factor. */
@@ -66,9 +67,11 @@ public final class RootTokens implements AccessCheck {
                                                 token.expires() == 0
                                                         ? "never expires"
                                                         : "expires on " + day(token.expires()))),
-                        "find out what uses the token: holdfast token trace " + PveumAdvice.quote(token.id()),
+                        Advice.holdfast("find out what uses the token", "token trace " + PveumAdvice.quote(token.id())),
                         PveumAdvice.findNeeds(token.id()),
-                        "create a dedicated user and token with those: holdfast token create 'NAME@pve!NAME' --with-user --role ROLE --path PATH --owner OWNER --purpose PURPOSE --secret-file FILE",
+                        Advice.holdfast(
+                                "create a dedicated user and token with those",
+                                "token create 'NAME@pve!NAME' --with-user --role ROLE --path PATH --owner OWNER --purpose PURPOSE --secret-file FILE"),
                         "remove the old token once it is no longer used: " + PveumAdvice.removeToken(config, token))
                 .as(token.separated() ? Severity.MEDIUM : Severity.CRITICAL);
     }

@@ -17,6 +17,7 @@ import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.util.ArrayList;
@@ -117,7 +118,9 @@ public final class ScriptedPasswords implements AccessCheck {
                                 user.line(),
                                 "user %s logged in from %s %s, without using the web interface"
                                         .formatted(user.id(), login.address(), pattern)),
-                        "create a user and an API token with only the permissions that the script needs: holdfast token create 'NAME@pve!NAME' --with-user --role ROLE --path PATH --owner OWNER --purpose PURPOSE --secret-file FILE",
+                        Advice.holdfast(
+                                "create a user and an API token with only the permissions that the script needs",
+                                "token create 'NAME@pve!NAME' --with-user --role ROLE --path PATH --owner OWNER --purpose PURPOSE --secret-file FILE"),
                         "once the script uses the token, change the exposed password (the finding remains until these logins have left the access log)"
                                 + passwordChange(user))
                 .as(access.isAdministrative(Principal.user(user.id())) ? Severity.HIGH : Severity.MEDIUM);

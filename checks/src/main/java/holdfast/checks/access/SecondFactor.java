@@ -165,10 +165,10 @@ public final class SecondFactor implements AccessCheck {
                                                 ? "only a WebAuthn key, and datacenter.cfg has no webauthn setting; "
                                                         + Webauthn.WITHOUT_SETTING
                                                 : hasFactors ? "all second factors are disabled" : "no second factor")),
-                advice(access, user, hasKey).toArray(String[]::new));
+                advice(access, user, hasKey).toArray(CharSequence[]::new));
     }
 
-    private static List<String> advice(Access access, User user, boolean hasKey) {
+    private static List<CharSequence> advice(Access access, User user, boolean hasKey) {
         String setUp = hasKey
                 ? "restore the webauthn setting with which the key was registered: see access.webauthn"
                 : "log in to the web interface as %s and add TOTP, then Recovery Keys, under Datacenter > Permissions > Two Factor"

@@ -20,6 +20,7 @@ import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 
 /** After losing a second factor, an administrator needs recovery keys or help from another administrator. */
@@ -94,7 +95,7 @@ public final class SecondFactorRecovery implements AccessCheck {
                                 .formatted(
                                         user.id(),
                                         factors.of(user.id()).has("recovery") ? "remove the old recovery keys, " : ""),
-                        "or add a second administrator with two-factor authentication",
+                        Advice.or("add a second administrator with two-factor authentication"),
                         "if locked out, remove the second factors from a root shell on a node: pveum user tfa delete %s"
                                 .formatted(PveumAdvice.quote(user.id()))))
                 .toList();

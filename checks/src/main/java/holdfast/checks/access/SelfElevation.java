@@ -81,12 +81,14 @@ public final class SelfElevation implements AccessCheck {
     }
 
     private static Violation violationOf(Principal subject, List<PrivilegeEscalation.EscalationMethod> escalations) {
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         for (PrivilegeEscalation.EscalationMethod method : escalations) {
             method.held().stream()
                     .flatMap(held -> held.grants().stream())
-                    .forEach(grant -> advice.add("give %s a role without %s, or assign the role on a narrower path: %s"
-                            .formatted(grant.subject(), method.privilege(), PveumAdvice.narrow(grant))));
+                    .forEach(grant -> advice.add(PveumAdvice.narrow(
+                            "give %s a role without %s, or assign the role on a narrower path"
+                                    .formatted(grant.subject(), method.privilege()),
+                            grant)));
         }
         if (escalations.stream().anyMatch(method -> method.privilege().equals("User.Modify"))) {
             advice.add(

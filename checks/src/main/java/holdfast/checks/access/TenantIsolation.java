@@ -25,6 +25,7 @@ import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Guest;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -182,8 +183,8 @@ public final class TenantIsolation implements AccessCheck {
                         grant.line(),
                         "tenant %s: %s can access %s through %s"
                                 .formatted(tenant.name(), member, names(paths), grant.description())),
-                "replace the entry with one on the tenant's own resources: " + PveumAdvice.narrow(grant),
-                "or remove the entry if no replacement is needed: " + PveumAdvice.deleteAcl(grant))));
+                PveumAdvice.narrow("replace the entry with one on the tenant's own resources", grant),
+                Advice.or("remove the entry if no replacement is needed: " + PveumAdvice.deleteAcl(grant)))));
         return violations;
     }
 

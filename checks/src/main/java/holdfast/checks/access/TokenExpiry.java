@@ -18,6 +18,7 @@ import holdfast.model.access.TokenPolicy;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Change.Precondition.Identity;
 import holdfast.remote.remedy.Remedy;
@@ -99,7 +100,7 @@ public final class TokenExpiry implements AccessCheck {
                     "access.token_max_days is 0, so every token would expire immediately",
                     PolicyEntry.set("access.token_max_days", PolicyEntry.Placeholder.DAYS)
                             .step("set the allowed token lifetime in the policy"),
-                    "or remove the tokens manually");
+                    Advice.or("remove the tokens manually"));
         }
         TokenPolicy tokenPolicy = access.files().knownTokenPolicy();
         Duration lifetime = tokenPolicy.limit(Duration.ofDays(limit));
@@ -107,7 +108,7 @@ public final class TokenExpiry implements AccessCheck {
         if (lifetime.toDays() < 1) {
             return Remedy.refused(
                     "%s allows at most one day, so these tokens would stop working within hours".formatted(maxLifetime),
-                    "replace each token: holdfast token rotate ID");
+                    Advice.holdfast("replace each token", "token rotate ID"));
         }
         long expires = Math.floorDiv(access.now() + lifetime.toSeconds(), 86_400L) * 86_400L;
         List<String> ids = tokens.stream().map(Token::id).toList();

@@ -24,6 +24,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -239,7 +240,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                 blockers.add(
                         "%s has the entry %s, which pveum cannot copy because the path is not valid"
                                 .formatted(token.user(), invalid.get().description()),
-                        "remove that entry first: holdfast fix --checks access.orphaned-acls");
+                        Advice.holdfast("remove that entry first", "fix --checks access.orphaned-acls"));
                 continue;
             }
             // A user's entry and a group's entry on the same path may differ in propagation.

@@ -21,6 +21,7 @@ import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,9 +102,10 @@ public final class TokenRotation implements AccessCheck {
 
     private static Violation old(
             UserConfig config, Token token, TokenComment comment, LocalDate since, LocalDate today) {
-        List<String> advice = new ArrayList<>(List.of(
-                "create a replacement token with the same permissions: holdfast token rotate %s --secret-file FILE"
-                        .formatted(PveumAdvice.quote(token.id())),
+        List<CharSequence> advice = new ArrayList<>(List.of(
+                Advice.holdfast(
+                        "create a replacement token with the same permissions",
+                        "token rotate %s --secret-file FILE".formatted(PveumAdvice.quote(token.id()))),
                 "once the old token is no longer used, repeat that command or run: "
                         + PveumAdvice.removeToken(config, token)));
         // Otherwise, this command and that of access.token-ownership would overwrite each other's comment.
@@ -122,7 +124,7 @@ public final class TokenRotation implements AccessCheck {
                                         token.id(),
                                         since,
                                         Plural.count(today.toEpochDay() - since.toEpochDay(), "day"))),
-                advice.toArray(String[]::new));
+                advice.toArray(CharSequence[]::new));
     }
 
     private static Violation undated(Token token, TokenComment comment, Optional<LocalDate> since) {

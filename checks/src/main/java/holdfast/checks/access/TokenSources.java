@@ -23,6 +23,7 @@ import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ApiUsageHistory.DateRange;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -231,9 +232,10 @@ public final class TokenSources implements AccessCheck {
                 fault,
                 token.id(),
                 line(token.line(), "token %s: %s".formatted(token.id(), what)),
-                "review the token's activity: holdfast token trace " + PveumAdvice.quote(token.id()),
-                "if the use was unauthorized, revoke the token: holdfast token revoke %s --watch 10m"
-                        .formatted(PveumAdvice.quote(token.id())),
+                Advice.holdfast("review the token's activity", "token trace " + PveumAdvice.quote(token.id())),
+                Advice.holdfast(
+                        "if the use was unauthorized, revoke the token",
+                        "token revoke %s --watch 10m".formatted(PveumAdvice.quote(token.id()))),
                 "if the use is legitimate, add the networks to the token's 'from' field in the access list");
     }
 }

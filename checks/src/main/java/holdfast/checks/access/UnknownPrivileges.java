@@ -99,7 +99,7 @@ public final class UnknownPrivileges implements AccessCheck {
 
     private static Violation violationOf(Role role) {
         String unknown = String.join(", ", role.unknown());
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         if (role.unknown().contains("VM.Monitor")) {
             advice.add(
                     "Proxmox VE 9 replaces VM.Monitor with Sys.Audit (monitor) and VM.GuestAgent.* (guest agent): add the ones that %s needs"

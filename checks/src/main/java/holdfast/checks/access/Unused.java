@@ -31,7 +31,7 @@ final class Unused {
      * @param withTokens whether use of its tokens counts too, including deleted tokens
      * @param advice what to do if it is unused
      */
-    record Account(String id, String kind, int line, boolean withTokens, String... advice) {
+    record Account(String id, String kind, int line, boolean withTokens, CharSequence... advice) {
 
         private Optional<LocalDate> lastUse(ApiUsageHistory known) {
             return known.used().keySet().stream()

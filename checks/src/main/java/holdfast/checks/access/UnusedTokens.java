@@ -7,6 +7,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 
 /** The theft of an unused token is likely to go unnoticed. */
@@ -43,8 +44,10 @@ public final class UnusedTokens implements AccessCheck {
                                         "token",
                                         token.line(),
                                         /* withTokens= */ false,
-                                        "revoke the token and watch for clients that still use it: holdfast token revoke %s --watch 10m"
-                                                .formatted(PveumAdvice.quote(token.id()))))
+                                        Advice.holdfast(
+                                                "revoke the token and watch for clients that still use it",
+                                                "token revoke %s --watch 10m"
+                                                        .formatted(PveumAdvice.quote(token.id())))))
                                 .toList()));
     }
 

@@ -7,6 +7,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.model.access.UserConfig;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 
 /**
@@ -47,8 +48,8 @@ public final class UnusedUsers implements AccessCheck {
                                         user.line(),
                                         /* withTokens= */ true,
                                         PveumAdvice.modifyUser(user.id(), "--enable 0"),
-                                        "or delete the user if it is no longer needed: "
-                                                + PveumAdvice.user("delete", user.id())))
+                                        Advice.or("delete the user if it is no longer needed: "
+                                                + PveumAdvice.user("delete", user.id()))))
                                 .toList()));
     }
 }

@@ -16,6 +16,7 @@ import holdfast.base.text.Plural;
 import holdfast.base.text.Recipient;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.time.Instant;
@@ -129,7 +130,8 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                     .expected("a backup made by the current script")
                     .actual("the withdrawn script")
                     .remedy(Remedy.refused(
-                            "the backup script must be replaced first", "holdfast fix --checks backup.script")));
+                            "the backup script must be replaced first",
+                            Advice.holdfast("", "fix --checks backup.script"))));
         }
         if (!facts.source().database().deleted().isEmpty()) {
             faults.add(fail("backups are out of date because pmxcfs writes to a deleted write-ahead log")

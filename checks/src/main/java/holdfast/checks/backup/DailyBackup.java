@@ -5,10 +5,12 @@ import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Recipient;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.RemoveFile;
+import holdfast.remote.remedy.ServiceLoads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +76,7 @@ public final class DailyBackup {
         return Remedy.steps(
                         new Change.WriteFile(SCRIPT, "backup/copy.sh", settings),
                         new Change.Validate("sh -n " + SCRIPT, "the backup script"))
-                .advising(List.of("replace the script: holdfast fix --checks backup.script"))
+                .advising(List.of(Advice.holdfast("replace the script", "fix --checks backup.script")))
                 .noting("the old script is not restored by a rollback or undo")
                 .noting("afterward, restart pve-cluster on each node where backup.pmxcfs-log fails");
     }
@@ -93,7 +95,7 @@ public final class DailyBackup {
                                     .step("to keep the current destination, add it to the policy")
                             : DestinationAccess.OTHER.step(
                                     "set a destination on another disk or machine in the policy"),
-                    "then set up the backup: holdfast fix --checks backup.cluster-config");
+                    Advice.holdfast("then set up the backup", "fix --checks backup.cluster-config"));
         }
         if (backup.recipients().stream().map(Recipient::isAgeKey).distinct().count() > 1) {
             return Remedy.refused(
@@ -108,7 +110,7 @@ public final class DailyBackup {
         RemoveFile removal = new RemoveFile("stop the daily configuration backup to " + destination);
         List<Change> changes = new ArrayList<>();
         Stream.of(SCRIPT, SERVICE, TIMER).filter(present::has).forEach(path -> changes.add(removal.at(path)));
-        changes.add(new Change.Reload(RELOAD, "stop and disable holdfast-backup.timer")
+        changes.add(new Change.Reload(RELOAD, "stop and disable holdfast-backup.timer", ServiceLoads.NONE)
                 .declaring(Effect.unit("holdfast-backup.timer"))
                 .keepingVote());
         changes.add(Change.Precondition.ends(
@@ -125,13 +127,12 @@ public final class DailyBackup {
                         new Change.WriteFile(SERVICE, "backup/holdfast-backup.service", new Service(target)),
                         new Change.WriteFile(TIMER, "backup/holdfast-backup.timer", new Timer()),
                         new Change.Validate("sh -n " + SCRIPT, "the backup script"),
-                        new Change.Reload(RELOAD, "make the first backup and schedule a daily one")
+                        new Change.Reload(RELOAD, "make the first backup and schedule a daily one", ServiceLoads.NONE)
                                 .declaring(Effect.unit("holdfast-backup.timer"))
                                 .keepingVote())
                 .settlingWithin(SETTLE)
-                .advising(
-                        List.of(
-                                "set up daily backups with a systemd service and timer: holdfast fix --checks backup.cluster-config"))
+                .advising(List.of(Advice.holdfast(
+                        "set up daily backups with a systemd service and timer", "fix --checks backup.cluster-config")))
                 .caveat("undo removes the script and its timer, but retains the backups");
         if (settings.recipients().isEmpty()) {
             steps = steps.noting(

@@ -53,7 +53,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
     }
 
     /** A fault of one storage. */
-    private record Fault(FaultId id, Severity severity, String message, String storage, List<String> steps) {}
+    private record Fault(FaultId id, Severity severity, String message, String storage, List<CharSequence> steps) {}
 
     @Override
     public Verdict evaluate(List<Member<StoredBackups>> members, Policy policy) {
@@ -248,6 +248,6 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                 .advice(faults.stream()
                         .flatMap(fault -> fault.steps().stream())
                         .distinct()
-                        .toArray(String[]::new));
+                        .toArray(CharSequence[]::new));
     }
 }

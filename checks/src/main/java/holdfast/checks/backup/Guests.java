@@ -21,6 +21,7 @@ import holdfast.model.proxmox.Guest;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -211,7 +212,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
     private static Verdict failed(List<Coverage> without, List<Coverage> partial, int guests, Instant now, int days) {
         List<String> messages = new ArrayList<>();
         List<String> evidence = new ArrayList<>();
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         if (!without.isEmpty()) {
             boolean allOnNode = without.stream()
                     .allMatch(one -> one.onNode()
@@ -246,14 +247,14 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
             advice.add(
                     "set backup=1 on these disks, or backup=0 on a mount point that needs no backup, and back up the guests again");
         }
-        advice.add("then refresh the list of backups: holdfast scan --deep");
+        advice.add(Advice.holdfast("then refresh the list of backups", "scan --deep"));
         advice.add(PolicyEntry.add(
                         "backup.guests_without",
                         (without.isEmpty() ? partial : without)
                                 .getFirst()
                                 .guest()
                                 .id())
-                .step("or exempt guests that need no backup in the policy"));
+                .alternative("exempt guests that need no backup in the policy"));
         return FaultId.addTo(
                         fail("%s", String.join("; ", messages)),
                         Stream.concat(
@@ -264,7 +265,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                         .formatted(Plural.count(days, "day")))
                 .actual(without.isEmpty() ? "incomplete for " + names(partial) : "none for " + names(without))
                 .evidence(evidence)
-                .advice(advice.toArray(String[]::new));
+                .advice(advice);
     }
 
     private static String step(Coverage one) {

@@ -16,6 +16,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.List;
@@ -66,9 +67,11 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
                             .map(text -> new OpenFiles(text.lines().toList()))
                     : Reading.unknown("the open files of pmxcfs could not be listed: %s", output.errorMessage()));
 
-    static final List<String> RESTART = List.of(
-            "stop any job that opens the live config.db with SQLite: holdfast fix --checks backup.script",
-            "then, one member at a time, check that the cluster stays quorate without it: holdfast quorum --without NODE",
+    static final List<CharSequence> RESTART = List.of(
+            Advice.holdfast("stop any job that opens the live config.db with SQLite", "fix --checks backup.script"),
+            Advice.holdfast(
+                    "then, one member at a time, check that the cluster stays quorate without it",
+                    "quorum --without NODE"),
             "on that node: systemctl restart pve-cluster");
 
     @Override

@@ -17,6 +17,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.HashMap;
@@ -105,6 +106,6 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
                         .orElseGet(() -> Remedy.refused(
                                 "the backup script was edited, and its destination, retention or recipients are not recognized",
                                 "remove the script: rm " + DailyBackup.SCRIPT,
-                                "set up the backup again: holdfast fix --checks backup.cluster-config")));
+                                Advice.holdfast("set up the backup again", "fix --checks backup.cluster-config"))));
     }
 }

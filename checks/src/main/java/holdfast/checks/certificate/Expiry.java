@@ -21,7 +21,9 @@ import holdfast.model.proxmox.NodeCertificates;
 import holdfast.model.proxmox.Reissue;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -264,8 +266,12 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
             return Remedy.refused(
                     "only the issuing CA can provide a chain that stays valid",
                     facts.files().acme()
-                            ? "order a new certificate: pvenode acme cert renew --force 1"
-                            : "replace that CA's certificate in the chain with a renewed one, then: pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1",
+                            ? Advice.onNode("order a new certificate", "pvenode acme cert renew --force 1")
+                                    .loading(Service.PVEPROXY.reload())
+                            : Advice.onNode(
+                                            "replace that CA's certificate in the chain with a renewed one, then",
+                                            "pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1")
+                                    .loading(Service.PVEPROXY.reload()),
                     "if it is a cross-signature that clients do not need, remove it, or name their root CA in certificates.ca_file");
         }
         return facts.renew(files);

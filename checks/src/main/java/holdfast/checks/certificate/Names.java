@@ -19,7 +19,9 @@ import holdfast.model.proxmox.NodeCertificates;
 import holdfast.model.proxmox.NodeNames;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,8 +69,10 @@ public final class Names implements Check.OfNode<Names.Facts> {
     /** The maximum number of a certificate's names that a message lists. */
     private static final int MAX_LISTED = 10;
 
-    static final String UPLOAD =
-            "upload a certificate with its full chain: pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1";
+    static final Advice UPLOAD = Advice.onNode(
+                    "upload a certificate with its full chain",
+                    "pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1")
+            .loading(Service.PVEPROXY.reload());
 
     @Override
     public Probe<Facts> probe(Policy policy) {
@@ -144,12 +148,12 @@ public final class Names implements Check.OfNode<Names.Facts> {
         };
     }
 
-    private static String invalidChainAdvice(Facts facts) {
+    private static CharSequence invalidChainAdvice(Facts facts) {
         if (!facts.isIssuedByClusterCa()) {
-            return "have the issuing CA correct the certificate or its chain, then " + UPLOAD;
+            return UPLOAD.after("have the issuing CA correct the certificate or its chain, then ");
         }
         return facts.disk().renew(List.of("pve-ssl.pem")) instanceof Remedy.Steps steps
-                ? "check the node's clock, then: " + steps.advice().getLast()
+                ? steps.advice().getLast().after("check the node's clock, then: ")
                 : "the node certificate cannot be renewed yet: see certificate.expiry";
     }
 
@@ -231,14 +235,18 @@ public final class Names implements Check.OfNode<Names.Facts> {
             }
             return Remedy.refused(
                     "the certificate that Proxmox VE generates can contain only the node's name, domain and address",
-                    "order a certificate through ACME: pvenode config set --acme domains=NAME && pvenode acme cert order",
-                    "or " + UPLOAD);
+                    Advice.onNode(
+                                    "order a certificate through ACME",
+                                    "pvenode config set --acme domains=NAME && pvenode acme cert order")
+                            .loading(Service.PVEPROXY.reload()),
+                    Advice.or(UPLOAD));
         }
         return facts.files().acme()
                 ? Remedy.refused(
                         "the certificate covers the node's ACME domains, and holdfast cannot determine which other names the CA can validate",
                         "add the missing names to the node's ACME domains in the web interface, under System > Certificates",
-                        "then order a new certificate: pvenode acme cert order --force 1")
+                        Advice.onNode("then order a new certificate", "pvenode acme cert order --force 1")
+                                .loading(Service.PVEPROXY.reload()))
                 : Remedy.refused("a certificate from an external CA must be ordered manually", UPLOAD);
     }
 

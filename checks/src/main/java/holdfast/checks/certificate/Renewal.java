@@ -20,7 +20,9 @@ import holdfast.model.proxmox.Certificates.Certificate;
 import holdfast.model.proxmox.Reissue;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import holdfast.remote.remedy.ServiceUnit;
 import java.time.Duration;
 import java.time.Instant;
@@ -102,7 +104,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                     .evidence(evidence(facts, orders))
                     .remedy(Remedy.refused(
                             "the first order discloses the node's names to an external service, and requires access to port 80 or your DNS",
-                            "pvenode acme cert order"));
+                            Advice.onNode("", "pvenode acme cert order").loading(Service.PVEPROXY.reload())));
         }
         return switch (facts.certificates().custom().get()) {
             case Reading.Unknown<Certificate>(var why) -> unknown("the ACME certificate could not be read: %s", why);
@@ -172,7 +174,10 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                 .remedy(Remedy.refused(
                         "the ACME account and plugins require credentials that holdfast does not have",
                         "find the error: journalctl -u pve-daily-update.service",
-                        "after fixing the error, renew the certificate: pvenode acme cert renew --force 1"));
+                        Advice.onNode(
+                                        "after fixing the error, renew the certificate",
+                                        "pvenode acme cert renew --force 1")
+                                .loading(Service.PVEPROXY.reload())));
     }
 
     private static boolean runs(ServiceUnit timer) {
@@ -191,7 +196,10 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                 .remedy(Remedy.refused(
                         "find out why the ACME order failed before ordering again",
                         "read the task log: pvenode task log " + Shell.quote(order.id()),
-                        "after fixing the error, renew the certificate: pvenode acme cert renew --force 1"));
+                        Advice.onNode(
+                                        "after fixing the error, renew the certificate",
+                                        "pvenode acme cert renew --force 1")
+                                .loading(Service.PVEPROXY.reload())));
         // Before renewal is due, the failed order must have been a manual one.
         return certificate.daysLeft(facts.now()) > Reissue.ACME_DAYS ? fail.severity(Severity.LOW) : fail;
     }

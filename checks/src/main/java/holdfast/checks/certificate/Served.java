@@ -19,7 +19,9 @@ import holdfast.model.proxmox.Certificates.Certificate;
 import holdfast.model.proxmox.NodeCertificates;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -206,8 +208,14 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .remedy(Remedy.refused(
                                 "a certificate from an external CA requires a host name, account or file that holdfast does not have",
                                 "register an ACME account, unless the cluster has one: pvenode acme account register default MAIL",
-                                "then order a certificate: pvenode config set --acme domains=NAME && pvenode acme cert order",
-                                "or upload your own: pvenode cert set CERT.pem KEY.pem --force 1 --restart 1"));
+                                Advice.onNode(
+                                                "then order a certificate",
+                                                "pvenode config set --acme domains=NAME && pvenode acme cert order")
+                                        .loading(Service.PVEPROXY.reload()),
+                                Advice.or(Advice.onNode(
+                                                "upload your own",
+                                                "pvenode cert set CERT.pem KEY.pem --force 1 --restart 1")
+                                        .loading(Service.PVEPROXY.reload()))));
             case Reading.Known<Certificate>(var disk) ->
                 pass("port %d serves %s, issued by %s", port, file, disk.issuer())
                         .evidence(
@@ -230,7 +238,8 @@ public final class Served implements Check.OfNode<Served.Facts> {
                 isListening
                         ? "the policy does not accept a certificate from the cluster CA"
                         : "pveproxy is not listening on its port",
-                "repair the node certificate first: holdfast fix --checks certificate.expiry,pveproxy.listening");
+                Advice.holdfast(
+                        "repair the node certificate first", "fix --checks certificate.expiry,pveproxy.listening"));
     }
 
     /** No undo can bring back the certificate that pveproxy has in memory. */

@@ -18,6 +18,7 @@ import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -85,6 +86,6 @@ public final class InventoryMatch implements Check.OfInventory<Membership> {
                 .evidence(hosts.stream()
                         .map(found -> found.host() + ": " + found.why())
                         .toList())
-                .advice("review the differences and update the inventory: holdfast inventory sync");
+                .advice(Advice.of("review the differences and update the inventory", Advice.SYNC));
     }
 }

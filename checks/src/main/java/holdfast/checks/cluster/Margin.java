@@ -18,6 +18,7 @@ import holdfast.model.quorum.VoteAdvice;
 import holdfast.model.quorum.Votes.CriticalVoter;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -100,22 +101,22 @@ public final class Margin implements Check.OfCluster<MemberState> {
                 .remedy(MemberProbes.refused(
                         "another member or a QDevice is needed to gain %s"
                                 .formatted(Plural.count(Math.max(1, wanted - margin), "more spare vote")),
-                        advice(cluster).toArray(String[]::new))));
+                        advice(cluster).toArray(CharSequence[]::new))));
     }
 
-    private static List<String> advice(ClusterState cluster) {
+    private static List<CharSequence> advice(ClusterState cluster) {
         if (!cluster.isQuorate()) {
             // Neither a QDevice nor a member can be added without quorum.
-            return List.of("restore quorum first; to see the steps: holdfast quorum");
+            return List.of(Advice.holdfast("restore quorum first; to see the steps", "quorum"));
         }
         String restore = "restore the missing votes: see cluster.votes";
         if (cluster.deviceMember().isEmpty() && twoNodeMembers(cluster).isEmpty()) {
             return List.of(
                     restore,
                     VoteAdvice.ADD_DEVICE,
-                    "or add another member by running this on the new node: pvecm add ADDRESS");
+                    Advice.or("add another member by running this on the new node: pvecm add ADDRESS"));
         }
-        List<String> steps = new ArrayList<>(cluster.incomplete().isEmpty() ? List.of() : List.of(restore));
+        List<CharSequence> steps = new ArrayList<>(cluster.incomplete().isEmpty() ? List.of() : List.of(restore));
         steps.addAll(cluster.deviceMember().isPresent() ? VoteAdvice.MOVE_DEVICE : VoteAdvice.REPLACE_TWO_NODE);
         return steps;
     }
@@ -140,7 +141,7 @@ public final class Margin implements Check.OfCluster<MemberState> {
                 .evidence(MemberProbes.evidence(cluster))
                 .remedy(MemberProbes.refused(
                         "a third vote from another machine is needed",
-                        advice(cluster).toArray(String[]::new))));
+                        advice(cluster).toArray(CharSequence[]::new))));
     }
 
     /** Fails if the margin is sufficient, but a single voter has more votes than the margin. */
@@ -170,6 +171,6 @@ public final class Margin implements Check.OfCluster<MemberState> {
                 .remedy(MemberProbes.refused(
                         "an administrator must decide how many votes each member gets",
                         "restore the missing votes: see cluster.votes",
-                        "or balance quorum_votes in /etc/pve/corosync.conf (see the Administration Guide)")));
+                        Advice.or("balance quorum_votes in /etc/pve/corosync.conf (see the Administration Guide)"))));
     }
 }

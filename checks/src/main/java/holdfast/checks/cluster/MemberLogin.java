@@ -21,6 +21,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
@@ -132,7 +133,9 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
                     ? fail.remedy(remedy(main, suspects))
                     : fail.advice(
                             "make sure that each member has an address in that network",
-                            "allow those addresses in sshd and the firewall: holdfast fix --checks sshd.root-login,firewall.admin-networks");
+                            Advice.holdfast(
+                                    "allow those addresses in sshd and the firewall",
+                                    "fix --checks sshd.root-login,firewall.admin-networks"));
         }
         if (!unread.isEmpty()) {
             return unknown("%s", String.join("; ", unread));
@@ -239,7 +242,7 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
                                                                 refusals.get(0).from(), 64),
                                                         Clean.line(
                                                                 refusals.get(0).to(), 64))))
-                        .toArray(String[]::new));
+                        .toArray(CharSequence[]::new));
     }
 
     /** Whether a login fails because the cluster does not know a member's key. */

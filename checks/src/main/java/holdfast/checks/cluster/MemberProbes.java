@@ -164,7 +164,7 @@ final class MemberProbes {
     }
 
     /** Refuses a fix: only members provide votes, and lowering the expected votes manually can cause split-brain. */
-    static Remedy refused(String missing, String... instead) {
+    static Remedy refused(String missing, CharSequence... instead) {
         return Remedy.refused("holdfast does not force quorum with 'pvecm expected': " + missing, instead);
     }
 

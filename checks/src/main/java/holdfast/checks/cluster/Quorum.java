@@ -20,6 +20,7 @@ import holdfast.model.quorum.MemberState;
 import holdfast.model.quorum.VoteAdvice;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,13 +103,13 @@ public final class Quorum implements Check.OfCluster<MemberState> {
                                 .formatted(
                                         Plural.count(Math.max(1, count.needed() - count.total()), "more vote"),
                                         absent.isEmpty() ? "" : ", which %s can provide".formatted(absent)),
-                        advice(cluster).toArray(String[]::new))));
+                        advice(cluster).toArray(CharSequence[]::new))));
     }
 
-    private static List<String> advice(ClusterState cluster) {
-        List<String> steps = new ArrayList<>(List.of(
+    private static List<CharSequence> advice(ClusterState cluster) {
+        List<CharSequence> steps = new ArrayList<>(List.of(
                 "bring the missing members back online, and check on each: systemctl status corosync pve-cluster",
-                "or repair their links: corosync-cfgtool -s",
+                Advice.or("repair their links: corosync-cfgtool -s"),
                 "do not run 'pvecm expected' while the other partition may be running: it causes split-brain"));
         if (!cluster.isQuorate()) {
             // A scan does not show the advice of cluster.votes if an unreachable node explains that failure.

@@ -15,6 +15,7 @@ import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,9 +61,9 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
                 .actual(Plural.count(changes.size(), "difference"))
                 .evidence(evidence(changes, byItem))
                 .advice(
-                        "show the diff: holdfast scan --checks config.drift -v",
-                        "revert the changes; or, to accept them, first repeat your usual scan: holdfast scan",
-                        "then approve that scan: holdfast approve last --why 'changes reviewed'");
+                        Advice.holdfast("show the diff", "scan --checks config.drift -v"),
+                        Advice.holdfast("revert the changes; or, to accept them, first repeat your usual scan", "scan"),
+                        Advice.holdfast("then approve that scan", "approve last --why 'changes reviewed'"));
         for (FaultId detail : new ConfigNotes(comparison.listedChanges(), comparison.lacking(), changes).details()) {
             fail = detail.recordIn(fail);
         }

@@ -7,6 +7,7 @@ import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.ServiceLoads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,7 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
      * A rollback can then start that much sooner. The other members load the files at their usual interval.
      */
     private static final Change.Reload RELOAD_NOW =
-            new Change.Reload("systemctl try-reload-or-restart pve-firewall", "reload pve-firewall");
+            new Change.Reload("systemctl try-reload-or-restart pve-firewall", "reload pve-firewall", ServiceLoads.NONE);
 
     /**
      * A daemon that hangs on {@code /etc/pve} is killed and leaves its rules loaded, so they are unhooked explicitly.

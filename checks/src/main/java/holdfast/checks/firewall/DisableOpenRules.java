@@ -21,6 +21,7 @@ import holdfast.model.netfilter.Observation;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
@@ -49,7 +50,7 @@ final class DisableOpenRules {
         if (new Enabled().evaluateFixed(facts, present.policy()) instanceof Verdict.Fail fail) {
             return refused(
                     "firewall.enabled must pass first: " + fail.because(),
-                    "fix the firewall first: holdfast fix --checks firewall.enabled");
+                    Advice.holdfast("fix the firewall first", "fix --checks firewall.enabled"));
         }
         Remedy entire = closing(facts, present, filter, openPorts, outdated, Optional.empty());
         OutdatedLines removable = new OutdatedLines(outdated.entries(), outdated.rules(), List.of());
@@ -347,7 +348,7 @@ final class DisableOpenRules {
     /** A rule with a source may be intended, so the advice first says how to keep it. */
     private static Remedy.Steps withSourceAdvice(Remedy.Steps planned, List<Rule> disabled) {
         Remedy.Steps steps = planned;
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         for (Rule rule : disabled) {
             if (rule.parameter("source").isPresent() && Opening.writtenAs(rule).isEmpty()) {
                 advice.add(

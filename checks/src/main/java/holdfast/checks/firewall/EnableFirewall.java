@@ -11,6 +11,7 @@ import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallEdit.SetOption;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.model.accounts.KeptAccess;
 import holdfast.model.netfilter.FirewallPreview;
 import holdfast.model.netfilter.Nat;
 import holdfast.model.netfilter.ProxmoxChains;
@@ -22,6 +23,7 @@ import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
@@ -127,8 +129,9 @@ final class EnableFirewall {
                     : new Remedy.Refused(
                             known.reasons(),
                             Stream.concat(
-                                            Stream.of(
-                                                    "a plan lists any further reasons: holdfast fix --checks firewall.enabled --check"),
+                                            Stream.of(Advice.holdfast(
+                                                    "a plan lists any further reasons",
+                                                    "fix --checks firewall.enabled --check")),
                                             known.instead().stream())
                                     .toList(),
                             Optional.empty(),
@@ -245,8 +248,8 @@ final class EnableFirewall {
                         "your access if this machine's address %s changes: you are then locked out, because the policy lists no firewall.admin_networks"
                                 .formatted(environment.client().orElseThrow().shortest()),
                         "")
-                .keptBy(List.of(PolicyEntry.add(ApprovedAccess.NETWORKS, PolicyEntry.Placeholder.NETWORK)
-                        .command()))
+                .keptBy(KeptAccess.step(
+                        List.of(PolicyEntry.add(ApprovedAccess.NETWORKS, PolicyEntry.Placeholder.NETWORK))))
                 .identifiedBy(Change.Precondition.Identity.NONE);
     }
 

@@ -16,10 +16,13 @@ import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.KernelRules;
 import holdfast.model.netfilter.MemberAccess;
 import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -54,8 +57,10 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
 
     private static final String LIST_IGNORED =
             "; pveproxy ignores its access list, because www-data cannot read /etc/default/pveproxy";
-    private static final String READ_LIST =
-            "if the access list has the addresses of all administrators and members, activate it: chmod 644 /etc/default/pveproxy && systemctl reload pveproxy spiceproxy";
+    private static final Advice READ_LIST = Advice.onNode(
+                    "if the access list has the addresses of all administrators and members, activate it",
+                    "chmod 644 /etc/default/pveproxy && systemctl reload pveproxy spiceproxy")
+            .loading(Service.PVEPROXY.reload());
 
     @Override
     public Probe<Facts> probe(Policy policy) {
@@ -196,6 +201,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                             first.sources(),
                             first.service(),
                             first.rule().map(rule -> Clean.line(rule, 200)).orElse("more rules than can be evaluated"))
+                    .loading(ProxyAccess.advisedBy(first.rule()))
                     .evidence(ports.uncertain().stream()
                             .flatMap(port -> port.rule().stream())
                             .distinct()

@@ -1,6 +1,5 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Shell;
 import holdfast.checks.firewall.FirewallFile.Rule;
@@ -8,6 +7,7 @@ import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -141,7 +141,7 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
     }
 
     /** One chain of commands, so that nothing is deleted if a rule could not be added. */
-    private String ufw(Map<Cidr, String> clients, List<String> rules) {
+    private CharSequence ufw(Map<Cidr, String> clients, List<String> rules) {
         Stream<String> allow = clients.entrySet().stream()
                 .map(client -> "ufw allow from %s to any port %s proto tcp"
                         .formatted(client.getKey().shortest(), client.getValue()));
@@ -160,7 +160,7 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
                 .filter(rule -> rule.matches("\\d+/udp") && wide.contains(rule.replace("udp", "tcp")))
                 .map(rule -> rule.replace("/udp", ""));
         Stream<String> delete = Stream.concat(both, wide.stream()).map("ufw delete allow "::concat);
-        return AdviceLayout.block(
+        return Advice.block(
                 "on %s, allow the required clients, and only then delete the wide rules".formatted(access.node()),
                 List.of(Stream.concat(allow, delete).distinct().collect(Collectors.joining(" &&\n"))));
     }

@@ -109,7 +109,7 @@ public final class LocalSubnet {
             return new FirewallEdit.AddAlias(ALIAS, own);
         }
         boolean exists = access.cluster().aliases().containsKey(ALIAS);
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         advice.add(PolicyEntry.add("firewall.admin_networks", subnet.shortest())
                 .step("if you trust every host in %s, add it to the policy, and skip the other steps"
                         .formatted(subnet.shortest())));
@@ -152,7 +152,7 @@ public final class LocalSubnet {
                                         : isNamed()
                                                 ? "a rule uses the alias local_network"
                                                 : "holdfast restricts that only on a standalone node"),
-                advice.toArray(String[]::new));
+                advice.toArray(CharSequence[]::new));
     }
 
     /** Adds the effects of {@link #restriction} to a plan. */

@@ -16,6 +16,7 @@ import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.PacketKind;
 import holdfast.model.netfilter.Transport;
 import holdfast.model.policy.InputPolicy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.MemberAddresses;
 import holdfast.remote.probe.Sections;
@@ -130,7 +131,7 @@ record NodeTraffic(
     }
 
     /** If any address can use a service now, its clients are unknown, and the entry proposes the admin networks. */
-    private Optional<String> entry(Listener service, List<Loss> losses) {
+    private Optional<PolicyEntry> entry(Listener service, List<Loss> losses) {
         SourceAddresses lost = losses.stream()
                 .map(loss -> SourceAddresses.of(loss.lost()))
                 .reduce(SourceAddresses.NONE, SourceAddresses::or)
@@ -151,8 +152,7 @@ record NodeTraffic(
                         .filter(network ->
                                 !lost.and(SourceAddresses.of(List.of(network))).isEmpty())
                         .toList();
-        return Optional.of(KeptAccess.service(service.protocol(), service.port(), from.size() > 20 ? List.of() : from)
-                .command());
+        return Optional.of(KeptAccess.service(service.protocol(), service.port(), from.size() > 20 ? List.of() : from));
     }
 
     private void otherFirewall(Sections sections) {

@@ -6,6 +6,7 @@ import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.model.accounts.KeptAccess;
 import holdfast.model.netfilter.Observation;
 import holdfast.model.netfilter.Observation.Flow;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change.Precondition.Identity;
@@ -137,7 +138,7 @@ final class ObservedTraffic {
     }
 
     /** Public sources are not proposed, because most of them are scanners. */
-    private static List<String> entries(List<Flow> port) {
+    private static List<PolicyEntry> entries(List<Flow> port) {
         Flow first = port.getFirst();
         boolean isPing = first.protocol().equals("ping");
         List<Cidr> hosts = port.stream()
@@ -146,10 +147,9 @@ final class ObservedTraffic {
                 .distinct()
                 .toList();
         return List.of(KeptAccess.service(
-                        isPing ? "icmp" : first.protocol(),
-                        first.connection().port(),
-                        hosts.size() > SHOWN ? List.of() : hosts)
-                .command());
+                isPing ? "icmp" : first.protocol(),
+                first.connection().port(),
+                hosts.size() > SHOWN ? List.of() : hosts));
     }
 
     private Optional<String> service(Flow flow, Predicate<Flow> inFamily) {

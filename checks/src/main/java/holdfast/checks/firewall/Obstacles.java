@@ -1,6 +1,5 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
@@ -10,6 +9,7 @@ import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.accounts.KeptAccess;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,7 +48,7 @@ final class Obstacles {
         private final List<String> rules = new ArrayList<>();
         private final List<String> sharedRules = new ArrayList<>();
         private final List<Integer> publicPorts = new ArrayList<>();
-        private final List<String> steps = new ArrayList<>();
+        private final List<Advice> steps = new ArrayList<>();
         private final List<String> lastSteps = new ArrayList<>();
         private final List<String> drops = new ArrayList<>();
         private String subject = "";
@@ -101,7 +101,7 @@ final class Obstacles {
         }
 
         /** Adds steps that remove a rule, after which the login must be tested. */
-        Reason removing(String... advice) {
+        Reason removing(CharSequence... advice) {
             removes = true;
             return advising(advice);
         }
@@ -113,10 +113,10 @@ final class Obstacles {
             return this;
         }
 
-        Reason advising(String... advice) {
-            Stream.of(advice)
-                    .forEach(step ->
-                            steps.add(AdviceLayout.isBlock(step) ? Clean.block(step) : Clean.line(step, MAX_LINE)));
+        Reason advising(CharSequence... advice) {
+            for (Advice step : Advice.listOf(List.of(advice))) {
+                steps.add(step.reworded(step.isBlock() ? Clean::block : text -> Clean.line(text, MAX_LINE)));
+            }
             return this;
         }
     }
@@ -136,7 +136,7 @@ final class Obstacles {
     }
 
     void add(Harm harm, Refusal refusal) {
-        add(harm, refusal.refused().why()).advising(refusal.refused().instead().toArray(String[]::new));
+        add(harm, refusal.refused().why()).advising(refusal.refused().instead().toArray(CharSequence[]::new));
     }
 
     void addAll(Obstacles earlier) {
@@ -165,7 +165,7 @@ final class Obstacles {
 
     /** Returns the refusal. Whatever allows traffic comes before the steps, which may remove a rule. */
     Remedy.Refused refusal() {
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         List<Opening> approvals = all(reason -> reason.approvals);
         if (!approvals.isEmpty()) {
 
@@ -188,8 +188,7 @@ final class Obstacles {
                         Map.Entry::getKey,
                         LinkedHashMap::new,
                         Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
-        commands.forEach(
-                (where, lines) -> advice.add(AdviceLayout.block("add these rules, as root on " + where, lines)));
+        commands.forEach((where, lines) -> advice.add(Advice.block("add these rules, as root on " + where, lines)));
         advice.addAll(all(reason -> reason.steps));
         String order = advice.isEmpty() ? "" : "then ";
         all(reason -> reason.lastSteps).forEach(step -> advice.add(order + step));
@@ -199,11 +198,12 @@ final class Obstacles {
         }
         List<String> drops = all(reason -> reason.drops);
         if (!drops.isEmpty()) {
-            advice.add(AdviceLayout.block(
+            advice.add(Advice.block(
                     "to block unwanted traffic instead, leave it out above, and add its rule under Firewall for the node",
                     drops));
         }
-        return new Remedy.Refused(all(reason -> List.of(reason.why)), advice, Optional.empty(), Optional.empty());
+        return new Remedy.Refused(
+                all(reason -> List.of(reason.why)), Advice.listOf(advice), Optional.empty(), Optional.empty());
     }
 
     private <T> List<T> all(Function<Reason, List<T>> part) {

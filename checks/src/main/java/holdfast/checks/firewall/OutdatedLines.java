@@ -27,7 +27,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
     static final OutdatedLines NONE = new OutdatedLines(List.of(), List.of(), List.of());
 
     /** A line that stays, with the reason and the way forward. */
-    record Kept(String text, Cidr source, String why, String advice) {}
+    record Kept(String text, Cidr source, String why, CharSequence advice) {}
 
     static OutdatedLines of(RequiredAccess access) throws Refusal {
         List<FirewallFile.Entry> entries = new ArrayList<>();

@@ -7,7 +7,7 @@ final class Refusal extends Exception {
     private static final long serialVersionUID = 1L;
     private final transient Remedy.Refused refused;
 
-    Refusal(String why, String... advice) {
+    Refusal(String why, CharSequence... advice) {
         super(why);
         this.refused = Remedy.refused(why, advice);
     }

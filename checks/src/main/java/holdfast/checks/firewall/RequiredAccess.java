@@ -10,6 +10,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -410,7 +411,7 @@ record RequiredAccess(
                                     .orElse("")),
                     PolicyEntry.add("firewall.admin_networks", PolicyEntry.Placeholder.NETWORK)
                             .step("list a network that you always connect from, such as a VPN, in the policy"),
-                    "without one, leave SSH open to any address, and accept this failure: holdfast waive");
+                    Advice.holdfast("without one, leave SSH open to any address, and accept this failure", "waive"));
         }
     }
 

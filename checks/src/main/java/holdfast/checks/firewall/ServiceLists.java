@@ -47,8 +47,11 @@ final class ServiceLists {
             return refused.entrySet().stream()
                     .findFirst()
                     .map(one -> Verdict.unknown(
-                            "%s may be refused by %s; %s",
-                            one.getKey(), one.getValue().by(), one.getValue().advice()));
+                                    "%s may be refused by %s; %s",
+                                    one.getKey(),
+                                    one.getValue().by(),
+                                    one.getValue().advice())
+                            .loading(one.getValue().advice().loads()));
         }
         refused.values().removeIf(one -> !one.isCertain());
         return Optional.of(FaultId.addTo(
@@ -66,6 +69,6 @@ final class ServiceLists {
                 .advice(refused.values().stream()
                         .map(RefusedClient::advice)
                         .distinct()
-                        .toArray(String[]::new)));
+                        .toArray(CharSequence[]::new)));
     }
 }

@@ -94,7 +94,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
                                         .formatted(service(protocol, port), callers.node()))
                         .publishing(protocol, port)
                         .advising(PolicyEntry.remove("firewall.public_ports", port)
-                                .step("or remove the port from the policy"));
+                                .alternative("remove the port from the policy"));
             }
         }
         return closed;

@@ -2,6 +2,8 @@ package holdfast.checks.firewall;
 
 import holdfast.base.text.Clean;
 import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.model.accounts.KeptAccess;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Change.Precondition.Identity;
 import holdfast.remote.remedy.Remedy;
@@ -29,8 +31,8 @@ final class TrafficFindings {
     }
 
     /** Adds a reason that concerns the traffic of guests. */
-    void refuse(String why, Collection<String> instead) {
-        obstacles.add(Harm.GUESTS, why).advising(instead.toArray(String[]::new));
+    void refuse(String why, Collection<? extends CharSequence> instead) {
+        obstacles.add(Harm.GUESTS, why).advising(instead.toArray(CharSequence[]::new));
     }
 
     void ends(String access) {
@@ -42,12 +44,12 @@ final class TrafficFindings {
     }
 
     /** Adds a loss with the policy entries that prevent it. A saved plan without them has other keys. */
-    void ends(String access, Identity identity, List<String> entries) {
+    void ends(String access, Identity identity, List<PolicyEntry> entries) {
         ends(Change.Precondition.ends(Clean.line(access, MAX_LINE), "")
                 .identifiedBy(Identity.of(identity.keys().stream()
                         .map(key -> key + " (not in the policy)")
                         .toList()))
-                .keptBy(entries));
+                .keptBy(KeptAccess.step(entries)));
     }
 
     void caveat(String text) {

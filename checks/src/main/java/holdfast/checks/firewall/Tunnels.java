@@ -1,6 +1,5 @@
 package holdfast.checks.firewall;
 
-import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -11,6 +10,7 @@ import holdfast.model.netfilter.PacketFilter;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -177,11 +177,11 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
                                 .formatted(
                                         user.orElse("%s has the WireGuard tunnel %s".formatted(access.node(), tunnel))))
                 .advising(
-                        AdviceLayout.block(
+                        Advice.block(
                                 "in /etc/wireguard/%s.conf, give each [Peer] an Endpoint and this line"
                                         .formatted(tunnel),
                                 List.of("PersistentKeepalive = 25")),
-                        AdviceLayout.block(
+                        Advice.block(
                                 "load the file, as root on " + access.node(),
                                 List.of("wg-quick strip %1$s | wg addconf %1$s /dev/stdin"
                                         .formatted(Shell.word(tunnel)))),

@@ -7,6 +7,7 @@ import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Advice;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -84,9 +85,9 @@ record GuestFilters(
     }
 
     /** Says what a device lacks to reach the level. */
-    String advice(GuestSettings guest, GuestSettings.Nic nic, Level wanted) {
+    CharSequence advice(GuestSettings guest, GuestSettings.Nic nic, Level wanted) {
         if (configured.isEmpty()) {
-            return "enable the datacenter firewall: holdfast fix --checks firewall.enabled";
+            return Advice.holdfast("enable the datacenter firewall", "fix --checks firewall.enabled");
         }
         if (configuredLevel(guest, nic).compareTo(wanted) >= 0) {
             return "the firewall is configured but not loaded; find the cause on the node: journalctl -u pve-firewall -u proxmox-firewall -n 50";

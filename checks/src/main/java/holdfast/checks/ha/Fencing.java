@@ -182,7 +182,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                 .alsoEvidence(evidence(views))
                 .remedy(Remedy.refused(
                         "HA may have been stopped intentionally, and starting it can migrate or restart guests",
-                        faults.stream().map(HaStatus.Fault::advice).distinct().toArray(String[]::new))));
+                        faults.stream().map(HaStatus.Fault::advice).distinct().toArray(CharSequence[]::new))));
     }
 
     private static Optional<Verdict> open(List<View> views) {
@@ -286,7 +286,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                 .actual(String.join("; ", all))
                 .evidence(evidence(views))
                 .remedy(Remedy.refused(
-                        "an administrator must decide where the guests run", advice.toArray(String[]::new))));
+                        "an administrator must decide where the guests run", advice.toArray(CharSequence[]::new))));
     }
 
     private static List<String> evidence(List<View> views) {

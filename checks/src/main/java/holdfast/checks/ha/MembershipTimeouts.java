@@ -5,6 +5,7 @@ import static holdfast.audit.check.Verdict.fail;
 import holdfast.audit.check.Verdict;
 import holdfast.model.proxmox.RunningCorosync;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -38,21 +39,22 @@ final class MembershipTimeouts {
             return Optional.empty();
         }
         String longest = seconds(Collections.max(slow.values()));
-        return Optional.of(
-                fail(
-                                "corosync's token and consensus timeouts add up to %s on %s, so the watchdog can reset healthy members after another one fails",
-                                longest, String.join(", ", slow.keySet()))
-                        .comparedOn("corosync-timeouts", slow.keySet())
-                        .expected("at most " + seconds(LIMIT_MILLIS))
-                        .actual(longest)
-                        .remedy(
-                                Remedy.refused(
-                                        "shorter timeouts need a network with low latency, and a wrong corosync.conf stops all members at once",
-                                        "make sure that the result is GO, because the edit makes all members reload: holdfast quorum",
-                                        "on one member: cp /etc/pve/corosync.conf /etc/pve/corosync.conf.new",
-                                        "in the totem section of that copy, remove token and consensus, set token_coefficient to 125, and increase config_version",
-                                        "test the copy, and move it into place: corosync -t -c /etc/pve/corosync.conf.new && mv /etc/pve/corosync.conf.new /etc/pve/corosync.conf",
-                                        "corosync before 3.1.10-pve1 applies the change completely only at its next start; reboot the members one at a time: holdfast maintain --reboot always")));
+        return Optional.of(fail(
+                        "corosync's token and consensus timeouts add up to %s on %s, so the watchdog can reset healthy members after another one fails",
+                        longest, String.join(", ", slow.keySet()))
+                .comparedOn("corosync-timeouts", slow.keySet())
+                .expected("at most " + seconds(LIMIT_MILLIS))
+                .actual(longest)
+                .remedy(Remedy.refused(
+                        "shorter timeouts need a network with low latency, and a wrong corosync.conf stops all members at once",
+                        Advice.holdfast(
+                                "make sure that the result is GO, because the edit makes all members reload", "quorum"),
+                        "on one member: cp /etc/pve/corosync.conf /etc/pve/corosync.conf.new",
+                        "in the totem section of that copy, remove token and consensus, set token_coefficient to 125, and increase config_version",
+                        "test the copy, and move it into place: corosync -t -c /etc/pve/corosync.conf.new && mv /etc/pve/corosync.conf.new /etc/pve/corosync.conf",
+                        Advice.holdfast(
+                                "corosync before 3.1.10-pve1 applies the change completely only at its next start; reboot the members one at a time",
+                                "maintain --reboot always"))));
     }
 
     private static String seconds(long millis) {

@@ -16,6 +16,7 @@ import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
@@ -227,8 +228,9 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
                         "%s may be shared: passwordless sudo would give root access to keys that the policy does not approve (%s)"
                                 .formatted(user(), String.join(", ", unapproved)),
                         otherName(),
-                        "or remove those keys from the account once a new login with a listed key works, or add them to "
-                                + list()));
+                        Advice.or(
+                                "remove those keys from the account once a new login with a listed key works, or add them to "
+                                        + list())));
     }
 
     private Optional<Remedy> unsafeRemoval(List<KeyAccess.Key> keys) {

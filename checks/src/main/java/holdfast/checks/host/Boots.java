@@ -20,6 +20,7 @@ import holdfast.model.service.NextLoad;
 import holdfast.model.service.ServiceProbe;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
@@ -220,7 +221,10 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     Clean.line(detail, 350),
                     detail.contains("SSHD_OPTS")
                             ? "correct SSHD_OPTS in /etc/default/ssh before sshd is restarted"
-                            : "correct the error before sshd is restarted, then test and load the configuration: sshd -t && systemctl reload ssh");
+                            : Advice.onNode(
+                                            "correct the error before sshd is restarted, then test and load the configuration",
+                                            "sshd -t && systemctl reload ssh")
+                                    .loading(Service.SSHD.reload()));
         }
         // With socket activation, systemd binds the addresses.
         return state.startsWith("unbound ")
@@ -232,7 +236,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 : Optional.empty();
     }
 
-    private static Optional<BootFault> sshd(FaultId id, String cause, String advice) {
+    private static Optional<BootFault> sshd(FaultId id, String cause, CharSequence advice) {
         return Optional.of(new BootFault(
                 id,
                 "sshd will not start at the next boot: " + cause,
@@ -253,7 +257,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 Severity.HIGH,
                 refused(
                         "the next reload of sshd would lock you out, and only you know which settings were intended",
-                        LoadFault.corrections(faults).toArray(String[]::new))));
+                        LoadFault.corrections(faults).toArray(CharSequence[]::new))));
     }
 
     private static Optional<BootFault> corosync(HostSetup host, BootUnits units) {
@@ -284,7 +288,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     obstacles.stream()
                             .flatMap(obstacle -> obstacle.remedy().advice().stream())
                             .distinct()
-                            .toArray(String[]::new));
+                            .toArray(CharSequence[]::new));
         }
         List<Remedy.Steps> steps = obstacles.stream()
                 .map(BootFault::remedy)

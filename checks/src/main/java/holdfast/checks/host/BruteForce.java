@@ -29,6 +29,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.net.InetAddress;
@@ -111,7 +112,9 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                         .expected("no ban of a listed source")
                         .actual(Plural.list(banned, 10))
                         .advice(
-                                "find the failed logins, and correct the client's password or key: holdfast access failures",
+                                Advice.holdfast(
+                                        "find the failed logins, and correct the client's password or key",
+                                        "access failures"),
                                 "then lift the ban: fail2ban-client unban " + String.join(" ", banned)));
     }
 
@@ -318,7 +321,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
             return Remedy.refused(
                     "%s is exempt from bans because it is a cluster member, or is listed in firewall.admin_networks, host.fail2ban_exempt or fail2ban's ignoreip"
                             .formatted(unblocked.getFirst().address()),
-                    "find and stop the client at that address: holdfast access failures");
+                    Advice.holdfast("find and stop the client at that address", "access failures"));
         }
         return isSetUp(facts)
                 ? Remedy.refused(

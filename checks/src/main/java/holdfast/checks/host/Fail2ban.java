@@ -8,6 +8,7 @@ import holdfast.model.access.FailedLogins;
 import holdfast.model.fact.linux.PackageFact;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
@@ -64,7 +65,9 @@ public final class Fail2ban {
                 if grep -qsiE '^ *enabled *[=:] *(true|yes|on|1)' "$file"; then echo "$file"; fi
             done""".formatted(JAIL),
             "the installation would start your own jails without exemptions for members and administrators",
-            "move these files out of /etc/fail2ban, and run the fix; then restore them, and run: holdfast fix --reconcile");
+            Advice.holdfast(
+                    "move these files out of /etc/fail2ban, and run the fix; then restore them, and run",
+                    "fix --reconcile"));
 
     /** The model of the filter template, which has no variables. */
     public record Filter() {}
@@ -193,6 +196,7 @@ public final class Fail2ban {
                                         List.of(),
                                         LIMIT)
                                 .declaring(restart.effects())
+                                .loading(restart.loads())
                                 .manual(restart.manual())
                         : restart);
         changes.add(new Change.Run(

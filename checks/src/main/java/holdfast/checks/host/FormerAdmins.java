@@ -21,6 +21,7 @@ import holdfast.model.proxmox.NodeFacts;
 import holdfast.model.record.NodeRecord;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,15 +128,16 @@ public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Fa
     }
 
     /** An outdated clone lacks a new colleague, just as a current one lacks a former administrator. */
-    static String[] advice(List<String> former) {
-        Stream<String> offboarding = former.stream()
-                .map(name ->
-                        "if %s has left, end the access, with the person's Proxmox VE user if it differs: holdfast access offboard %s --linux-user %s"
-                                .formatted(Clean.line(name, 40), Shell.word(name + "@pam"), Shell.word(name)));
+    static CharSequence[] advice(List<String> former) {
+        Stream<Advice> offboarding = former.stream()
+                .map(name -> Advice.holdfast(
+                        "if %s has left, end the access, with the person's Proxmox VE user if it differs"
+                                .formatted(Clean.line(name, 40)),
+                        "access offboard %s --linux-user %s".formatted(Shell.word(name + "@pam"), Shell.word(name))));
         return Stream.concat(
                         Stream.of(
                                 "if a team shares this project, first update your clone (git pull) and scan again, because a colleague may have added the account"),
                         offboarding)
-                .toArray(String[]::new);
+                .toArray(CharSequence[]::new);
     }
 }

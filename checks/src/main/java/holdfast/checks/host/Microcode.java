@@ -11,6 +11,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
@@ -118,7 +119,7 @@ public final class Microcode extends ExtendedCheck {
         if (obstacle.isPresent()) {
             return Remedy.refused(
                     "the fix rewrites the initramfs, and host.boots does not pass: " + obstacle.get(),
-                    "resolve that first: holdfast scan --checks host.boots");
+                    Advice.holdfast("resolve that first", "scan --checks host.boots"));
         }
         List<Change> changes = new ArrayList<>(repository.read(source).orElse(List.of()));
         String effect =

@@ -15,6 +15,7 @@ import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Advice;
 import java.time.Duration;
 import java.util.List;
 
@@ -76,8 +77,9 @@ public final class PlainSecrets implements Check.OfNode<PlainSecrets.Facts> {
                 .forEach(leak -> faults.add(
                         FaultId.of("secret", leak.token(), leak.path()),
                         "the secret of %s is in %s".formatted(leak.token(), leak.path()),
-                        "create a new secret in a file that only its client can read, switch the client, and repeat the command to revoke the old one: holdfast token rotate %s --secret-file FILE"
-                                .formatted(Shell.quote(leak.token()))));
+                        Advice.holdfast(
+                                "create a new secret in a file that only its client can read, switch the client, and repeat the command to revoke the old one",
+                                "token rotate %s --secret-file FILE".formatted(Shell.quote(leak.token())))));
         return faults.failure("no secret of a live token in these files")
                 .orElseGet(() -> facts.tokens() == 0
                         ? Verdict.nothingToExamine("there are no live API tokens")

@@ -244,7 +244,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                                     "passwd " + Shell.quote(violation.account().name()))
                             .distinct()
                             .limit(6)
-                            .toArray(String[]::new));
+                            .toArray(CharSequence[]::new));
         }
         // Expiring an administrator would leave the API tokens active, and an outdated policy must not lock a person
         // out.
@@ -303,7 +303,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
     }
 
     private static Remedy manual(String why, List<Violation> violations, Accounts accounts) {
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         advice.add(PolicyEntry.addAll(
                         "host.root_users",
                         violations.stream()
@@ -318,7 +318,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
             advice.add(PolicyEntry.add("host.accepted_sudo_commands", PolicyEntry.Placeholder.COMMAND)
                     .step("if a command cannot give root access, accept it in the policy"));
         }
-        return refused(why, advice.toArray(String[]::new));
+        return refused(why, advice.toArray(CharSequence[]::new));
     }
 
     /** An expired account cannot log in or use sudo, and keeps its password and keys. */

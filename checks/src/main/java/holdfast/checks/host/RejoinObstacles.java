@@ -3,6 +3,7 @@ package holdfast.checks.host;
 import holdfast.audit.check.Severity;
 import holdfast.model.quorum.HostObstacles;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class RejoinObstacles {
                 fatal.stream().map(BootFault::message).toList(),
                 fatal.stream()
                         .flatMap(fault -> fault.remedy().advice().stream())
+                        .map(Advice::toString)
                         .distinct()
                         .toList(),
                 warnings,

@@ -9,6 +9,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.checks.host.HostSetup.Mount;
 import holdfast.checks.host.HostSetup.NodeName;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.util.List;
 import java.util.Optional;
@@ -136,5 +137,5 @@ final class SetupFaults {
                     "holdfast cannot determine which network settings are correct",
                     "review the changes: diff -u /etc/network/interfaces /etc/network/interfaces.new",
                     "apply the changes now in the web interface, under the node's System > Network > Apply Configuration",
-                    "or discard the changes: rm /etc/network/interfaces.new"));
+                    Advice.or("discard the changes: rm /etc/network/interfaces.new")));
 }

@@ -20,6 +20,7 @@ import holdfast.model.access.LogPath;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -126,7 +127,7 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
                             .map(group -> "%s: %s".formatted(group.description(), group.count()))
                             .toList())
                     .advice(
-                            "find the source of the failed logins: holdfast access failures",
+                            Advice.holdfast("find the source of the failed logins", "access failures"),
                             "if the source is your own client, correct its password or token",
                             "close the port to untrusted networks: see firewall.exposure",
                             "block brute-force attempts: see host.brute-force",

@@ -25,7 +25,9 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,11 +162,11 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
                                         "the policy requires log forwarding, but names no collector",
                                         PolicyEntry.set("logging.collector", "HOST:PORT")
                                                 .step("name a syslog server in the policy"),
-                                        PolicyEntry.step(
-                                                "or do not require forwarding",
+                                        Advice.or(PolicyEntry.step(
+                                                "do not require forwarding",
                                                 List.of(
                                                         PolicyEntry.set("logging.require_forwarding", false),
-                                                        PolicyEntry.set("logging.verify_command", ""))))
+                                                        PolicyEntry.set("logging.verify_command", "")))))
                                 .then(removal));
     }
 
@@ -262,7 +264,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
                             : described(failed)
                                     .advice(unread.stream()
                                             .map(file -> input(rows, file))
-                                            .toArray(String[]::new)));
+                                            .toArray(CharSequence[]::new)));
         }
         sending.ifPresent(row -> faults.add(evaluateSender(row, state, policy)));
         state.gap().map(Forwarding::lost).ifPresent(faults::add);
@@ -320,11 +322,13 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
     }
 
     /** Returns the advice for a log that the operator's own forwarder does not read. */
-    private static String input(Rows rows, String file) {
+    private static CharSequence input(Rows rows, String file) {
         return rows.values("running").equals(List.of("rsyslog.service"))
                         && rows.values("module").contains("imfile")
-                ? "add this line to rsyslog's configuration, and restart rsyslog: input(type=\"imfile\" File=\"%s\" Tag=\"%s\")"
-                        .formatted(file, file.endsWith("index") ? "pve-tasks" : "pveproxy-access")
+                ? Advice.of(
+                                "add this line to rsyslog's configuration, and restart rsyslog: input(type=\"imfile\" File=\"%s\" Tag=\"%s\")"
+                                        .formatted(file, file.endsWith("index") ? "pve-tasks" : "pveproxy-access"))
+                        .loading(Service.RSYSLOG.restart())
                 : "add %s to the inputs of the forwarder".formatted(file);
     }
 

@@ -7,6 +7,7 @@ import holdfast.model.access.LogPath;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.ServiceLoads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -216,7 +217,9 @@ public final class Journal {
         return List.of(
                 new Change.WriteFile(DROP_IN, "logging/journald.conf", model),
                 new Change.Reload(
-                                "systemctl restart systemd-journald.service && journalctl --flush", "restart journald")
+                                "systemctl restart systemd-journald.service && journalctl --flush",
+                                "restart journald",
+                                ServiceLoads.NONE)
                         .keepingVote());
     }
 }

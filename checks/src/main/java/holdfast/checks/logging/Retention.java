@@ -23,6 +23,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
@@ -153,12 +154,12 @@ public final class Retention implements Check.WithFiles<Retention.Facts> {
             return failed.remedy(remedy(facts, days));
         }
         boolean isCopied = faults.size() == gaps.size() && gaps.stream().allMatch(Gap::isCopiedToDisk);
-        List<String> advice =
+        List<Advice> advice =
                 new ArrayList<>(gaps.stream().map(Gap::advice).distinct().toList());
         if (faults.size() > gaps.size()) {
-            advice.add("then fix the retention: holdfast fix --checks logging.retention");
+            advice.add(Advice.holdfast("then fix the retention", "fix --checks logging.retention"));
         }
-        return (isCopied ? failed.severity(Severity.LOW) : failed).advice(advice.toArray(String[]::new));
+        return (isCopied ? failed.severity(Severity.LOW) : failed).advice(advice);
     }
 
     private static Remedy remedy(Facts facts, int days) {

@@ -11,6 +11,7 @@ import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.RemoveFile;
+import holdfast.remote.remedy.Service;
 import holdfast.remote.remedy.ServiceUnit;
 import holdfast.remote.remedy.UndoScript;
 import java.time.Duration;
@@ -179,7 +180,8 @@ public final class Rsyslog {
                 "! command -v rsyslogd >/dev/null || rsyslogd -N1", "rsyslog's configuration", "rsyslogd -N1"));
         changes.add(new Change.Reload(
                         "! systemctl is-active -q rsyslog.service || systemctl restart rsyslog.service",
-                        "restart rsyslog")
+                        "restart rsyslog",
+                        Service.RSYSLOG.restart())
                 .keepingVote());
         changes.add(Change.Precondition.ends("log forwarding to " + collector, ""));
         return Remedy.steps(changes.toArray(Change[]::new));
@@ -223,6 +225,7 @@ public final class Rsyslog {
                                 List.of(),
                                 LIMIT,
                                 run.manual())
-                        .declaring(run.effects());
+                        .declaring(run.effects())
+                        .loading(run.loads());
     }
 }

@@ -8,9 +8,11 @@ import holdfast.model.netfilter.Endpoint;
 import holdfast.model.netfilter.ListeningSocket;
 import holdfast.model.netfilter.MemberAccess;
 import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.netfilter.Reachability;
 import holdfast.model.netfilter.Transport;
 import holdfast.model.policy.Policy;
+import holdfast.remote.remedy.ServiceLoads;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -73,6 +75,7 @@ final class GuestAccess {
     private final List<Integer> publicPorts;
     private final List<Opening> openings = new ArrayList<>();
     private final List<String> uncertainties = new ArrayList<>();
+    private ServiceLoads advised = ServiceLoads.NONE;
     private final SortedSet<String> exceptions = new TreeSet<>();
 
     GuestAccess(MemberAccess members, Policy policy, Set<String> links) {
@@ -169,8 +172,14 @@ final class GuestAccess {
                 .min(Comparator.comparing(Opening::path));
     }
 
+    /** Returns what the uncertainties advise to load. */
+    ServiceLoads advised() {
+        return advised;
+    }
+
     private void addUncertainty(String link, Service service, Reachability access, boolean possible) {
         if (possible) {
+            advised = advised.and(ProxyAccess.advisedBy(access.cause(access.uncertain())));
             uncertainties.add("%s on %s depends on %s"
                     .formatted(
                             service.label(),

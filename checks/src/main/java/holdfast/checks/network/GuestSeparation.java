@@ -23,6 +23,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -104,7 +105,8 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                     access.openings().isEmpty() && access.uncertainties().isEmpty() ? List.of() : untraced;
         }
         if (!uncertainties.isEmpty()) {
-            return unknown("cannot determine whether guests can reach the node: %s", uncertainties.getFirst());
+            return unknown("cannot determine whether guests can reach the node: %s", uncertainties.getFirst())
+                    .loading(access.advised());
         }
         if (!filter.unrecognized().isEmpty()) {
             return Verdict.unrecognized(filter.unrecognized());
@@ -171,20 +173,20 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                 .expected("a firewall rule or a separate network between guests and the node")
                 .actual("%s on %s".formatted(services, links))
                 .evidence(evidence)
-                .advice(advice(bridges, path, worst).toArray(String[]::new));
+                .advice(advice(bridges, path, worst).toArray(CharSequence[]::new));
     }
 
     private static String list(List<Opening> openings, Function<Opening, String> part) {
         return Plural.list(openings.stream().map(part).distinct().toList(), MAX_LISTED);
     }
 
-    private static List<String> advice(Bridges bridges, Path path, List<Opening> openings) {
+    private static List<CharSequence> advice(Bridges bridges, Path path, List<Opening> openings) {
         List<String> links = openings.stream()
                 .map(opening -> Clean.line(opening.link(), 20))
                 .distinct()
                 .limit(MAX_LISTED)
                 .toList();
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         advice.add(
                 "keep your session open until a new login works; if you connect through a guest, such as a VPN gateway, first give that guest another route or an ACCEPT rule");
         switch (path) {
@@ -193,7 +195,8 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                         "move the guests to a VLAN or bridge on which the node has no address, not even an IPv6 link-local one");
                 if (path == Path.UNFILTERED) {
                     advice.add(
-                            "or enable the firewall and close the ports that it leaves open: see firewall.enabled and firewall.exposure");
+                            Advice.or(
+                                    "enable the firewall and close the ports that it leaves open: see firewall.enabled and firewall.exposure"));
                 }
                 advice.add(
                         "%s, list the members and administrators individually in the IP set 'management', including your own address, limit network-wide rules to the hosts that need them, and then set the alias local_network in cluster.fw to one member's address"
@@ -210,10 +213,10 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                 advice.add(
                         "enable the firewall and close the ports that it leaves open: see firewall.enabled and firewall.exposure");
                 // sysctl uses a slash for each dot in an interface name.
-                links.forEach(link -> advice.add(
-                        "or remove the link-local address, and add the same setting to /etc/sysctl.d: sysctl -w %s"
+                links.forEach(link -> advice.add(Advice.or(
+                        "remove the link-local address, and add the same setting to /etc/sysctl.d: sysctl -w %s"
                                 .formatted(Shell.word(
-                                        "net.ipv6.conf.%s.disable_ipv6=1".formatted(link.replace('.', '/'))))));
+                                        "net.ipv6.conf.%s.disable_ipv6=1".formatted(link.replace('.', '/')))))));
             }
         }
         if (openings.stream().anyMatch(opening -> bridges.isVlan(opening.link()))) {

@@ -20,7 +20,9 @@ import holdfast.model.proxmox.NodeCertificates;
 import holdfast.model.proxmox.ServiceState;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -241,8 +243,12 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 "make sure that the user www-data can read that file",
                 facts.certificateFault().isPresent()
                         ? "before you restart pveproxy, fix its certificate: see certificate.expiry"
-                        : "then restart pveproxy%s: systemctl restart pveproxy"
-                                .formatted(facts.inCluster(" (without quorum, the API is down for 93 seconds)")));
+                        : Advice.onNode(
+                                        "then restart pveproxy%s"
+                                                .formatted(facts.inCluster(
+                                                        " (without quorum, the API is down for 93 seconds)")),
+                                        "systemctl restart pveproxy")
+                                .loading(Service.PVEPROXY.restart()));
     }
 
     /** An address has several notations, and {@code ::} is shown as {@code *}. */
@@ -282,12 +288,13 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                         .evidence(evidence)
                         .advice(
                                 "in /etc/default/pveproxy, list the administrators' and the nodes' networks in ALLOW_FROM, with DENY_FROM=\"all\" and POLICY=\"allow\"",
-                                "then: systemctl reload pveproxy spiceproxy");
+                                ProxyAccess.reload("then"));
             }
             if (!endpoint.error().isEmpty() && facts.certificateFault().isEmpty()) {
                 return unknown(
-                        "the API could not be tested: pveproxy closes connections from all of the node's addresses; add one to ALLOW_FROM in /etc/default/pveproxy (%s), then: systemctl reload pveproxy spiceproxy",
-                        settings);
+                                "the API could not be tested: pveproxy closes connections from all of the node's addresses; add one to ALLOW_FROM in /etc/default/pveproxy (%s), then: systemctl reload pveproxy spiceproxy",
+                                settings)
+                        .loading(Service.PVEPROXY.reload());
             }
         }
         if (!endpoint.connected()) {

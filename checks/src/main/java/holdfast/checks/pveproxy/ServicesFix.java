@@ -4,8 +4,10 @@ import holdfast.model.proxmox.CertificateKeys.State;
 import holdfast.model.proxmox.NodeCertificates;
 import holdfast.model.proxmox.Reissue;
 import holdfast.model.proxmox.ServiceState;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +96,7 @@ final class ServicesFix {
                 "port %d is in use by %s, and holdfast never stops a program that it did not start"
                         .formatted(port, String.join(", ", holders)),
                 "identify the program and check whether it is needed: ss -ltnp 'sport = :%d'".formatted(port),
-                "stop the program or move it to another port, then run: systemctl restart pveproxy");
+                Advice.onNode("stop the program or move it to another port, then run", "systemctl restart pveproxy")
+                        .loading(Service.PVEPROXY.restart()));
     }
 }

@@ -16,6 +16,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -129,7 +130,8 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
         if (ProxyAccess.isRestrictive(endpoint.settings())) {
             changes.add(new Change.Reload(
                             "! systemctl is-active -q spiceproxy.service || systemctl reload spiceproxy.service",
-                            "reload spiceproxy, which reads the same file")
+                            "reload spiceproxy, which reads the same file",
+                            Service.PVEPROXY.reload())
                     .keepingVote()
                     .manual("systemctl reload spiceproxy"));
         }

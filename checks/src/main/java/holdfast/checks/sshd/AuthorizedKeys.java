@@ -29,6 +29,7 @@ import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
@@ -222,8 +223,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                                     .containsAll(decided.stream()
                                             .map(FailingKey::user)
                                             .toList())
-                    ? failure.advice(
-                            "replace these keys with those in host.admins: holdfast fix --checks host.admin-account")
+                    ? failure.advice(Advice.holdfast(
+                            "replace these keys with those in host.admins", "fix --checks host.admin-account"))
                     : failure.remedy(remedy(facts.sshd(), membership, rest.isEmpty() ? decided : rest, policy));
         }
         facts.accounts().withUnknownRules().stream()
@@ -455,7 +456,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 return refused(
                         "%s has no quorum, so its copy of %s cannot change"
                                 .formatted(Clean.line(membership.nodeName(), 64), file.path()),
-                        "restore that member's quorum first: holdfast quorum");
+                        Advice.holdfast("restore that member's quorum first", "quorum"));
             }
             if (user.equals(LoginKeys.AUTHORITIES)) {
                 return refused(
@@ -475,8 +476,10 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         "no administrator key would remain for %s".formatted(user),
                         policy.host().admins().isEmpty()
                                 ? "add a trusted key first: ssh-copy-id %s@NODE".formatted(user)
-                                : "list the person in host.admins, or end the access: holdfast access offboard %s --linux-user %s"
-                                        .formatted(Shell.word(user + "@pam"), Shell.word(user)));
+                                : Advice.holdfast(
+                                        "list the person in host.admins, or end the access",
+                                        "access offboard %s --linux-user %s"
+                                                .formatted(Shell.word(user + "@pam"), Shell.word(user))));
             }
             changes.add(new Change.EditFile(
                             file.path(),

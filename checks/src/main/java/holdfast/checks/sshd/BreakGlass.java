@@ -190,7 +190,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                     .advice(
                             "add a key to a local file listed in AuthorizedKeysFile, by default /root/.ssh/authorized_keys2",
                             PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER)
-                                    .step("or add another break-glass user to the policy"));
+                                    .alternative("add another break-glass user to the policy"));
         }
         String unverified = names(all.stream().filter(one -> !one.isVerified()));
         return pass(

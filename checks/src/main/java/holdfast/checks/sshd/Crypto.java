@@ -17,8 +17,10 @@ import holdfast.model.accounts.Globs;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.OfferedAlgorithms;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -233,7 +235,7 @@ public final class Crypto implements Check.WithFiles<Sshd> {
             if (out.isEmpty()) {
                 return Remedy.refused(
                         "the sshd configuration no longer allows these algorithms, but sshd has not been reloaded",
-                        "systemctl reload ssh");
+                        Advice.onNode("", "systemctl reload ssh").loading(Service.SSHD.reload()));
             }
             List<String> left = now.stream().filter(name -> !out.contains(name)).toList();
             if (left.isEmpty()) {

@@ -9,6 +9,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Shell;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
 import holdfast.remote.probe.OfferedAlgorithms;
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 
 /** Checks the size of the RSA host key. For the other types, the algorithm's name determines the size. */
@@ -55,7 +56,7 @@ final class HostKeySizes {
                 .advice(
                         "replace the key (clients will warn that the host key has changed): ssh-keygen -t rsa -b 4096 -N '' -f "
                                 + Shell.quote(path),
-                        facts.reloadCommand(),
+                        Advice.onNode("", facts.reloadCommand()).loading(facts.reloadLoads()),
                         "on a cluster member, publish the new key: pvecm updatecerts");
         if (!(algorithms instanceof Verdict.Fail fail)) {
             return key;

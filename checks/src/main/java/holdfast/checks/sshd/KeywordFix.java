@@ -3,10 +3,12 @@ package holdfast.checks.sshd;
 import holdfast.model.fact.Deviation;
 import holdfast.model.fact.ValueType;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +139,7 @@ final class KeywordFix {
             return Optional.of(Remedy.refused(
                     "%s is set in %s, and a drop-in file cannot reliably override it, because sshd uses the last value of this keyword"
                             .formatted(name, line.place()),
-                    "change or remove that line, then reload sshd"));
+                    Advice.of("change or remove that line, then reload sshd").loading(Service.SSHD.reload())));
         }
         return DropInFix.isEarlier(line, DROP_IN)
                 ? Optional.of(Remedy.refused(

@@ -3,6 +3,7 @@ package holdfast.checks.sshd;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
 import holdfast.model.accounts.AllowLists;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,7 +58,7 @@ record Restriction(String keyword, Sshd.Caller caller) {
         Map<String, List<Restriction>> byCause = all.stream()
                 .collect(Collectors.groupingBy(one -> one.describe(facts), LinkedHashMap::new, Collectors.toList()));
         List<String> reasons = new ArrayList<>();
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         byCause.forEach((cause, same) -> {
             List<String> from = same.stream()
                     .map(one -> sources.stream()
@@ -70,12 +71,13 @@ record Restriction(String keyword, Sshd.Caller caller) {
             reasons.add(cause + " from " + Plural.list(from, 5));
             advice.add(same.getFirst().advice(facts, String.join(",", from)));
         });
-        advice.add("then reload sshd, and run the fix again: sshd -t && " + facts.reloadCommand());
+        advice.add(Advice.onNode("then reload sshd, and run the fix again", "sshd -t && " + facts.reloadCommand())
+                .loading(facts.reloadLoads()));
         return all.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Remedy.refused(
                         String.join("; ", reasons) + "; holdfast does not remove a restriction that may be intentional",
-                        advice.toArray(String[]::new)));
+                        advice.toArray(CharSequence[]::new)));
     }
 
     private String advice(Sshd facts, String from) {

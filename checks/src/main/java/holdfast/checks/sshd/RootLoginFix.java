@@ -13,6 +13,7 @@ import holdfast.model.accounts.AccessRule;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Lockout;
 import holdfast.remote.remedy.Remedy;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 /** The fix of {@link RootLogin}: one drop-in for all of its faults. */
 final class RootLoginFix {
 
-    private static final String KEYS_BETWEEN_MEMBERS = PolicyEntry.set(
+    private static final Advice KEYS_BETWEEN_MEMBERS = PolicyEntry.set(
                     "sshd.root_login_from_peers", "prohibit-password")
             .step("allow root's key login between the members in the policy");
 
@@ -250,16 +251,16 @@ final class RootLoginFix {
                                     .map(client -> " from " + client.address())
                                     .orElse("")),
                     Lockout.ADD_ACCOUNT,
-                    "or run the fix as an existing user who can become root: -e ansible_user=USER -b",
-                    PolicyEntry.step(
-                            "or keep root's key login for this machine in the policy, and add a break-glass user",
+                    Advice.or("run the fix as an existing user who can become root: -e ansible_user=USER -b"),
+                    Advice.or(PolicyEntry.step(
+                            "keep root's key login for this machine in the policy, and add a break-glass user",
                             List.of(
                                     PolicyEntry.add(
                                             LoginExceptions.ROOT_KEY,
                                             facts.client()
                                                     .map(Sshd.Caller::address)
                                                     .orElse(PolicyEntry.Placeholder.ADDRESS.name())),
-                                    PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER)))));
+                                    PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER))))));
         }
         return left == PROHIBIT_PASSWORD && !facts.login().byKey()
                 ? Optional.of(Remedy.refused(

@@ -18,6 +18,8 @@ import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
+import holdfast.remote.remedy.ServiceLoads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -488,10 +490,11 @@ record Sshd(
             return verdict instanceof Verdict.Fail
                     ? verdict
                     : Verdict.unknown(
-                            "SSH from %s may be refused by %s; %s",
-                            first.getKey().shortest(),
-                            first.getValue().by(),
-                            first.getValue().advice());
+                                    "SSH from %s may be refused by %s; %s",
+                                    first.getKey().shortest(),
+                                    first.getValue().by(),
+                                    first.getValue().advice())
+                            .loading(first.getValue().advice().loads());
         }
         refused.values().removeIf(why -> !why.isCertain());
         Verdict.Fail fail = Verdict.fail(
@@ -508,7 +511,7 @@ record Sshd(
                 .severity(Severity.MEDIUM)
                 .expected("a login from " + Cidr.list(refused.keySet()))
                 .actual("refused by TCP wrappers")
-                .advice(refused.values().stream().map(RefusedClient::advice).toArray(String[]::new));
+                .advice(refused.values().stream().map(RefusedClient::advice).toArray(CharSequence[]::new));
         return verdict instanceof Verdict.Fail ? FaultId.withFurther(verdict, fail) : fail;
     }
 
@@ -528,16 +531,22 @@ record Sshd(
         }
         return written instanceof Verdict.Fail fail
                 ? Verdict.unknown(
-                        "the effective settings are unknown: %s; after a reload: %s; run '%s' and scan again",
-                        stale.get().why(), fail.because(), stale.get().command(reloadCommand()))
+                                "the effective settings are unknown: %s; after a reload: %s; run '%s' and scan again",
+                                stale.get().why(), fail.because(), stale.get().command(reloadCommand()))
+                        .loading(reloadLoads())
                 : Verdict.unknown(
-                        "the sshd configuration files are compliant, but %s: run '%s' and scan again",
-                        stale.get().why(), stale.get().command(reloadCommand()));
+                                "the sshd configuration files are compliant, but %s: run '%s' and scan again",
+                                stale.get().why(), stale.get().command(reloadCommand()))
+                        .loading(reloadLoads());
     }
 
     /** A reload terminates a socket-activated sshd, which cannot bind the port that systemd holds. */
     String reloadCommand() {
         return socketActivated ? "systemctl try-restart ssh" : "systemctl reload ssh";
+    }
+
+    ServiceLoads reloadLoads() {
+        return socketActivated ? Service.SSHD.restart() : Service.SSHD.reload();
     }
 
     /** Warns about each source in the policy that more than one client connects from. */

@@ -107,7 +107,7 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
                         faults.stream()
                                 .flatMap(fault -> fault.advice().stream())
                                 .distinct()
-                                .toArray(String[]::new)));
+                                .toArray(CharSequence[]::new)));
     }
 
     private static String summary(StorageState state, DiskHealth disks) {

@@ -9,11 +9,13 @@ import holdfast.remote.probe.ClockOffset;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.AptLock;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Change.Precondition.Identity;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.ServiceLoads;
 import holdfast.remote.remedy.ServiceUnit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +56,8 @@ public final class ChronyFix {
     private static final String SLEW = "{ [ ! -e /etc/corosync/corosync.conf ] || chronyc makestep 1 0 >/dev/null; }";
 
     private static final Change.Reload RELOAD = new Change.Reload(
-                    SLEW + " && chronyc reload sources", "reload the chrony sources", "chronyc reload sources")
+                    SLEW + " && chronyc reload sources", "reload the chrony sources", ServiceLoads.NONE)
+            .manual("chronyc reload sources")
             .keepingVote();
 
     private static final Pattern SERVER = Pattern.compile("(?m)^server (\\S+)");
@@ -167,7 +170,7 @@ public final class ChronyFix {
                                         server.describe(),
                                         server.isAuthenticated() ? "uses authentication" : "is not a valid host name"),
                         "repair that daemon: systemctl status " + server.daemon(),
-                        "or " + Obstacles.LIST_SERVERS);
+                        Advice.or(Obstacles.LIST_SERVERS));
             }
         }
         return new ChronyFix(
@@ -219,8 +222,8 @@ public final class ChronyFix {
                 new Obstacles(steps, isRunning(), ignoresServers, slewManually())));
     }
 
-    private List<String> slewManually() {
-        List<String> steps = new ArrayList<>();
+    private List<CharSequence> slewManually() {
+        List<CharSequence> steps = new ArrayList<>();
         if (!facts.chrony().installed()) {
             steps.add(
                     "a new chrony can step the clock, so install it while the node runs no guests, HA or Ceph services: apt install chrony");

@@ -6,7 +6,9 @@ import holdfast.base.text.Shell;
 import holdfast.checks.time.TimeState.ConfiguredSource;
 import holdfast.checks.time.TimeState.PolledSource;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,18 +22,20 @@ import java.util.function.Function;
  * @param ignoresServers whether chrony's configuration keeps it from reading the policy's servers
  * @param slewManually the steps for an offset that is too large for the fix
  */
-record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, List<String> slewManually)
+record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, List<CharSequence> slewManually)
         implements Function<List<String>, Remedy> {
 
     private static final PolicyEntry SERVER = PolicyEntry.add("time.servers", PolicyEntry.Placeholder.SERVER);
     private static final PolicyEntry ADDRESS = PolicyEntry.add("time.servers", PolicyEntry.Placeholder.ADDRESS);
 
-    static final String LIST_SERVERS = SERVER.step("list NTP servers in the policy");
+    static final Advice LIST_SERVERS = SERVER.step("list NTP servers in the policy");
 
     static final String WITHOUT_STEP = " && chronyc makestep 1 0";
 
     /** After a failed lookup or key exchange, chrony waits ever longer, and "chronyc refresh" does not end that. */
-    static final String RESTART = "restart chrony without stepping the clock: systemctl restart chrony" + WITHOUT_STEP;
+    static final Advice RESTART = Advice.onNode(
+                    "restart chrony without stepping the clock", "systemctl restart chrony" + WITHOUT_STEP)
+            .loading(Service.CHRONY.restart());
 
     static final String INCLUDE_SOURCES =
             "add the line 'sourcedir %s' to /etc/chrony/chrony.conf".formatted(TimeState.SOURCES);
@@ -43,10 +47,10 @@ record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, Li
             return fix;
         }
         List<String> reasons = new ArrayList<>();
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         for (String line : obstacles) {
             String keyword = line.split(" ", 2)[0];
-            List<String> repair = repair(keyword);
+            List<CharSequence> repair = repair(keyword);
             // A line without a keyword is the error of a program.
             reasons.add(Clean.line(
                     repair.isEmpty() ? line : line.substring(keyword.length()).strip(), 300));
@@ -60,7 +64,7 @@ record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, Li
         return new Remedy.Refused(String.join("; ", reasons), advice, Optional.empty());
     }
 
-    private List<String> repair(String obstacle) {
+    private List<CharSequence> repair(String obstacle) {
         return switch (obstacle) {
             case "unconfigured" -> List.of(LIST_SERVERS);
             case "no-response" ->
@@ -82,7 +86,7 @@ record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, Li
         };
     }
 
-    private List<String> afterEdit(String edit) {
+    private List<CharSequence> afterEdit(String edit) {
         return isRunning ? List.of(edit, RESTART) : List.of(edit);
     }
 
@@ -106,7 +110,7 @@ record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, Li
                     "correct the names or the node's DNS servers, until this prints an address: getent hosts "
                             + Shell.quote(Clean.line(names.getFirst(), 253)),
                     RESTART,
-                    ADDRESS.step("or list IP addresses in the policy"));
+                    ADDRESS.alternative("list IP addresses in the policy"));
         }
         if (!nts.isEmpty()) {
             return Remedy.refused(
@@ -119,11 +123,11 @@ record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, Li
             return Remedy.refused(
                     "a time source responds, but chrony does not use it, and the policy lists no others",
                     "show the reason: chronyc -n selectdata -a -v",
-                    "or " + LIST_SERVERS);
+                    Advice.or(LIST_SERVERS));
         }
         return Remedy.refused(
                 "none of chrony's time sources responds, and the policy lists no others",
                 LIST_SERVERS,
-                "or allow UDP port 123 to the current sources: chronyc -n sources");
+                Advice.or("allow UDP port 123 to the current sources: chronyc -n sources"));
     }
 }

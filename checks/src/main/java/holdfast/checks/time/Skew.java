@@ -14,7 +14,9 @@ import holdfast.model.policy.Policy;
 import holdfast.remote.probe.ClockOffset;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
@@ -108,10 +110,15 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
                     .remedy(
                             Remedy.refused(
                                     "aligning the clocks immediately would make the time jump, which HA and Ceph treat as a fault",
-                                    "if time.synchronized fails, fix it first: holdfast fix --checks time.synchronized",
+                                    Advice.holdfast(
+                                            "if time.synchronized fails, fix it first",
+                                            "fix --checks time.synchronized"),
                                     "compare the time sources of %s and %s: chronyc -n sources"
                                             .formatted(slow.node(), fast.node()),
-                                    "if they differ, configure the same sources in /etc/chrony, comment out makestep in chrony.conf until the clocks agree, and restart chrony: systemctl restart chrony",
+                                    Advice.onNode(
+                                                    "if they differ, configure the same sources in /etc/chrony, comment out makestep in chrony.conf until the clocks agree, and restart chrony",
+                                                    "systemctl restart chrony")
+                                            .loading(Service.CHRONY.restart()),
                                     "wait for chrony to slew the clocks, then scan again; never step the clock of a running member"));
         }
         if (most > limit && uncertainty <= limit) {

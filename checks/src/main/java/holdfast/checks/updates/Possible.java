@@ -218,7 +218,7 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
     }
 
     /** A fix's own steps replace the advice for the faults that it addresses, but do not enable the timer. */
-    private static List<String> advice(List<Fault> faults, List<FaultId> fixable, Remedy remedy) {
+    private static List<CharSequence> advice(List<Fault> faults, List<FaultId> fixable, Remedy remedy) {
         return Stream.concat(
                         faults.stream()
                                 .filter(fault -> !fixable.contains(fault.id())
@@ -237,7 +237,7 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
                 .severity(sorted.getFirst().severity())
                 .expected(
                         "a supported release, with Proxmox and security repositories that were updated in the last 3 days")
-                .advice(sorted.stream().map(Fault::advice).distinct().toArray(String[]::new));
+                .advice(sorted.stream().map(Fault::advice).distinct().toArray(CharSequence[]::new));
     }
 
     private static List<Fault> mixed(Facts facts, Release release) {

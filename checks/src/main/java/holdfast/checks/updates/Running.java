@@ -19,6 +19,9 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.Service;
+import holdfast.remote.remedy.ServiceLoads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,19 +170,20 @@ public final class Running implements Check.OfNode<Running.Facts> {
                         .map(one ->
                                 "%s%s uses the deleted %s".formatted(one.isVm() ? "VM " : "", one.name(), one.file()))
                         .toList())
-                .advice(advice(other.isPresent(), services, vms).toArray(String[]::new));
+                .advice(advice(other.isPresent(), services, vms).toArray(CharSequence[]::new));
     }
 
-    private static List<String> advice(boolean isOtherKernel, List<String> services, List<String> vms) {
-        String reboot = "move the guests away and reboot the node: holdfast maintain --reboot if-needed";
+    private static List<CharSequence> advice(boolean isOtherKernel, List<String> services, List<String> vms) {
+        Advice reboot = Advice.holdfast("move the guests away and reboot the node", "maintain --reboot if-needed");
         if (isOtherKernel) {
             return List.of(reboot);
         }
-        List<String> steps = new ArrayList<>();
+        List<CharSequence> steps = new ArrayList<>();
         List<String> safe =
                 services.stream().filter(RESTARTABLE.asMatchPredicate()).toList();
         if (!safe.isEmpty()) {
-            steps.add("systemctl restart " + String.join(" ", safe));
+            steps.add(Advice.onNode("", "systemctl restart " + String.join(" ", safe))
+                    .loading(safe.stream().map(Service::restartOf).reduce(ServiceLoads.NONE, ServiceLoads::and)));
         }
         List<String> disruptive = new ArrayList<>(services);
         disruptive.removeAll(safe);
@@ -192,8 +196,8 @@ public final class Running implements Check.OfNode<Running.Facts> {
             steps.add("a reboot inside a VM keeps its QEMU process, so migrate each VM or restart it: qm reboot VMID");
         }
         if (!disruptive.isEmpty()) {
-            steps.add("restarting %s can interrupt guests or the cluster, so %s"
-                    .formatted(Plural.list(disruptive, 3), reboot));
+            steps.add(reboot.after(
+                    "restarting %s can interrupt guests or the cluster, so ".formatted(Plural.list(disruptive, 3))));
         }
         return steps;
     }

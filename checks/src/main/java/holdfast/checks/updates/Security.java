@@ -15,6 +15,7 @@ import holdfast.base.text.Shell;
 import holdfast.checks.updates.Apt.Update;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Advice;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -33,8 +34,9 @@ import java.util.stream.Stream;
         references = {"Proxmox VE Administration Guide, System Software Updates", "apt-cache(8) policy"})
 public final class Security implements Check.OfNode<Security.Facts> {
 
-    private static final String UPGRADE =
-            "an upgrade restarts cluster services, so upgrade one node at a time, while its guests keep running: holdfast maintain --upgrade --in-place";
+    private static final Advice UPGRADE = Advice.holdfast(
+            "an upgrade restarts cluster services, so upgrade one node at a time, while its guests keep running",
+            "maintain --upgrade --in-place");
 
     static final String RELEASE_HOLD =
             "if a package is kept back and 'apt-mark showhold' lists it, release it and upgrade again: apt-mark unhold PACKAGE";

@@ -10,6 +10,7 @@ import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.AptLock;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
@@ -176,7 +177,7 @@ public final class UnattendedUpgrades extends ExtendedCheck {
         }
         return reasons.isEmpty()
                 ? steps(values(lines, "excluded"), timers, lines.contains("installed"))
-                : new Remedy.Refused(reasons, advice, Optional.empty(), Optional.empty());
+                : new Remedy.Refused(reasons, Advice.listOf(advice), Optional.empty(), Optional.empty());
     }
 
     private static List<String> values(List<String> lines, String key) {

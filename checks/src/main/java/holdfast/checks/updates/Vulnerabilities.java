@@ -15,6 +15,7 @@ import holdfast.model.vulnerability.VulnerabilityData;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Advice;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -207,9 +208,13 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
                                 formatGap.stream())
                         .toList())
                 .advice(
-                        "list them: holdfast vulnerabilities",
-                        "upgrade one node at a time, while its guests keep running: holdfast maintain --upgrade --in-place",
+                        Advice.holdfast("list them", "vulnerabilities"),
+                        Advice.holdfast(
+                                "upgrade one node at a time, while its guests keep running",
+                                "maintain --upgrade --in-place"),
                         Security.RELEASE_HOLD,
-                        "then restart the services that still run the old version, or reboot for a kernel or microcode; to list the services: holdfast scan --checks updates.running");
+                        Advice.holdfast(
+                                "then restart the services that still run the old version, or reboot for a kernel or microcode; to list the services",
+                                "scan --checks updates.running"));
     }
 }

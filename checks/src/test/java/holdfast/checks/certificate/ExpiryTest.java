@@ -9,6 +9,7 @@ import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.Reissue;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.FixRisk;
+import holdfast.remote.remedy.Service;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Pem;
@@ -164,11 +165,12 @@ final class ExpiryTest {
             Duration.ofSeconds(100));
 
     private static final Change.Run ORDER = new Change.Run(
-            "pvenode acme cert renew --force 1",
-            "order a new certificate from the node's ACME service",
-            "",
-            List.of("/etc/pve/nodes/pve1/pveproxy-ssl.pem", "/etc/pve/nodes/pve1/pveproxy-ssl.key"),
-            Duration.ofMinutes(3));
+                    "pvenode acme cert renew --force 1",
+                    "order a new certificate from the node's ACME service",
+                    "",
+                    List.of("/etc/pve/nodes/pve1/pveproxy-ssl.pem", "/etc/pve/nodes/pve1/pveproxy-ssl.key"),
+                    Duration.ofMinutes(3))
+            .loading(Service.PVEPROXY.reload());
 
     @Test
     void fixRenewsNodeCertificateAndReloadsWithoutRestart() {

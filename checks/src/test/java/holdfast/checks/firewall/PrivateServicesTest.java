@@ -162,7 +162,7 @@ final class PrivateServicesTest {
 
     @Test
     void closedServiceHasTheEntryThatKeepsIt() throws EditException {
-        String entry = Queries.query(node.steps(), "tcp 9100").instead();
+        String entry = Queries.query(node.steps(), "tcp 9100").instead().toString();
         node.policy = AdvisedCommands.applied(POLICY, entry);
         assertThat(node.edited("host.fw")).contains("IN ACCEPT -source 203.0.113.0/24 -p tcp -dport 9100");
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
 import holdfast.checks.Queries;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.CheckBench;
@@ -142,7 +143,9 @@ final class AuthorizedKeysTest {
                 .notAdvising(ANNAS + " SHA256:pve9")
                 .notAdvising("authorized_keys SHA256:pve9")
                 .under(LIST.formatted(ANNAS))
-                .fixedBy(steps -> assertThat(steps.advice()).anyMatch(step -> step.contains("SHA256:pve9")));
+                .fixedBy(steps -> assertThat(steps.advice())
+                        .map(Advice::toString)
+                        .anyMatch(step -> step.contains("SHA256:pve9")));
     }
 
     @Test
@@ -168,7 +171,9 @@ final class AuthorizedKeysTest {
                 .notShowing("SSH key SHA256:pve1")
                 .refusesToFix("only one is current")
                 .under(LIST.formatted(MINE))
-                .fixedBy(steps -> assertThat(steps.advice()).anyMatch(step -> step.contains("SHA256:other")));
+                .fixedBy(steps -> assertThat(steps.advice())
+                        .map(Advice::toString)
+                        .anyMatch(step -> step.contains("SHA256:other")));
     }
 
     @Test
@@ -176,6 +181,7 @@ final class AuthorizedKeysTest {
         on(with(key("RSA", 4096, "SHA256:other", "member", "root@pve2"), ANNA))
                 .under(LIST.formatted(MINE))
                 .fixedBy(steps -> assertThat(steps.advice())
+                        .map(Advice::toString)
                         .anyMatch(step -> step.contains(ANNAS))
                         .noneMatch(step -> step.contains("SHA256:other") || step.contains("SHA256:pve2")));
     }

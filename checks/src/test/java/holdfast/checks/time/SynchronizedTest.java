@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.text.HostName;
 import holdfast.checks.Queries;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.FixRisk;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.ServiceLoads;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.ScriptNode;
@@ -335,7 +337,7 @@ final class SynchronizedTest {
             new Change.Validate("chronyd -p -f " + FILE + " >/dev/null", "the new time sources").manual(""),
             new Change.Validate("chronyd -p >/dev/null", "the complete chrony configuration"));
     private static final Change RELOAD = new Change.Reload(
-                    SLEW + " && chronyc reload sources", "reload the chrony sources")
+                    SLEW + " && chronyc reload sources", "reload the chrony sources", ServiceLoads.NONE)
             .keepingVote()
             .manual("chronyc reload sources");
 
@@ -577,6 +579,7 @@ final class SynchronizedTest {
 
         node.file("/etc/corosync/corosync.conf", "");
         assertThat(planned(root).advice())
+                .map(Advice::toString)
                 .anyMatch(step -> step.endsWith("chronyc makestep 1 0"))
                 .noneMatch(step -> step.contains("port"));
     }
@@ -598,7 +601,7 @@ final class SynchronizedTest {
                 .program("perl", "echo 'clock wrong by 0.001 seconds'");
         assertThat(planned(root)).isInstanceOfSatisfying(Remedy.Refused.class, refused -> {
             assertThat(refused.why()).contains(why);
-            assertThat(refused.advice()).noneMatch(step -> step.contains("port"));
+            assertThat(refused.advice()).map(Advice::toString).noneMatch(step -> step.contains("port"));
         });
     }
 

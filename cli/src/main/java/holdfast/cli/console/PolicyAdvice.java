@@ -10,8 +10,10 @@ import holdfast.inventory.ClusterHosts;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.PolicyTargets;
+import holdfast.model.policy.PolicyEntries;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyTarget;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -49,6 +51,9 @@ public final class PolicyAdvice {
     private final String program;
     private final Optional<String> commandOptions;
     private @Nullable Targets targets;
+
+    /** The entries within the texts of a plan, by the line that stands for each. */
+    private final Map<String, PolicyEntry> proposed = new HashMap<>();
 
     private PolicyAdvice(Supplier<Targets> source, String program, Optional<String> commandOptions) {
         this.source = source;
@@ -126,7 +131,7 @@ public final class PolicyAdvice {
         }
         return findings.stream()
                 .map(finding -> hasEntry(finding)
-                        ? finding.withAdvice(finding.advice().stream()
+                        ? finding.withAdvice(finding.steps().stream()
                                 .map(step -> placed(step, List.of(host)))
                                 .toList())
                         : finding)
@@ -134,16 +139,27 @@ public final class PolicyAdvice {
     }
 
     private static boolean hasEntry(Finding finding) {
-        return finding.advice().stream()
-                .flatMap(String::lines)
-                .anyMatch(line -> PolicyEntry.ofCommand(line).isPresent());
+        return finding.steps().stream().anyMatch(step -> step.action() instanceof PolicyEntries);
     }
 
     /**
-     * Returns a text with its entries rendered.
+     * Returns a step with its entries rendered.
      *
      * @param places the nodes and clusters that it is for
      */
+    public Advice placed(Advice step, Collection<String> places) {
+        if (step.action() instanceof PolicyEntries(var entries)) {
+            return step.with(new Advice.OnNode(String.join("\n", render(entries, places))));
+        }
+        return isForStoredRuns() ? step.reworded(AdviceLayout::ofOlderRun) : step;
+    }
+
+    /** Registers the entries of a plan, whose texts join them with other lines. */
+    public void propose(Collection<PolicyEntry> entries) {
+        entries.forEach(entry -> proposed.put(entry.command(), entry));
+    }
+
+    /** Returns a text of a plan with its {@linkplain #propose proposed} entries rendered. */
     public String placed(String text, Collection<String> places) {
         return placed(text, places, "");
     }
@@ -154,7 +170,7 @@ public final class PolicyAdvice {
         List<PolicyEntry> entries = new ArrayList<>();
         // The empty line ends the last entries.
         for (String line : (text + "\n").split("\n", -1)) {
-            Optional<PolicyEntry> entry = PolicyEntry.ofCommand(line);
+            Optional<PolicyEntry> entry = Optional.ofNullable(proposed.get(line));
             entry.ifPresent(entries::add);
             if (entry.isEmpty()) {
                 render(entries, places).forEach(rendered -> lines.add(indent + rendered));
@@ -163,8 +179,7 @@ public final class PolicyAdvice {
             }
         }
         lines.removeLast();
-        String placed = String.join("\n", lines);
-        return isForStoredRuns() ? AdviceLayout.ofOlderRun(placed) : placed;
+        return String.join("\n", lines);
     }
 
     private boolean isForStoredRuns() {

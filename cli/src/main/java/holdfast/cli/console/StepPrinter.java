@@ -1,6 +1,7 @@
 package holdfast.cli.console;
 
 import holdfast.base.text.AdviceLayout;
+import holdfast.remote.remedy.Advice;
 import java.io.PrintStream;
 import java.util.List;
 
@@ -38,17 +39,18 @@ public final class StepPrinter {
      *
      * @param text a sentence, a command, or both separated by a colon
      */
-    public void print(String text) {
+    public void print(CharSequence text) {
         print(text, List.of());
     }
 
     /** Prints one step for these nodes and clusters. */
-    public void print(String text, List<String> places) {
-        String step = typed.policy().placed(text, places);
-        AdviceLayout parsed = AdviceLayout.of(step);
-        AdviceLayout advice = new AdviceLayout(parsed.instruction(), typed.completed(parsed.command()));
-        String oneLine =
-                prefix + step.substring(0, step.length() - parsed.command().length()) + advice.command();
+    public void print(CharSequence text, List<String> places) {
+        Advice step = typed.policy().placed(Advice.of(text), places);
+        if (step.action() instanceof Advice.Holdfast command) {
+            step = step.with(new Advice.OnNode(typed.completed(command)));
+        }
+        AdviceLayout advice = step.layout();
+        String oneLine = prefix + step;
         if (!oneLine.contains("\n") && Text.width(oneLine) <= terminal.columns()) {
             out.println(oneLine);
             return;

@@ -1,7 +1,8 @@
 package holdfast.cli.console;
 
-import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Shell;
+import holdfast.remote.remedy.Advice;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +27,8 @@ public record TypedCommand(
 
     /** Suppresses follow-up suggestions. */
     public static final TypedCommand NOTHING = new TypedCommand("", "", "");
+
+    private static final Set<String> WITHOUT_HOSTS = Set.of("approve", "checks", "history", "policy");
 
     /** The option and its value, as separate words or as one, in the quoting of {@code Shell.word}. */
     private static final Pattern CHECKS_DIR =
@@ -89,20 +92,29 @@ public record TypedCommand(
         return option.matcher(line).results().map(MatchResult::group).collect(Collectors.joining());
     }
 
-    /** Adds the program path and connection options to a holdfast command. Other commands are returned unchanged. */
-    public String completed(String command) {
-        if (!line.isEmpty() && command.equals(AdviceLayout.INIT)) {
+    /** Like {@link #completed(Advice.Holdfast)}, for a subcommand with its arguments. */
+    public String completed(String arguments) {
+        return completed(new Advice.Holdfast(arguments));
+    }
+
+    /** Returns the command with the program's path, and with the options that select the same nodes and checks. */
+    public String completed(Advice.Holdfast command) {
+        if (line.isEmpty()) {
+            return command.text();
+        }
+        if (command.equals(Advice.INIT)) {
             return program + " init" + initOptions();
         }
-        return line.isEmpty() || !command.startsWith("holdfast ")
-                ? command
-                : program
-                        + command.substring("holdfast".length())
-                        + (command.matches("holdfast (approve|checks|history|policy)\\b(?s:.*)") ? "" : targetOptions)
-                        + (command.matches("holdfast (scan|fix)\\b.*") ? checkOptions() : "")
-                        // A fix must not change more than was scanned.
-                        + (command.matches("holdfast fix( --reconcile)?") ? matches(SELECTION) : "")
-                        + (command.startsWith("holdfast fix") ? matches(TEMPLATES) : "")
-                        + (command.startsWith("holdfast waive ") ? matches(CHECKS_DIR) : "");
+        String arguments = command.arguments();
+        String name = arguments.split(" ", 2)[0];
+        boolean isFix = name.equals("fix");
+        boolean selectsNoChecks = isFix && (arguments.equals(name) || arguments.equals("fix --reconcile"));
+        return program + " " + arguments
+                + (WITHOUT_HOSTS.contains(name) ? "" : targetOptions)
+                + (isFix || name.equals("scan") ? checkOptions() : "")
+                // A fix must not change more than was scanned.
+                + (selectsNoChecks ? matches(SELECTION) : "")
+                + (isFix ? matches(TEMPLATES) : "")
+                + (arguments.startsWith("waive ") ? matches(CHECKS_DIR) : "");
     }
 }

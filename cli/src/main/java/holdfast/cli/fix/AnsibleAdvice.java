@@ -12,6 +12,7 @@ import holdfast.model.accounts.AccessPath;
 import holdfast.model.accounts.AccessRule;
 import holdfast.model.accounts.KeptAccess;
 import holdfast.model.accounts.RecentClient;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.operation.fix.InventoryLogins.Variables;
 import holdfast.operation.fix.LoginSwitch;
 import holdfast.operation.fix.PlannedFile;
@@ -41,6 +42,7 @@ final class AnsibleAdvice {
     private final Map<String, List<String>> problems = new LinkedHashMap<>();
 
     private final Map<String, List<String>> caveats = new LinkedHashMap<>();
+    private final List<PolicyEntry> entries = new ArrayList<>();
     private final AnsibleSigns signs = new AnsibleSigns();
 
     /**
@@ -64,6 +66,11 @@ final class AnsibleAdvice {
     List<PlanLine> summary(boolean verbose) {
         return Stream.concat(sentences(statements), verbose ? sentences(caveats) : Stream.empty())
                 .toList();
+    }
+
+    /** Returns the entries that the summary proposes. */
+    List<PolicyEntry> policyEntries() {
+        return entries;
     }
 
     /** Returns what must be changed once the changes are applied. */
@@ -139,9 +146,12 @@ final class AnsibleAdvice {
                 .toList();
         steps.forEach(step -> add(problems, step, login));
         List<String> lines = new ArrayList<>();
-        ended.ifPresent(found -> lines.add("the fix ends Ansible's " + login.describe(found)
-                + KeptAccess.advice(List.of(KeptAccess.login(
-                        found.as(login.shown(found), found.path().method()))))));
+        ended.ifPresent(found -> {
+            PolicyEntry kept =
+                    KeptAccess.login(found.as(login.shown(found), found.path().method()));
+            entries.add(kept);
+            lines.add("the fix ends Ansible's " + login.describe(found) + KeptAccess.advice(List.of(kept)));
+        });
         edit.filter(variables -> !variables.written().isEmpty())
                 .ifPresent(variables -> lines.add(
                         "%s logs in as %s with a key, even with -u. Colleagues and CI jobs with their own account need: -e ansible_user=NAME"

@@ -4,7 +4,6 @@ import holdfast.audit.result.AppliedChange;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
-import holdfast.base.text.AdviceLayout;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.PlannedCommand;
@@ -12,6 +11,7 @@ import holdfast.operation.fix.PlannedFile;
 import holdfast.operation.fix.Stage;
 import holdfast.operation.fix.TargetPlan;
 import holdfast.operation.journal.Entry.State;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,8 +46,8 @@ final class Changes {
                         .filter(refusal -> targets.contains(refusal.target())
                                 && refusal.check().equals(finding.check()))
                         // The finding's own advice would approve a disputed entry for all hosts.
-                        .filter(refusal ->
-                                finding.fixable() || refusal.instead().stream().anyMatch(AdviceLayout::isSync))
+                        .filter(refusal -> finding.fixable()
+                                || refusal.instead().stream().anyMatch(step -> step.runs(Advice.SYNC)))
                         .findFirst()
                         .map(refusal -> finding.refused(refusal.why(), refusal.instead()))
                         .orElse(finding);

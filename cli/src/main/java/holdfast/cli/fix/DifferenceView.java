@@ -8,6 +8,7 @@ import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
 import holdfast.operation.fix.PolicyDifferences;
 import holdfast.operation.fix.PolicyDifferences.Difference;
+import holdfast.remote.remedy.Advice;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,8 +24,8 @@ record DifferenceView(List<Difference> differences, List<PolicyDifferences.Unkno
     static final DifferenceView NONE = new DifferenceView(List.of(), List.of());
 
     private static final String HEADING = "holdfast's files differ from the policy or your templates";
-    private static final String COMMAND = "holdfast fix --reconcile";
-    private static final String ADVICE = "to apply these changes: " + COMMAND;
+    private static final Advice.Holdfast COMMAND = new Advice.Holdfast("fix --reconcile");
+    private static final Advice ADVICE = Advice.of("to apply these changes", COMMAND);
     private static final int NAMES = 5;
 
     /** Prints each change once, with its nodes and files. */
@@ -54,8 +55,9 @@ record DifferenceView(List<Difference> differences, List<PolicyDifferences.Unkno
     void remind(Terminal terminal, PrintStream out, TypedCommand typed) {
         if (!differences.isEmpty()) {
             new StepPrinter(terminal, out, "  ", typed)
-                    .print("the files that are listed above the plan still differ from the policy or your templates: "
-                            + COMMAND);
+                    .print(Advice.of(
+                            "the files that are listed above the plan still differ from the policy or your templates",
+                            COMMAND));
         }
     }
 
@@ -71,7 +73,7 @@ record DifferenceView(List<Difference> differences, List<PolicyDifferences.Unkno
                                 nodes(group),
                                 group.getFirst().change()));
             }
-            lines.add(new PlanLine("differs", text + ADVICE));
+            lines.add(new PlanLine("differs", text.append(ADVICE).toString()));
         }
         unknownLines().forEach(line -> lines.add(new PlanLine("unknown", line)));
         return lines;

@@ -112,10 +112,13 @@ record FixConsole(
         AnsibleConfig config = inventory.ansible.ofAnsible();
         Function<List<TargetPlan>, AnsibleAdvice> ansible =
                 targets -> new AnsibleAdvice(targets, before, shared, config);
+        AnsibleAdvice forAnsible = ansible.apply(plan.changing());
         List<PlanLine> advice = Stream.concat(
                         Stream.concat(notProxmox(plan, before).stream(), securityKey(before).stream()),
-                        ansible.apply(plan.changing()).summary(options.verbose()).stream())
+                        forAnsible.summary(options.verbose()).stream())
                 .toList();
+        entries.propose(plan.policyEntries());
+        entries.propose(forAnsible.policyEntries());
         PlanDocument document = PlanDocuments.of(
                 run.id(), plan, before, registry, fixing.timer(fleet.sessions().factor()));
         boolean differs = review.differs(document, before, registry, report.planView());

@@ -48,7 +48,9 @@ final class PlanGroups {
                     .map(line -> shared.getOrDefault(line, false) || line.text().contains(OWN_NAME)
                             ? line
                             : new PlanLine(
-                                    line.label(), name.matcher(line.text()).replaceAll(OWN_NAME)))
+                                    line.label(),
+                                    line.content()
+                                            .reworded(text -> name.matcher(text).replaceAll(OWN_NAME))))
                     .toList();
             same.computeIfAbsent(
                             new Key(general, occurrences.merge(block, 1, Integer::sum)), unused -> new ArrayList<>())

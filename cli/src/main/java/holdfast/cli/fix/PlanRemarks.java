@@ -2,11 +2,11 @@ package holdfast.cli.fix;
 
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.PlanDocument.Remark;
-import holdfast.base.text.AdviceLayout;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.PlannedCheck;
 import holdfast.operation.fix.Refusal;
 import holdfast.operation.fix.TargetPlan;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.UndoScript;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ final class PlanRemarks {
             if (!refusal.instead().isEmpty()) {
                 remarks.add(new Remark(
                         "to resolve " + refusal.check(),
-                        String.join("\n", AdviceLayout.recommended(refusal.instead())),
+                        String.join("\n", Advice.recommended(refusal.instead())),
                         refusal.target(),
                         /* isBlock= */ true));
             }

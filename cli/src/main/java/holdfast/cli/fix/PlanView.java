@@ -2,7 +2,6 @@ package holdfast.cli.fix;
 
 import holdfast.audit.result.Causes;
 import holdfast.audit.scan.Alias;
-import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.StepPrinter;
@@ -16,6 +15,7 @@ import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Refusal;
 import holdfast.operation.fix.Stage;
 import holdfast.operation.fix.TargetPlan;
+import holdfast.remote.remedy.Advice;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,9 +98,9 @@ public final class PlanView {
     void show(Plan plan, List<String> unreachable, List<String> unknown, List<PlanLine> advice) {
         plan.changing()
                 .forEach(target -> target.losses().stream()
-                        .flatMap(loss -> loss.text().lines().skip(1))
+                        .flatMap(loss -> loss.keptBy().stream())
                         .forEach(entry -> nodesByEntry
-                                .computeIfAbsent(entry, first -> new LinkedHashSet<>())
+                                .computeIfAbsent(entry.command(), first -> new LinkedHashSet<>())
                                 .addAll(verifiedOn(target))));
         if (!plan.targets().isEmpty() && !plan.aliases().isEmpty()) {
             plan.aliases().forEach(this::alias);
@@ -299,7 +299,7 @@ public final class PlanView {
         for (Refusal refusal : refusals) {
             groups.add(
                     refusal.target(),
-                    Stream.concat(
+                    Stream.<CharSequence>concat(
                                     Stream.of(LongPlan.checks(refusal.check()) + "  " + reasons(refusal)),
                                     shownSteps(refusal).stream())
                             .map(text -> new PlanLine("", text))
@@ -322,7 +322,9 @@ public final class PlanView {
                 Text.wrap("    %d. ".formatted(i), lines.get(i), terminal.columns())
                         .forEach(out::println);
             }
-            group.lines().stream().skip(1).forEach(step -> steps.print(Clean.block(step.text()), group.targets()));
+            group.lines().stream()
+                    .skip(1)
+                    .forEach(step -> steps.print(step.content().reworded(Clean::block), group.targets()));
         }
         if (refusals.stream().anyMatch(refusal -> !shownSteps(refusal).equals(refusal.instead()))) {
             out.println("  -v shows all steps and alternatives");
@@ -331,13 +333,13 @@ public final class PlanView {
     }
 
     /** Redesigning permissions takes many steps, which a fix of everything would repeat on each run. */
-    private List<String> shownSteps(Refusal refusal) {
+    private List<Advice> shownSteps(Refusal refusal) {
         if (exact || !typed.line().matches("\\S+ fix\\b.*")) {
             return refusal.instead();
         }
         return refusal.check().startsWith("access.") && refusal.instead().size() > 1 && !typed.selectsChecks()
                 ? List.of()
-                : AdviceLayout.recommended(refusal.instead());
+                : Advice.recommended(refusal.instead());
     }
 
     private static String reasons(Refusal refusal) {

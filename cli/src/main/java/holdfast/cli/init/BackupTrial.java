@@ -10,10 +10,10 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Host;
 import holdfast.model.policy.Policies;
-import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
@@ -91,7 +91,9 @@ public record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal
                         .formatted(Plural.list(hosts, 6), refusal.why()),
                 1000));
         // The destination belongs to a cluster, and the next scan prints the command with that target.
-        refusal.instead()
-                .forEach(step -> terminal.out().println("  " + Clean.line(PolicyEntry.withoutEntries(step), 1000)));
+        for (Advice step : refusal.instead()) {
+            String text = step.action() instanceof Advice.Entries ? step.instruction() : step.toString();
+            terminal.out().println("  " + Clean.line(text, 1000));
+        }
     }
 }

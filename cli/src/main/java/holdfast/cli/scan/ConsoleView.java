@@ -21,6 +21,7 @@ import holdfast.cli.console.TypedCommand;
 import holdfast.inventory.discovery.Comparison;
 import holdfast.model.policy.Waiver;
 import holdfast.output.report.ExemptedCheck;
+import holdfast.remote.remedy.Advice;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -369,7 +370,7 @@ public final class ConsoleView {
 
     /** Prints the fix steps. Files come before the last step, which applies them. */
     private void steps(Finding finding, List<String> places) {
-        List<String> advice = finding.advice();
+        List<Advice> advice = finding.steps();
         String label = "fix";
         for (int i = 0; i < advice.size(); i++) {
             boolean last = i == advice.size() - 1;
@@ -386,15 +387,15 @@ public final class ConsoleView {
     }
 
     /** Prints a step without wrapping its command, so that it can be copied. */
-    private void step(String label, String step) {
+    private void step(String label, Advice advice) {
+        String step = advice.toString();
+        AdviceLayout layout = advice.layout();
         if (AdviceLayout.isBlock(step)) {
-            labelled(label, AdviceLayout.of(step).instruction() + ":");
-            Clean.block(AdviceLayout.of(step).command())
-                    .lines()
-                    .forEach(line -> out.println(" ".repeat(INDENT + 10) + line));
+            labelled(label, layout.instruction() + ":");
+            Clean.block(layout.command()).lines().forEach(line -> out.println(" ".repeat(INDENT + 10) + line));
             return;
         }
-        String copy = AdviceLayout.of(step).command();
+        String copy = layout.command();
         String head = " ".repeat(INDENT) + Text.pad(label.isEmpty() ? "" : label + ":", 10);
         Text.wrap(head, step.substring(0, step.length() - copy.length()) + copy.replace(' ', '\0'), terminal.columns())
                 .forEach(line -> out.println(line.replace('\0', ' ')));

@@ -3,11 +3,11 @@ package holdfast.cli.scan;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
-import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.options.RunOptions;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,19 +57,19 @@ record NextSteps(TypedCommand typed, boolean verbose) {
             lines.add("evidence and alternatives: " + withoutReports() + " -v");
         }
         if (!isShard && needsInit(run)) {
-            lines.add("next: " + typed.completed(AdviceLayout.INIT));
+            lines.add("next: " + typed.completed(Advice.INIT));
         } else if (fixable && run.findings().anyMatch(Finding::fixable) && fix().isPresent()) {
             lines.add((isShard ? "next (covers all shards): " : "next: ") + fix().get());
         } else if (run.findings()
                 .anyMatch(finding -> finding.refusal().isPresent()
-                        && finding.advice().stream().anyMatch(AdviceLayout::isSync))) {
-            lines.add("next: " + typed.completed(AdviceLayout.SYNC));
+                        && finding.steps().stream().anyMatch(step -> step.runs(Advice.SYNC)))) {
+            lines.add("next: " + typed.completed(Advice.SYNC));
         } else if (outage(run).isPresent()) {
             lines.add(restore(outage(run).get()));
         } else if (!isShard && canWaive(run)) {
             // The result of a fix has no advice for the checks that it did not attempt.
             if (typed.line().matches("\\S+ fix\\b.*")) {
-                lines.add("how to resolve each failure: " + typed.completed("holdfast scan"));
+                lines.add("how to resolve each failure: " + typed.completed("scan"));
             }
             lines.add(waive());
         } else if (!isShard && canApprove(run)) {
@@ -87,8 +87,8 @@ record NextSteps(TypedCommand typed, boolean verbose) {
                     .toList();
             // Many unknown results have a common cause, such as a slow node, which a waiver would hide.
             if (unknown.size() == 1) {
-                lines.add("next: resolve the cause, or accept it: "
-                        + typed.completed("holdfast waive " + unknown.getFirst()) + typed.frameworkOptions());
+                lines.add("next: resolve the cause, or accept it: " + typed.completed("waive " + unknown.getFirst())
+                        + typed.frameworkOptions());
             }
         } else {
             worst(run)
@@ -135,8 +135,7 @@ record NextSteps(TypedCommand typed, boolean verbose) {
     }
 
     private String waive() {
-        return "next: resolve what you can, then accept the rest: " + typed.completed("holdfast waive")
-                + typed.checkOptions();
+        return "next: resolve what you can, then accept the rest: " + typed.completed("waive") + typed.checkOptions();
     }
 
     private static Optional<String> worst(Run run) {
@@ -157,7 +156,7 @@ record NextSteps(TypedCommand typed, boolean verbose) {
                 && (finding.check().equals("backup.cluster-config")
                         // A weak key has a higher severity, and an approval does not resolve it.
                         || (finding.check().equals("sshd.authorized-keys") && finding.severity() == Severity.LOW)
-                        || finding.advice().stream().anyMatch(AdviceLayout::isInit));
+                        || finding.steps().stream().anyMatch(step -> step.runs(Advice.INIT)));
     }
 
     /** The evidence and the diffs of so many failures fill many screens, so these steps start smaller. */
@@ -165,13 +164,13 @@ record NextSteps(TypedCommand typed, boolean verbose) {
         List<String> lines = new ArrayList<>();
         String worst = worst(run).orElseThrow();
         if (typed.line().matches("\\S+ (scan|fix)\\b.*")) {
-            lines.add("to see one finding: " + typed.completed("holdfast scan --checks %s -v".formatted(worst)));
+            lines.add("to see one finding: " + typed.completed("scan --checks %s -v".formatted(worst)));
         } else {
             lines.add("to see every finding: " + withoutReports() + " --all");
             lines.add("to see how to fix one: %s checks %s%s".formatted(typed.program(), worst, typed.checkOptions()));
         }
         if (!isShard && needsInit(run)) {
-            lines.add("next: " + typed.completed(AdviceLayout.INIT));
+            lines.add("next: " + typed.completed(Advice.INIT));
         } else if (fixable && run.findings().anyMatch(Finding::fixable)) {
             fix().ifPresent(fix -> lines.add((isShard ? "next (covers all shards): " : "next: ") + fix));
         } else if (outage(run).isPresent()) {

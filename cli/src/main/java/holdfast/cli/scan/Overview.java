@@ -11,13 +11,13 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
-import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Lockout;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -386,11 +386,11 @@ final class Overview {
             return;
         }
         finding.refusal().ifPresent(why -> wrapped("not fixed automatically: " + Clean.line(why)));
-        List<String> advice = new ArrayList<>(AdviceLayout.recommended(finding.advice()));
-        boolean hasAlternatives = advice.size() < finding.advice().size();
-        boolean omitsFiles =
-                hasAlternatives && finding.advice().stream().anyMatch(step -> step.startsWith(AdviceLayout.MANUALLY));
-        if (advice.stream().anyMatch(AdviceLayout::isInit)) {
+        List<Advice> advice = new ArrayList<>(Advice.recommended(finding.steps()));
+        boolean hasAlternatives = advice.size() < finding.steps().size();
+        boolean omitsFiles = hasAlternatives
+                && finding.steps().stream().anyMatch(step -> step.role() == Advice.Role.MANUAL_ALTERNATIVE);
+        if (advice.stream().anyMatch(step -> step.runs(Advice.INIT))) {
             advice.remove(Lockout.KEEP_SESSION);
         }
         for (int i = 0; i < advice.size(); i++) {
@@ -399,7 +399,7 @@ final class Overview {
                         .forEach(file -> steps.print(
                                 "write %s (use -v to show its content)".formatted(Clean.line(file.path()))));
             }
-            steps.print(Clean.block(advice.get(i)), group.where());
+            steps.print(advice.get(i).reworded(Clean::block), group.where());
         }
     }
 

@@ -330,13 +330,12 @@ public final class WaiveCommand implements Callable<Integer> {
         }
         if (!others.isEmpty()) {
             println("to accept by name: "
-                    + typed.completed(
-                            "holdfast waive " + (others.size() == 1 ? Shell.word(others.getFirst()) : "CHECK...")));
+                    + typed.completed("waive " + (others.size() == 1 ? Shell.word(others.getFirst()) : "CHECK...")));
         }
         if (!failures.open().isEmpty()) {
             boolean isFixable =
                     failures.open().stream().anyMatch(one -> one.finding().fixable());
-            println("next: " + typed.completed(isFixable ? "holdfast fix" : "holdfast scan"));
+            println("next: " + typed.completed(isFixable ? "fix" : "scan"));
         }
     }
 

@@ -2,12 +2,15 @@ package holdfast.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.AdviceReader;
 import holdfast.inventory.ClusterHosts;
 import holdfast.inventory.Inventory;
 import holdfast.model.accounts.KeptAccess;
+import holdfast.model.policy.PolicyEntries;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class PolicyAdviceTest {
 
-    private static final String STEP =
+    private static final Advice STEP =
             PolicyEntry.add("access.administrators", "ci@pve").step("add");
 
     /** Only pve1.ams was read. Its cluster also has the member pve2. */
@@ -51,7 +54,9 @@ final class PolicyAdviceTest {
 
     @Test
     void onlyClusterNeedsNoOverride() {
-        assertThat(blocks("pve1.ams,pve2.ams").placed(STEP, List.of("cluster ams")))
+        assertThat(blocks("pve1.ams,pve2.ams")
+                        .placed(STEP, List.of("cluster ams"))
+                        .toString())
                 .isEqualTo("add:\naccess:\n  administrators: [ci@pve]");
     }
 
@@ -60,13 +65,15 @@ final class PolicyAdviceTest {
         PolicyAdvice blocks = blocks(Files.writeString(directory.resolve("hosts"), "other\n[ams]\npve1.ams\npve2.ams\n")
                 .toString());
         assertThat(List.of("pve1.ams", "cluster ams", "cluster ams of pve1.ams", "cluster ams on pve2.ams"))
-                .map(place -> blocks.placed(STEP, List.of(place)))
+                .map(place -> blocks.placed(STEP, List.of(place)).toString())
                 .containsOnly("add:\noverrides:\n  ams:\n    access:\n      administrators: [ci@pve]");
     }
 
     @Test
     void namesakeOfAMemberGetsNoApproval() {
-        assertThat(blocks("pve1.ams,pve2.ams,pve2.fra").placed(STEP, List.of("cluster ams")))
+        assertThat(blocks("pve1.ams,pve2.ams,pve2.fra")
+                        .placed(STEP, List.of("cluster ams"))
+                        .toString())
                 .contains("overrides:", "pve1.ams")
                 .doesNotContain("pve2.fra");
     }
@@ -74,23 +81,28 @@ final class PolicyAdviceTest {
     @Test
     void keyOfTheFleetNeedsNoOverride() {
         assertThat(blocks("pve1.ams,other")
-                        .placed(PolicyEntry.set("access.create_listed", true).step("add"), List.of("cluster ams")))
+                        .placed(PolicyEntry.set("access.create_listed", true).step("add"), List.of("cluster ams"))
+                        .toString())
                 .isEqualTo("add:\naccess:\n  create_listed: true");
     }
 
     @Test
     void projectGetsACommandWithItsTarget() {
-        String step = PolicyEntry.add("access.administrators", "ci@pve!it's").step("add");
-        assertThat(blocks("pve1.ams,pve2.ams,other", Optional.of("")).placed(step, List.of("cluster ams")))
+        Advice step = PolicyEntry.add("access.administrators", "ci@pve!it's").step("add");
+        assertThat(blocks("pve1.ams,pve2.ams,other", Optional.of(""))
+                        .placed(step, List.of("cluster ams"))
+                        .toString())
                 .isEqualTo(
                         "add:\nholdfast policy add access.administrators 'ci@pve!it'\\''s' --host=pve1.ams,pve2.ams");
     }
 
     @Test
     void itemsOfOneListShareABlock() {
-        String step = PolicyEntry.step(
+        Advice step = PolicyEntry.step(
                 "add", List.of(KeptAccess.service("tcp", 9100, List.of()), KeptAccess.service("47", 0, List.of())));
-        assertThat(blocks("pve1.ams,pve2.ams").placed("a loss\n" + step + "\nmore", List.of("pve1.ams")))
+        PolicyAdvice blocks = blocks("pve1.ams,pve2.ams");
+        blocks.propose(PolicyEntries.of(step));
+        assertThat(blocks.placed("a loss\n" + step + "\nmore", List.of("pve1.ams")))
                 .isEqualTo("""
                         a loss
                         add:
@@ -103,8 +115,9 @@ final class PolicyAdviceTest {
 
     @Test
     void onlyAnOlderRunIsReadFromItsSentence() {
-        String stored = "add: access: { administrators: [ci@pve] }";
-        assertThat(PolicyAdvice.NONE.placed(stored, List.of())).isEqualTo("add:\naccess:\n  administrators: [ci@pve]");
+        Advice stored = AdviceReader.ofStoredRun("add: access: { administrators: [ci@pve] }");
+        assertThat(PolicyAdvice.NONE.placed(stored, List.of()).toString())
+                .isEqualTo("add:\naccess:\n  administrators: [ci@pve]");
         assertThat(blocks("pve1.ams,pve2.ams").placed(stored, List.of())).isEqualTo(stored);
     }
 }

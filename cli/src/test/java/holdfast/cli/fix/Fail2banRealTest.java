@@ -13,6 +13,7 @@ import holdfast.operation.fix.PlannedFile;
 import holdfast.operation.fix.TargetPlan;
 import holdfast.operation.journal.Entry.State;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.ServiceLoads;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -186,7 +187,8 @@ final class Fail2banRealTest {
                                 OLD_JAIL, OLD_JAIL, Optional.empty(), jail, jail, PlannedFile.ABSENT, "0644", false)),
                 List.of(),
                 List.of(new Change.Validate("fail2ban-client -t", "fail2ban accepts its files")),
-                List.of(new Change.Reload("systemctl restart fail2ban.service", "fail2ban reads its files")),
+                List.of(new Change.Reload(
+                        "systemctl restart fail2ban.service", "fail2ban reads its files", ServiceLoads.NONE)),
                 List.of(),
                 List.of(),
                 Optional.empty(),

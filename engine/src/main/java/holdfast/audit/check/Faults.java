@@ -1,6 +1,7 @@
 package holdfast.audit.check;
 
 import holdfast.base.text.Plural;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,17 +26,17 @@ public final class Faults {
 
     private final List<FaultMessage> faults = new ArrayList<>();
     private final Set<String> kinds = new HashSet<>();
-    private final Set<String> advice = new LinkedHashSet<>();
+    private final Set<Advice> advice = new LinkedHashSet<>();
 
     /**
      * Adds a fault.
      *
      * @param step what to do about it; equal steps are shown once
      */
-    public void add(FaultId id, String text, String step) {
+    public void add(FaultId id, String text, CharSequence step) {
         faults.add(new FaultMessage(id, text));
         if (kinds.add(id.key()) || advice.size() < SHOWN) {
-            advice.add(step);
+            advice.add(Advice.of(step));
         }
     }
 
@@ -43,7 +44,7 @@ public final class Faults {
     public Optional<Verdict> failure(String expected) {
         return faults.isEmpty()
                 ? Optional.empty()
-                : Optional.of(of(faults.stream()).expected(expected).advice(advice.toArray(String[]::new)));
+                : Optional.of(of(faults.stream()).expected(expected).advice(advice));
     }
 
     /** Returns a failure that shows each fault, for a check whose fix covers all of them or none. */
@@ -99,7 +100,7 @@ public final class Faults {
 
     /** Merges failures that have the check's severity. The first remedy applies, with the advice of all. */
     public static Verdict.Fail merged(List<Verdict.Fail> failures) {
-        List<String> steps = failures.stream()
+        List<Advice> steps = failures.stream()
                 .flatMap(one -> one.advice().stream())
                 .distinct()
                 .toList();

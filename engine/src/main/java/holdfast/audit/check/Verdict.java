@@ -3,8 +3,10 @@ package holdfast.audit.check;
 import com.google.errorprone.annotations.FormatMethod;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.ServiceLoads;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -133,7 +135,7 @@ public sealed interface Verdict {
             String actual,
             List<String> evidence,
             Optional<Severity> severity,
-            List<String> advice,
+            List<Advice> advice,
             Optional<Remedy> remedy,
             List<String> identity)
             implements Verdict {
@@ -196,13 +198,17 @@ public sealed interface Verdict {
 
         /** Returns the remedy's manual steps if there is a remedy, so that the advice always matches the plan. */
         @Override
-        public List<String> advice() {
+        public List<Advice> advice() {
             return remedy.map(Remedy::advice).filter(steps -> !steps.isEmpty()).orElse(advice);
         }
 
         /** Sets the manual steps to show if there is no remedy. */
-        public Fail advice(String... steps) {
-            return new Fail(because, expected, actual, evidence, severity, List.of(steps), remedy, identity);
+        public Fail advice(CharSequence... steps) {
+            return advice(List.of(steps));
+        }
+
+        public Fail advice(Collection<? extends CharSequence> steps) {
+            return new Fail(because, expected, actual, evidence, severity, Advice.listOf(steps), remedy, identity);
         }
     }
 
@@ -218,10 +224,15 @@ public sealed interface Verdict {
      * The result could not be determined. It counts as neither a pass nor a failure.
      *
      * @param evidence the input that was not recognized, line by line
+     * @param loads what the message advises to reload or restart
      */
-    record Unknown(String because, List<String> evidence) implements Verdict {
+    record Unknown(String because, List<String> evidence, ServiceLoads loads) implements Verdict {
         public Unknown {
             evidence = List.copyOf(evidence);
+        }
+
+        public Unknown(String because, List<String> evidence) {
+            this(because, evidence, ServiceLoads.NONE);
         }
 
         public Unknown(String because) {
@@ -229,7 +240,11 @@ public sealed interface Verdict {
         }
 
         public Unknown evidence(List<String> lines) {
-            return new Unknown(because, lines);
+            return new Unknown(because, lines, loads);
+        }
+
+        public Unknown loading(ServiceLoads services) {
+            return new Unknown(because, evidence, services);
         }
     }
 

@@ -15,6 +15,7 @@ import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Lockout;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -116,8 +117,8 @@ public final class DataCheck {
                 .forEach(warning -> text.append("After the fix, ")
                         .append(Clean.line(warning))
                         .append(".\n\n"));
-        Lockout.cautioned(header.definition().id(), header.definition().tags(), defaults.advice())
-                .forEach(step -> text.append(Clean.block(step)).append("\n\n"));
+        Lockout.cautioned(header.definition().id(), header.definition().tags(), Advice.listOf(defaults.advice()))
+                .forEach(step -> text.append(Clean.block(step.toString())).append("\n\n"));
         if (source.get("fix").isEmpty()) {
             return text.append(otherFix.orElse("The check has no automatic fix.\n"))
                     .toString();

@@ -1,5 +1,6 @@
 package holdfast.audit.checkfile;
 
+import holdfast.audit.check.AdviceReader;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
@@ -9,6 +10,7 @@ import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Mapping;
 import holdfast.base.yaml.Value.Sequence;
 import holdfast.model.fact.Fact;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.util.List;
 import java.util.Map;
@@ -184,15 +186,20 @@ record Rules(
                         .distinct()
                         .toList(),
                 Optional.empty(),
-                advice.isEmpty()
-                        ? result.faults().stream()
-                                .flatMap(fault -> fault.advice().stream())
-                                .distinct()
-                                .toList()
-                        : advice,
+                read(
+                        advice.isEmpty()
+                                ? result.faults().stream()
+                                        .flatMap(fault -> fault.advice().stream())
+                                        .distinct()
+                                        .toList()
+                                : advice),
                 remedy,
                 List.of());
         return FaultId.addTo(fail, result.faults().stream().flatMap(fault -> fault.ids().stream()));
+    }
+
+    static List<Advice> read(List<String> texts) {
+        return texts.stream().map(AdviceReader::ofCheckFile).toList();
     }
 
     private Remedy withExplicitSteps(Remedy derived) {

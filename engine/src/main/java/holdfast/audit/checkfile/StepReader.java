@@ -1,5 +1,6 @@
 package holdfast.audit.checkfile;
 
+import holdfast.audit.check.AdviceReader;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.base.yaml.Value;
@@ -12,6 +13,7 @@ import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.ServiceLoads;
 import holdfast.remote.remedy.SshdService;
 import holdfast.remote.remedy.UndoScript;
 import java.time.Duration;
@@ -133,7 +135,8 @@ final class StepReader {
                                                         && !command.matches("ex(it|ec)\\b.*")
                                                 ? command
                                                 : "sh -c " + Shell.quote(command),
-                                        Change.brief(command))
+                                        Change.brief(command),
+                                        ServiceLoads.foundIn(command))
                                 .declaring(effects(map, command))
                                 .manual(command)));
         };
@@ -184,8 +187,8 @@ final class StepReader {
         Optional<String> problem = fields.required(map, "problem").flatMap(text -> fields.text(text, "problem"));
         Optional<String> advice = fields.required(map, "advice").flatMap(text -> fields.text(text, "advice"));
         return fields.shell(map.get(step.key()).orElseThrow(), step.key())
-                .flatMap(command -> problem.flatMap(
-                        why -> advice.map(instead -> List.of(new Change.Precondition(kind, command, why, instead)))));
+                .flatMap(command -> problem.flatMap(why -> advice.map(instead ->
+                        List.of(new Change.Precondition(kind, command, why, AdviceReader.ofCheckFile(instead))))));
     }
 
     private Optional<List<Change>> line(Mapping map, Value value) {
@@ -233,7 +236,8 @@ final class StepReader {
                                         .text(),
                                 List.of(),
                                 Duration.ofSeconds(seconds))
-                        .declaring(effects(map, command)))));
+                        .declaring(effects(map, command))
+                        .loading(ServiceLoads.foundIn(command)))));
     }
 
     private Optional<String> path(Value value, String key) {

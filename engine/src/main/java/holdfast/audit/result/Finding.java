@@ -1,9 +1,10 @@
 package holdfast.audit.result;
 
+import holdfast.audit.check.AdviceReader;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
-import holdfast.base.text.AdviceLayout;
 import holdfast.model.policy.Waiver;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  * @param expected the value that the policy requires; empty unless failed
  * @param actual the value on the node; empty unless failed
  * @param evidence the data that was read
- * @param advice the steps to fix the failure
+ * @param steps the steps to fix the failure
  * @param snippet the rendered file that the advice refers to
  * @param remedy the automatic fix; retained only when a fix is planned
  * @param waiver the matching waiver: valid if the status is waived, expired if the status is fail
@@ -40,7 +41,7 @@ public record Finding(
         String expected,
         String actual,
         List<String> evidence,
-        List<String> advice,
+        List<Advice> steps,
         Optional<RenderedFile> snippet,
         Optional<Remedy> remedy,
         Optional<Waiver> waiver,
@@ -53,7 +54,7 @@ public record Finding(
 
     public Finding {
         evidence = List.copyOf(evidence);
-        advice = List.copyOf(advice);
+        steps = List.copyOf(steps);
     }
 
     /** Creates a finding as older versions stored it, without a triage and a basis. */
@@ -81,7 +82,7 @@ public record Finding(
                 expected,
                 actual,
                 evidence,
-                advice,
+                advice.stream().map(AdviceReader::ofStoredRun).toList(),
                 snippet,
                 remedy,
                 waiver,
@@ -115,7 +116,7 @@ public record Finding(
     }
 
     /** Returns a copy for a fix that the plan has refused, with the advice that lets it proceed. */
-    public Finding refused(String why, List<String> instead) {
+    public Finding refused(String why, List<Advice> instead) {
         return new Finding(
                 check,
                 title,
@@ -136,13 +137,7 @@ public record Finding(
     }
 
     /** Returns a copy for a fix that a plan would refuse. The manual steps follow the advice that lets it proceed. */
-    public Finding refusedInAdvance(String why, List<String> instead) {
-        List<String> steps = Stream.of(
-                        instead.stream(),
-                        advice.stream().limit(1).map(AdviceLayout.MANUALLY::concat),
-                        advice.stream().skip(1))
-                .flatMap(part -> part)
-                .toList();
+    public Finding refusedInAdvance(String why, List<Advice> instead) {
         return new Finding(
                 check,
                 title,
@@ -152,7 +147,7 @@ public record Finding(
                 expected,
                 actual,
                 evidence,
-                steps,
+                Advice.orManually(instead, steps),
                 snippet,
                 Optional.empty(),
                 waiver,
@@ -162,7 +157,12 @@ public record Finding(
                 recorded);
     }
 
-    public Finding withAdvice(List<String> steps) {
+    /** Returns the steps as reports and the history store them. */
+    public List<String> advice() {
+        return steps.stream().map(Advice::toString).toList();
+    }
+
+    public Finding withAdvice(List<Advice> other) {
         return new Finding(
                 check,
                 title,
@@ -172,7 +172,7 @@ public record Finding(
                 expected,
                 actual,
                 evidence,
-                steps,
+                other,
                 snippet,
                 remedy,
                 waiver,
@@ -203,7 +203,7 @@ public record Finding(
                 expected,
                 actual,
                 evidence,
-                advice,
+                steps,
                 snippet,
                 Optional.of(other),
                 waiver,

@@ -340,7 +340,7 @@ public record ShardMerge(Run run, List<String> split) {
                         worst.expected(),
                         worst.actual(),
                         some(failing, Finding::evidence),
-                        some(failing, Finding::advice),
+                        some(failing, Finding::steps),
                         worst.snippet(),
                         Optional.empty(),
                         worst.waiver(),
@@ -365,7 +365,7 @@ public record ShardMerge(Run run, List<String> split) {
                 .toList();
     }
 
-    private static List<String> some(List<Finding> findings, Function<Finding, List<String>> of) {
+    private static <T> List<T> some(List<Finding> findings, Function<Finding, List<T>> of) {
         return findings.stream()
                 .flatMap(finding -> of.apply(finding).stream())
                 .distinct()

@@ -79,7 +79,7 @@ final class Findings {
         Verdict advised = result;
         for (ScannedNode node : evaluated) {
             if (!node.loadFaults.isEmpty()) {
-                advised = ReloadAdvice.applied(check, advised, node.loadFaults, isForFix);
+                advised = ReloadAdvice.applied(check.id(), advised, node.loadFaults, isForFix);
             }
         }
         Verdict verdict = ChecksVersion.apply(check.definition(), advised, policy);
@@ -152,7 +152,7 @@ final class Findings {
                 Clean.line(fail.actual(), 400),
                 evidence(fail.evidence()),
                 Lockout.cautioned(key.check().id(), key.check().definition().tags(), fail.advice()).stream()
-                        .map(Clean::block)
+                        .map(step -> step.reworded(Clean::block))
                         .map(interner::intern)
                         .toList(),
                 Finding.RenderedFile.of(fail.snippets().stream()

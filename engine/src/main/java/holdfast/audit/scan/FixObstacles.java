@@ -9,6 +9,7 @@ import holdfast.model.quorum.MemberState;
 import holdfast.model.quorum.QuorumAssessment;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.FixRisk;
 import holdfast.remote.remedy.Lockout;
@@ -88,8 +89,8 @@ public final class FixObstacles {
                         .formatted(node),
                 Lockout.ADD_ACCOUNT,
                 PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER)
-                        .step(
-                                "or name an existing user with an SSH key under /home and sudo access without a password in the policy"));
+                        .alternative(
+                                "name an existing user with an SSH key under /home and sudo access without a password in the policy"));
     }
 
     /** A cluster-wide change is verified on every member; one that is not queried could be locked out unnoticed. */
@@ -117,9 +118,11 @@ public final class FixObstacles {
                 .flatMap(state -> state.membership().clusterName())
                 .map(cluster -> Remedy.refused(
                         "the fix can cost a member its vote, and the cluster would lose quorum without that vote",
-                        (lacksVoteKey ? DECLARE_VOTE + "; otherwise " : "")
-                                + "add a QDevice, or accept the risk: holdfast fix --checks %s --ignore-quorum %s"
-                                        .formatted(check, Shell.word(Clean.line(cluster, 100)))));
+                        Advice.holdfast(
+                                (lacksVoteKey ? DECLARE_VOTE + "; otherwise " : "")
+                                        + "add a QDevice, or accept the risk",
+                                "fix --checks %s --ignore-quorum %s"
+                                        .formatted(check, Shell.word(Clean.line(cluster, 100))))));
     }
 
     /**

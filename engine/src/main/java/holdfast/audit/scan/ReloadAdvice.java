@@ -1,10 +1,11 @@
 package holdfast.audit.scan;
 
-import holdfast.audit.check.Check;
 import holdfast.audit.check.Verdict;
 import holdfast.model.service.LoadFault;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
+import holdfast.remote.remedy.ServiceLoads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,9 +20,9 @@ final class ReloadAdvice {
      *
      * @param isForFix whether a plan follows, which decides about the fixes itself
      */
-    static Verdict applied(Check<?> check, Verdict verdict, List<LoadFault> faults, boolean isForFix) {
+    static Verdict applied(String check, Verdict verdict, List<LoadFault> faults, boolean isForFix) {
         if (verdict instanceof Verdict.Unknown unknown) {
-            List<LoadFault> caused = causedBy(List.of(unknown.because()), faults, check);
+            List<LoadFault> caused = causedBy(unknown.loads(), faults, check);
             return caused.isEmpty()
                     ? verdict
                     : Verdict.unknown(
@@ -30,7 +31,8 @@ final class ReloadAdvice {
         if (!(verdict instanceof Verdict.Fail fail)) {
             return verdict;
         }
-        List<LoadFault> caused = causedBy(fail.advice(), faults, check);
+        ServiceLoads advised = fail.advice().stream().map(Advice::loads).reduce(ServiceLoads.NONE, ServiceLoads::and);
+        List<LoadFault> caused = causedBy(advised, faults, check);
         if (caused.isEmpty()) {
             return verdict;
         }
@@ -45,13 +47,12 @@ final class ReloadAdvice {
         if (isForFix && fail.remedy().orElse(null) instanceof Remedy.Steps fix) {
             return fail.remedy(fix.advising(steps));
         }
-        return fail.remedy(new Remedy.Refused(reasons, steps, Optional.empty(), inquiry));
+        return fail.remedy(new Remedy.Refused(reasons, Advice.listOf(steps), Optional.empty(), inquiry));
     }
 
-    private static List<LoadFault> causedBy(List<String> advice, List<LoadFault> faults, Check<?> check) {
-        String text = String.join("\n", advice);
+    private static List<LoadFault> causedBy(ServiceLoads advised, List<LoadFault> faults, String check) {
         return faults.stream()
-                .filter(fault -> fault.isCausedBy(text) && !advisesCorrection(check.id(), fault))
+                .filter(fault -> fault.isCausedBy(advised) && !advisesCorrection(check, fault))
                 .toList();
     }
 

@@ -1,27 +1,18 @@
 package holdfast.base.text;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * One step of advice. A command or policy snippet comes last, after a colon or on its own, and can be copied as is.
+ * Where the text of a step or message may be wrapped. A command or policy snippet comes last, after a colon or on its own,
+ * and must stay as it is, so that it can be copied. This decides only the layout.
  *
  * @param instruction the instruction; empty if the command is self-explanatory
  * @param command a shell command for the node, a holdfast command, a firewall rule or a policy snippet; empty if there is none
  */
 public record AdviceLayout(String instruction, String command) {
-
-    /** The command of a step that the set-up of a project performs. */
-    public static final String INIT = "holdfast init";
-
-    /** The command that corrects the inventory and the overrides. */
-    public static final String SYNC = "holdfast inventory sync";
-
-    /** Starts an alternative that includes all later steps. */
-    public static final String MANUALLY = "or manually: ";
 
     private static final Pattern POLICY = Pattern.compile("[a-z_]+: \\{[^{}]*}");
 
@@ -61,28 +52,6 @@ public record AdviceLayout(String instruction, String command) {
             }
         }
         return new AdviceLayout(step, "");
-    }
-
-    /** Omits the alternatives, which start with "or". A step for another situation starts with "or," and remains. */
-    public static List<String> recommended(List<String> steps) {
-        List<String> kept = new ArrayList<>();
-        for (String step : steps) {
-            if (step.startsWith(MANUALLY) && !kept.isEmpty()) {
-                break;
-            }
-            if (kept.isEmpty() || !step.startsWith("or ")) {
-                kept.add(step);
-            }
-        }
-        return kept;
-    }
-
-    public static boolean isInit(String step) {
-        return of(step).command().equals(INIT);
-    }
-
-    public static boolean isSync(String step) {
-        return of(step).command().equals(SYNC);
     }
 
     /** Turns the policy snippet at the end of a step that an older version has stored into a YAML block. */
@@ -143,41 +112,7 @@ public record AdviceLayout(String instruction, String command) {
         return quote == 0 ? parts : List.of();
     }
 
-    /** Returns a step whose lines are pasted together, with their own indentation. */
-    public static String block(String instruction, Collection<String> lines) {
-        return instruction + ":\n" + String.join("\n", lines);
-    }
-
     public static boolean isBlock(String step) {
         return step.contains("\n") && step.lines().findFirst().orElse("").endsWith(":");
-    }
-
-    /** Combines two lists of steps, each in its order. Blocks with the same instruction become one. */
-    public static List<String> merged(List<String> some, List<String> more) {
-        List<String> all = new ArrayList<>(some);
-        int next = all.size();
-        for (String step : more.reversed()) {
-            int at = all.stream().map(AdviceLayout::identity).toList().indexOf(identity(step));
-            if (at < 0) {
-                all.add(next, step);
-            } else {
-                all.set(
-                        at,
-                        isBlock(step)
-                                ? String.join(
-                                        "\n",
-                                        (all.get(at) + "\n" + step)
-                                                .lines()
-                                                .distinct()
-                                                .toList())
-                                : step);
-                next = Math.min(next, at);
-            }
-        }
-        return all;
-    }
-
-    private static String identity(String step) {
-        return isBlock(step) ? of(step).instruction() : step;
     }
 }

@@ -7,6 +7,8 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
+import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.Service;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +32,10 @@ public record LogPath(Map<String, List<String>> rows, String login, String acces
      * @param subject the setting or mount, for its fingerprint
      * @param isCopiedToDisk whether only a crash loses lines, as with log2ram
      */
-    public record Gap(String key, String subject, String text, String advice, boolean isCopiedToDisk) {
+    public record Gap(String key, String subject, String text, Advice advice, boolean isCopiedToDisk) {
 
-        Gap(String key, String subject, String text, String advice) {
-            this(key, subject, text, advice, false);
+        Gap(String key, String subject, String text, CharSequence advice) {
+            this(key, subject, text, Advice.of(advice), false);
         }
     }
 
@@ -111,18 +113,23 @@ public record LogPath(Map<String, List<String>> rows, String login, String acces
 
     public Optional<Gap> accessLogGap() {
         if (accessLog.equals("unwritable")) {
-            return Optional.of(
-                    new Gap(
-                            "access-log-unwritable",
-                            ACCESS_LOG,
-                            "pveproxy cannot write " + ACCESS_LOG,
-                            "make its file system writable, and the file and its directory writable for www-data, then run: systemctl restart pveproxy"));
+            return Optional.of(new Gap(
+                    "access-log-unwritable",
+                    ACCESS_LOG,
+                    "pveproxy cannot write " + ACCESS_LOG,
+                    Advice.onNode(
+                                    "make its file system writable, and the file and its directory writable for www-data, then run",
+                                    "systemctl restart pveproxy")
+                            .loading(Service.PVEPROXY.restart())));
         }
         return Optional.of(new Gap(
                         "access-log-discarded",
                         ACCESS_LOG,
                         "the API access log is discarded: %s is not a regular file".formatted(ACCESS_LOG),
-                        "remove the link or mount at %s, then run: systemctl restart pveproxy".formatted(ACCESS_LOG)))
+                        Advice.onNode(
+                                        "remove the link or mount at %s, then run".formatted(ACCESS_LOG),
+                                        "systemctl restart pveproxy")
+                                .loading(Service.PVEPROXY.restart())))
                 .filter(gap -> accessLog.equals("discarded"));
     }
 
@@ -138,7 +145,7 @@ public record LogPath(Map<String, List<String>> rows, String login, String acces
                                                 key.startsWith("journal") ? "journal" : "API access log",
                                                 mount.get(0),
                                                 mount.get(1)),
-                                "move the logs from %s to a disk".formatted(mount.get(0)),
+                                Advice.of("move the logs from %s to a disk".formatted(mount.get(0))),
                                 mount.get(1).equals("log2ram"))))
                 .toList();
     }

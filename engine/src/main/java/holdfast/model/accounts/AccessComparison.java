@@ -42,12 +42,11 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
         List<PlannedLoss> losses = new ArrayList<>();
         others.stream()
                 .limit(SHOWN)
-                .forEach(client -> losses.add(inUse(
-                        describe(client)
-                                + (followsPolicy && !client.mayBeScanner()
-                                        ? KeptAccess.advice(KeptAccess.of(client, run.ending(client)))
-                                        : ""),
-                        List.of(client))));
+                .forEach(client -> losses.add(inUse(describe(client), List.of(client))
+                        .keptBy(
+                                followsPolicy && !client.mayBeScanner()
+                                        ? KeptAccess.of(client, run.ending(client))
+                                        : List.of())));
         if (others.size() > SHOWN) {
             List<RecentClient> rest = others.subList(SHOWN, others.size());
             losses.add(inUse(
@@ -252,7 +251,7 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                 .filter(path -> withEntries && path.isOfOwner())
                 .map(path -> KeptAccess.service(path, origins.isWide() ? List.of() : origins.networks()))
                 .toList();
-        return new PlannedLoss(text + KeptAccess.advice(entries), keys, /* isOwn= */ false, !entries.isEmpty());
+        return new PlannedLoss(text, keys, /* isOwn= */ false, !entries.isEmpty()).keptBy(entries);
     }
 
     private static String logins(List<AccessPath> paths) {

@@ -4,6 +4,7 @@ import holdfast.base.text.Cidr;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PrivateService;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -12,7 +13,6 @@ import java.util.Map;
 
 /** The policy entries that keep an access. Each is one item of a list. */
 public final class KeptAccess {
-    private static final String INSTRUCTION = "to keep it, add to the policy";
 
     private KeptAccess() {}
 
@@ -57,9 +57,14 @@ public final class KeptAccess {
         return PolicyEntry.add(LoginExceptions.PASSWORD_KEY, fields);
     }
 
+    /** Returns the step that keeps an access. */
+    public static Advice step(Collection<PolicyEntry> entries) {
+        return PolicyEntry.step("to keep it, add to the policy", entries);
+    }
+
     /** Returns the lines that follow a loss. */
     public static String advice(Collection<PolicyEntry> entries) {
-        return entries.isEmpty() ? "" : "\n" + PolicyEntry.step(INSTRUCTION, entries);
+        return entries.isEmpty() ? "" : "\n" + step(entries);
     }
 
     /** Returns the entries for a client that these rules block. */

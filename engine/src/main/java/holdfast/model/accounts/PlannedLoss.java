@@ -1,5 +1,6 @@
 package holdfast.model.accounts;
 
+import holdfast.model.policy.PolicyEntries;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.remedy.Change;
 import java.util.List;
@@ -11,8 +12,17 @@ import java.util.List;
  * @param keys identify each of its users in a saved plan
  * @param isOwn whether it is the login of this run
  * @param isUrgent whether it is in use or a service of the owner, and therefore comes first
+ * @param keptBy the policy entries that keep it; the text ends with them
  */
-public record PlannedLoss(String text, List<String> keys, boolean isOwn, boolean isUrgent) {
+public record PlannedLoss(String text, List<String> keys, boolean isOwn, boolean isUrgent, List<PolicyEntry> keptBy) {
+
+    public PlannedLoss(String text, List<String> keys, boolean isOwn, boolean isUrgent) {
+        this(text, keys, isOwn, isUrgent, List.of());
+    }
+
+    PlannedLoss keptBy(List<PolicyEntry> entries) {
+        return new PlannedLoss(text + KeptAccess.advice(entries), keys, isOwn, isUrgent, entries);
+    }
 
     /** Creates the loss from the lines that its query printed. */
     public static PlannedLoss of(Change.Precondition query, String text, List<String> users) {
@@ -23,13 +33,12 @@ public record PlannedLoss(String text, List<String> keys, boolean isOwn, boolean
                         .map(user -> query.why() + ": " + (identity.byFirstWord() ? user.split(" ", 2)[0] : user))
                         .toList();
         return new PlannedLoss(
-                text
-                        + KeptAccess.advice(query.instead()
-                                .lines()
-                                .flatMap(line -> PolicyEntry.ofCommand(line).stream())
-                                .toList()),
-                identity.equals(Change.Precondition.Identity.NONE) ? List.of() : keys.isEmpty() ? List.of(text) : keys,
-                /* isOwn= */ false,
-                !query.instead().isEmpty());
+                        text,
+                        identity.equals(Change.Precondition.Identity.NONE)
+                                ? List.of()
+                                : keys.isEmpty() ? List.of(text) : keys,
+                        /* isOwn= */ false,
+                        !query.instead().isEmpty())
+                .keptBy(PolicyEntries.of(query.instead()));
     }
 }

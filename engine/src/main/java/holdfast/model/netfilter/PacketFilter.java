@@ -1,6 +1,8 @@
 package holdfast.model.netfilter;
 
 import holdfast.base.text.Cidr;
+import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.Service;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -79,21 +81,25 @@ public final class PacketFilter {
     public Optional<RefusedClient> refusal(ListeningSocket socket, Cidr network) {
         if (proxies.isStale(socket)) {
             return Optional.of(new RefusedClient(
-                    "an earlier version of /etc/default/pveproxy",
-                    false,
-                    "load the present file: systemctl reload pveproxy spiceproxy"));
+                    "an earlier version of /etc/default/pveproxy", false, ProxyAccess.reload("load the present file")));
         }
         AddressSet clients = RefusedClient.hosts(network);
         Reachability served = logins.restrict(
                 socket,
                 proxies.restrict(socket, new Reachability(clients, AddressSet.none(network.isIpv6()), List.of())));
         AddressSet refused = clients.minus(served.possible());
-        String advice = socket.program().equals("sshd")
-                ? "if that client needs access, add USER@%s to AllowUsers, and reload sshd: sshd -t && systemctl reload ssh"
-                : "if that client needs access, add %s to ALLOW_FROM in /etc/default/pveproxy (with POLICY=deny, also remove it from DENY_FROM), and load the file: systemctl reload pveproxy spiceproxy";
+        Advice advice = socket.program().equals("sshd")
+                ? Advice.onNode(
+                                "if that client needs access, add USER@%s to AllowUsers, and reload sshd"
+                                        .formatted(network.shortest()),
+                                "sshd -t && systemctl reload ssh")
+                        .loading(Service.SSHD.reload())
+                : ProxyAccess.reload(
+                        "if that client needs access, add %s to ALLOW_FROM in /etc/default/pveproxy (with POLICY=deny, also remove it from DENY_FROM), and load the file"
+                                .formatted(network.shortest()));
         return served.rule(refused)
                 .or(() -> served.cause(served.uncertain()))
-                .map(list -> new RefusedClient(list, !refused.isEmpty(), advice.formatted(network.shortest())));
+                .map(list -> new RefusedClient(list, !refused.isEmpty(), advice));
     }
 
     /** The sockets that other hosts can address directly. */

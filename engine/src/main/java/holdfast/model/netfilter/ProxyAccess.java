@@ -1,6 +1,9 @@
 package holdfast.model.netfilter;
 
 import holdfast.base.text.Cidr;
+import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.Service;
+import holdfast.remote.remedy.ServiceLoads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +24,8 @@ import java.util.stream.Stream;
  *     changed since it was loaded
  */
 public record ProxyAccess(Networks allowed, Networks denied, String policy, boolean literal, List<String> states) {
+
+    private static final Advice STALE_LIST = reload("/etc/default/pveproxy, which has changed since it was loaded");
 
     private static final Pattern LINE =
             Pattern.compile("\\s*(?:export\\s+)?(ALLOW_FROM|DENY_FROM|POLICY)=([\"']?)([^\"'#]*?)\\2(?:\\s+#.*|\\s*)");
@@ -109,11 +114,21 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
             return reachability;
         }
         return states.contains("stale " + program)
-                ? reachability.refusing(
-                        callers(ipv6, false),
-                        AddressSet.all(ipv6),
-                        "/etc/default/pveproxy, which has changed since it was loaded: systemctl reload pveproxy spiceproxy")
+                ? reachability.refusing(callers(ipv6, false), AddressSet.all(ipv6), STALE_LIST.toString())
                 : reachability.refusing(callers(ipv6, false), callers(ipv6, true), "/etc/default/pveproxy");
+    }
+
+    /** Returns a step that ends with loading the access list. */
+    public static Advice reload(String instruction) {
+        return Advice.onNode(instruction, "systemctl reload pveproxy spiceproxy")
+                .loading(Service.PVEPROXY.reload());
+    }
+
+    /** Returns what a message advises to load if it quotes this cause of a {@link Reachability}. */
+    public static ServiceLoads advisedBy(Optional<String> cause) {
+        return cause.filter(text -> text.endsWith(STALE_LIST.toString())).isPresent()
+                ? STALE_LIST.loads()
+                : ServiceLoads.NONE;
     }
 
     /** Whether the socket's program may still use an earlier list, which is not known. */

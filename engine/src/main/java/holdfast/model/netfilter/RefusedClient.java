@@ -1,6 +1,7 @@
 package holdfast.model.netfilter;
 
 import holdfast.base.text.Cidr;
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 
 /**
@@ -10,7 +11,7 @@ import java.util.List;
  * @param isCertain false if it only may refuse the client
  * @param advice how to admit the client
  */
-public record RefusedClient(String by, boolean isCertain, String advice) {
+public record RefusedClient(String by, boolean isCertain, Advice advice) {
 
     /** A list that names the hosts of an IPv4 network as a range omits its first and last address. */
     static AddressSet hosts(Cidr network) {

@@ -2,6 +2,7 @@ package holdfast.model.netfilter;
 
 import holdfast.base.text.Cidr;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Advice;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
@@ -63,7 +64,7 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
         for (String rule : rules) {
             String[] fields = rule.split("\t", -1);
             if (fields.length != 5) {
-                return Optional.of(new RefusedClient("an unrecognized rule of TCP wrappers", false, advice));
+                return Optional.of(new RefusedClient("an unrecognized rule of TCP wrappers", false, Advice.of(advice)));
             }
             Match daemons = list(fields[2], ipv6, word -> daemon(word, daemon, ipv6));
             Match clients = list(fields[3], ipv6, word -> client(word, ipv6));
@@ -75,11 +76,11 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
             if (allows || runsCommand) {
                 unadmitted = unadmitted.minus(possible);
             } else if (!unadmitted.and(sure).isEmpty()) {
-                return Optional.of(new RefusedClient(where, true, advice));
+                return Optional.of(new RefusedClient(where, true, Advice.of(advice)));
             }
             if (!allows && doubt.isEmpty() && !undecided.and(possible).isEmpty()) {
-                doubt = Optional.of(
-                        new RefusedClient(where + ", because a rule depends on more than addresses", false, advice));
+                doubt = Optional.of(new RefusedClient(
+                        where + ", because a rule depends on more than addresses", false, Advice.of(advice)));
             }
             undecided = undecided.minus(sure);
         }

@@ -1,10 +1,10 @@
 package holdfast.model.policy;
 
-import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.base.yaml.YamlEditor;
 import holdfast.base.yaml.YamlWriter;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -17,8 +17,6 @@ import java.util.stream.Stream;
 
 /**
  * A change of one policy key, as advice proposes it and {@code holdfast policy} applies it.
- *
- * <p>Steps of advice are text in reports and in the history. There, an entry is one line with its {@link #command}.
  *
  * @param values one value, or the items of a list. An item that is a map is YAML, and any other is plain text
  */
@@ -89,21 +87,16 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
     }
 
     /** Returns a step of advice that ends with this entry. */
-    public String step(String instruction) {
+    public Advice step(String instruction) {
         return step(instruction, List.of(this));
     }
 
-    public static String step(String instruction, Collection<PolicyEntry> entries) {
-        return AdviceLayout.block(
-                instruction,
-                entries.stream().map(PolicyEntry::command).distinct().toList());
+    public Advice alternative(String instruction) {
+        return Advice.or(step(instruction));
     }
 
-    /** Returns only the instruction of such a step, and any other step unchanged. */
-    public static String withoutEntries(String step) {
-        return step.lines().anyMatch(line -> ofCommand(line).isPresent())
-                ? AdviceLayout.of(step).instruction()
-                : step;
+    public static Advice step(String instruction, Collection<PolicyEntry> entries) {
+        return Advice.of(instruction, new PolicyEntries(List.copyOf(entries)));
     }
 
     /** The key's definition. A variable has that of {@code vars}. */
@@ -190,7 +183,7 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
         return words.stream().map(word -> " " + Shell.word(word)).collect(Collectors.joining());
     }
 
-    /** Reads a line that {@link #command()} has returned for an entry without a target; empty for any other line. */
+    /** Reads a line of a check file's advice that is the {@link #command()} of an entry without a target. */
     public static Optional<PolicyEntry> ofCommand(String line) {
         List<String> words = line.startsWith(PROGRAM + " policy ") ? Shell.words(line) : List.of();
         for (Operation operation : Operation.values()) {
@@ -218,8 +211,10 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
         }
         String text = "";
         for (PolicyEntry entry : byPath.values()) {
-            text = YamlEditor.add(text, entry.path(), entry.yaml())
-                    .orElse(text + YamlEditor.nested(entry.path(), entry.yaml()) + "\n");
+            String own = YamlEditor.nested(entry.path(), entry.yaml()) + "\n";
+            text = text.isEmpty()
+                    ? own
+                    : YamlEditor.add(text, entry.path(), entry.yaml()).orElse(text + own);
         }
         return Stream.concat(text.lines().filter(line -> !line.isBlank()), comments.stream())
                 .toList();

@@ -5,6 +5,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Service;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +53,8 @@ public record ApiEndpoint(
      */
     public static final Change.Reload RELOAD = new Change.Reload(
                     "! systemctl is-active -q pveproxy.service || systemctl reload pveproxy.service",
-                    "reload pveproxy to apply its certificate and settings")
+                    "reload pveproxy to apply its certificate and settings",
+                    Service.PVEPROXY.reload())
             .keepingVote()
             .manual("systemctl reload pveproxy");
 

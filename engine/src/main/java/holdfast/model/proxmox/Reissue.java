@@ -4,8 +4,10 @@ import holdfast.base.text.Plural;
 import holdfast.model.proxmox.CertificateKeys.State;
 import holdfast.model.proxmox.Certificates.Certificate;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,8 +48,10 @@ public final class Reissue {
     private static final String REPLACE_AUTHORITY =
             "without a backup, replace the CA as docs/reference/checks/certificate.expiry.md describes";
 
-    private static final String REVERT =
-            "or, unless the policy sets certificates.require_trusted, revert to the certificate from the cluster CA: pvenode cert delete --restart 1";
+    private static final Advice REVERT = Advice.onNode(
+                    "or, unless the policy sets certificates.require_trusted, revert to the certificate from the cluster CA",
+                    "pvenode cert delete --restart 1")
+            .loading(Service.PVEPROXY.reload());
 
     private Reissue() {}
 
@@ -130,11 +134,12 @@ public final class Reissue {
                 return refused.get();
             }
             changes.add(new Change.Run(
-                    "pvenode acme cert renew --force 1",
-                    "order a new certificate from the node's ACME service",
-                    "",
-                    List.of(folder + "pveproxy-ssl.pem", folder + "pveproxy-ssl.key"),
-                    ORDER));
+                            "pvenode acme cert renew --force 1",
+                            "order a new certificate from the node's ACME service",
+                            "",
+                            List.of(folder + "pveproxy-ssl.pem", folder + "pveproxy-ssl.key"),
+                            ORDER)
+                    .loading(Service.PVEPROXY.reload()));
             notes.add(
                     "Proxmox VE revokes the old certificate after the order, so undo restores a certificate that clients may reject");
         }
@@ -168,25 +173,30 @@ public final class Reissue {
                     "pve-ssl.pem was installed manually: its issuer is %s, not the cluster CA"
                             .formatted(current.issuer()),
                     "install a certificate from another CA as pveproxy-ssl.pem instead: pvenode cert set CERT.pem KEY.pem",
-                    "then, on that node: %s && systemctl reload pveproxy".formatted(issueCommand(keys))));
+                    Advice.onNode("then, on that node", "%s && systemctl reload pveproxy".formatted(issueCommand(keys)))
+                            .loading(Service.PVEPROXY.reload())));
         }
         return Optional.empty();
     }
 
     private static Remedy customKeyRefused(Certificates certificates, CertificateKeys keys) {
-        List<String> steps = new ArrayList<>();
+        List<CharSequence> steps = new ArrayList<>();
         if (keys.custom().is(State.ENCRYPTED)) {
             steps.add("remove the key's passphrase: openssl pkey -in ENCRYPTED.pem -out KEY.pem");
         }
         if (keys.usesKeyFile()) {
-            steps.add(
-                    "store the certificate's key outside /etc/ssl/private, with the group www-data and mode 640, and name it in TLS_KEY_FILE;"
-                            + " then: chmod a+r /etc/default/pveproxy && systemctl reload pveproxy");
+            steps.add(Advice.onNode(
+                            "store the certificate's key outside /etc/ssl/private, with the group www-data and mode 640, and name it in TLS_KEY_FILE; then",
+                            "chmod a+r /etc/default/pveproxy && systemctl reload pveproxy")
+                    .loading(Service.PVEPROXY.reload()));
         } else {
-            steps.add(
-                    "upload the certificate, followed by its chain, with its own key: pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1");
+            steps.add(Advice.onNode(
+                            "upload the certificate, followed by its chain, with its own key",
+                            "pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1")
+                    .loading(Service.PVEPROXY.reload()));
             if (certificates.acme()) {
-                steps.add("or order a new certificate: pvenode acme cert order --force 1");
+                steps.add(Advice.or(Advice.onNode("order a new certificate", "pvenode acme cert order --force 1")
+                        .loading(Service.PVEPROXY.reload())));
             }
         }
         return withRevert(
@@ -196,8 +206,8 @@ public final class Reissue {
     }
 
     /** Reverting to the node certificate helps only if pveproxy can load it. */
-    private static Remedy withRevert(String why, List<String> steps, CertificateKeys keys) {
-        List<String> all = new ArrayList<>(steps);
+    private static Remedy withRevert(String why, List<CharSequence> steps, CertificateKeys keys) {
+        List<CharSequence> all = new ArrayList<>(steps);
         if (keys.node().is(State.MATCHES)) {
             all.add(REVERT);
         }
@@ -205,12 +215,17 @@ public final class Reissue {
     }
 
     private static Optional<Remedy> customRefused(Certificates certificates, CertificateKeys keys) {
-        String upload = "upload a new certificate: pvenode cert set CERT.pem KEY.pem --force 1 --restart 1";
+        Advice upload = Advice.onNode(
+                        "upload a new certificate", "pvenode cert set CERT.pem KEY.pem --force 1 --restart 1")
+                .loading(Service.PVEPROXY.reload());
         if (keys.usesKeyFile()) {
             return Optional.of(Remedy.refused(
                     "neither an upload nor an ACME order replaces the key in TLS_KEY_FILE",
                     "remove TLS_KEY_FILE from /etc/default/pveproxy",
-                    certificates.acme() ? "order a new certificate: pvenode acme cert order --force 1" : upload));
+                    certificates.acme()
+                            ? Advice.onNode("order a new certificate", "pvenode acme cert order --force 1")
+                                    .loading(Service.PVEPROXY.reload())
+                            : upload));
         }
         if (!certificates.acme()) {
             return Optional.of(withRevert(
@@ -221,7 +236,10 @@ public final class Reissue {
         if (certificates.custom().orElse(certificates.node()) instanceof Reading.Unknown<Certificate>(var why)) {
             return Optional.of(Remedy.refused(
                     "ACME renewal requires a readable certificate: " + why,
-                    "remove the certificate and order a new one: pvenode cert delete && pvenode acme cert order"));
+                    Advice.onNode(
+                                    "remove the certificate and order a new one",
+                                    "pvenode cert delete && pvenode acme cert order")
+                            .loading(Service.PVEPROXY.reload())));
         }
         return Optional.empty();
     }

@@ -123,7 +123,7 @@ record Absence(String name, Kind kind) {
             remedies.add("if a member is permanently gone, remove it by running this on another member: pvecm delnode "
                     + (down.size() == 1 ? down.getFirst() : "NAME"));
         } else {
-            remedies.addAll(VoteAdvice.removalWithoutQuorum(cluster));
+            VoteAdvice.removalWithoutQuorum(cluster).forEach(step -> remedies.add(step.toString()));
         }
         return remedies;
     }

@@ -3,6 +3,7 @@ package holdfast.model.quorum;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.CorosyncConf;
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 import java.util.Set;
 
@@ -31,7 +32,7 @@ public final class VoteAdvice {
     }
 
     /** Returns how to remove members that never return from a cluster without quorum, in which pvecm delnode fails. */
-    public static List<String> removalWithoutQuorum(ClusterState cluster) {
+    public static List<CharSequence> removalWithoutQuorum(ClusterState cluster) {
         ClusterState.RespondingMember present = cluster.referenceMember().orElseThrow();
         List<Absence> absences = Absence.of(cluster, present, Set.of());
         if (absences.isEmpty()) {
@@ -43,9 +44,10 @@ public final class VoteAdvice {
         List<String> names = absences.stream().map(Absence::name).toList();
         // Each of several removals can cost quorum again, and corosync always expects the votes of a QDevice.
         if (names.size() > 1 || present.conf().flatMap(CorosyncConf::device).isPresent()) {
-            return List.of(
-                    "if %s will never return, follow the steps for a removal without quorum: holdfast checks cluster.votes"
-                            .formatted(String.join(", ", names)));
+            return List.of(Advice.holdfast(
+                    "if %s will never return, follow the steps for a removal without quorum"
+                            .formatted(String.join(", ", names)),
+                    "checks cluster.votes"));
         }
         String gone = names.getFirst();
         // pmxcfs becomes quorate a few seconds after corosync.

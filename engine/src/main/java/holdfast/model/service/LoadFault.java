@@ -4,6 +4,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.remote.remedy.LoadAction;
 import holdfast.remote.remedy.Service;
+import holdfast.remote.remedy.ServiceLoads;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,9 +42,8 @@ public record LoadFault(Service service, Kind kind, String loss, String cause, L
         return kind == Kind.REJECTED || kind == Kind.CERTIFICATE;
     }
 
-    /** Whether this shell text would cause the loss. */
-    public boolean isCausedBy(String script) {
-        return LoadAction.of(script, service).compareTo(needs) >= 0;
+    public boolean isCausedBy(ServiceLoads loads) {
+        return loads.of(service).includes(needs);
     }
 
     /** Returns the step that removes the fault. It never loads the files. */

@@ -12,6 +12,7 @@ import holdfast.operation.fix.InventoryLogins.Variables;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.session.Parallel;
 import java.util.LinkedHashMap;
@@ -173,7 +174,8 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
         return Stream.concat(
                         Stream.of(CHECK),
                         findings.stream().filter(Finding::fixable).map(Finding::check))
-                .collect(Collectors.joining(",", "include the account in the fix: holdfast fix --checks ", ""));
+                .collect(Collectors.joining(
+                        ",", Advice.holdfast("include the account in the fix", "fix --checks "), ""));
     }
 
     private static AdminHandover blocked(Optional<String> ready, String why, String... instead) {

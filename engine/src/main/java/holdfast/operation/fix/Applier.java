@@ -19,7 +19,6 @@ import holdfast.remote.node.Phase;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
-import holdfast.remote.remedy.LoadAction;
 import holdfast.remote.remedy.Service;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
@@ -390,7 +389,7 @@ final class Applier {
             throws NodeException, StepFailedException {
         List<Change.Reload> reloads = new ArrayList<>(attempt.plan.reloads());
         for (Service service : omitted) {
-            reloads.removeIf(reload -> LoadAction.of(reload.command(), service) != LoadAction.NONE);
+            reloads.removeIf(reload -> reload.loads().includes(service));
         }
         attempt.call(
                 session, attempt.script().callWithScript(NodeScript.reloads(reloads), "store", "reload"), STEP_LIMIT);

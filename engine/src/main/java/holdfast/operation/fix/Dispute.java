@@ -1,10 +1,10 @@
 package holdfast.operation.fix;
 
-import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Host;
 import holdfast.inventory.OverrideGap;
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -20,7 +20,7 @@ record Dispute(String target, String check, String entry, Origin origin, boolean
     sealed interface Origin {
         String why(String entries);
 
-        List<String> instead();
+        List<Advice> instead();
     }
 
     record OfOverride(OverrideGap gap) implements Origin {
@@ -31,10 +31,10 @@ record Dispute(String target, String check, String entry, Origin origin, boolean
         }
 
         @Override
-        public List<String> instead() {
+        public List<Advice> instead() {
             return List.of(
-                    "to keep the access, extend or correct the override: " + AdviceLayout.SYNC,
-                    "to end the access, delete the entry from the override");
+                    Advice.of("to keep the access, extend or correct the override", Advice.SYNC),
+                    Advice.of("to end the access, delete the entry from the override"));
         }
     }
 
@@ -52,11 +52,13 @@ record Dispute(String target, String check, String entry, Origin origin, boolean
         }
 
         @Override
-        public List<String> instead() {
+        public List<Advice> instead() {
             return List.of(
-                    "extend the entry's override or holdfast: map to all members, or delete the entry",
-                    "see where the entry is set: holdfast inventory list --show-policy -l "
-                            + Shell.word(with.getFirst() + "," + without.getFirst()));
+                    Advice.of("extend the entry's override or holdfast: map to all members, or delete the entry"),
+                    Advice.holdfast(
+                            "see where the entry is set",
+                            "inventory list --show-policy -l "
+                                    + Shell.word(with.getFirst() + "," + without.getFirst())));
         }
     }
 }

@@ -6,7 +6,6 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Alias;
 import holdfast.audit.scan.Scan;
-import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.ClusterHosts;
@@ -16,6 +15,7 @@ import holdfast.inventory.OverrideGap;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -148,7 +148,7 @@ final class Disputes {
                                 "%s %s, so the node's policy may be incomplete"
                                         .formatted(gap.override(), gap.problem()),
                                 1000),
-                        "extend or correct the override: " + AdviceLayout.SYNC));
+                        Advice.of("extend or correct the override", Advice.SYNC)));
             }
         }
         Policy assigned = policyOf(node);
@@ -161,10 +161,11 @@ final class Disputes {
         }
         return policies.getOrDefault(node, assigned).equals(assigned)
                 ? Optional.empty()
-                : Optional.of(
-                        Remedy.refused(
-                                "the members' policies differ in an access that they share",
-                                "extend the entry to all members, or delete it; this shows where it is set: holdfast inventory list --show-policy"));
+                : Optional.of(Remedy.refused(
+                        "the members' policies differ in an access that they share",
+                        Advice.holdfast(
+                                "extend the entry to all members, or delete it; this shows where it is set",
+                                "inventory list --show-policy")));
     }
 
     private Policy policyOf(String node) {

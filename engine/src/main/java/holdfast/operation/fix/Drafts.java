@@ -379,6 +379,8 @@ final class Drafts {
                 target,
                 finding.check(),
                 printable(refused.reasons()),
-                refused.instead().stream().map(Clean::block).toList());
+                refused.instead().stream()
+                        .map(step -> step.reworded(Clean::block))
+                        .toList());
     }
 }

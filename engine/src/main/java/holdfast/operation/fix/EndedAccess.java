@@ -20,6 +20,7 @@ import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.session.Parallel;
@@ -217,8 +218,9 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
                         List.of(
                                 UPDATE,
                                 exists
-                                        ? "or reverse the offboarding, on the machine that ran it: holdfast undo "
-                                                + run.record().run()
+                                        ? Advice.or(Advice.holdfast(
+                                                "reverse the offboarding, on the machine that ran it",
+                                                "undo " + run.record().run()))
                                         : create)))
                 // An offboarding leaves no record of an account that had already expired.
                 .or(() -> members.stream()
@@ -308,7 +310,7 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
                         : Optional.empty());
         return remedy.or(() -> finding.check().equals(AdminHandover.CHECK)
                         ? Optional.of(
-                                Remedy.refused(reason.why(), reason.instead().toArray(String[]::new)))
+                                Remedy.refused(reason.why(), reason.instead().toArray(CharSequence[]::new)))
                         : Optional.empty())
                 .map(finding::withRemedy);
     }

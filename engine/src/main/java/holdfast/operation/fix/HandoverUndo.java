@@ -4,6 +4,7 @@ import holdfast.inventory.Assignment;
 import holdfast.model.accounts.AccessPath;
 import holdfast.operation.fix.InventoryLogins.Variables;
 import holdfast.operation.journal.Entry;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.EditException;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,13 +63,15 @@ final class HandoverUndo {
                             .stream())
                     .findFirst()
                     .ifPresentOrElse(
-                            why -> refusals.add(new Refusal(
-                                    target.target(),
-                                    "",
-                                    why,
-                                    List.of(
-                                            "run the undo from an address and as a user that had access before that run: -e ansible_user=USER -b",
-                                            "or reach the state that you want with the policy and 'holdfast fix'"))),
+                            why -> refusals.add(
+                                    new Refusal(
+                                            target.target(),
+                                            "",
+                                            why,
+                                            List.of(
+                                                    "run the undo from an address and as a user that had access before that run: -e ansible_user=USER -b",
+                                                    Advice.or(
+                                                            "reach the state that you want with the policy and 'holdfast fix'")))),
                             () -> result.add(target));
         }
         return result;

@@ -3,6 +3,9 @@ package holdfast.operation.fix;
 import holdfast.audit.scan.Alias;
 import holdfast.audit.scan.Scan;
 import holdfast.inventory.Assignment;
+import holdfast.model.policy.PolicyEntries;
+import holdfast.model.policy.PolicyEntry;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -34,6 +37,14 @@ public record Plan(List<TargetPlan> targets, List<Refusal> refusals, List<Alias>
     /** Returns the targets that have changes. */
     public List<TargetPlan> changing() {
         return targets.stream().filter(TargetPlan::changes).toList();
+    }
+
+    /** Returns the policy entries that would keep an access, or resolve a refusal. */
+    public List<PolicyEntry> policyEntries() {
+        List<PolicyEntry> entries = new ArrayList<>();
+        changing().forEach(target -> target.losses().forEach(loss -> entries.addAll(loss.keptBy())));
+        refusals.forEach(refusal -> refusal.instead().forEach(step -> entries.addAll(PolicyEntries.of(step))));
+        return entries;
     }
 
     /** Whether the plan switches the inventory from root to the administrator account. */

@@ -1,7 +1,9 @@
 package holdfast.operation.fix;
 
-import holdfast.base.text.AdviceLayout;
+import holdfast.model.policy.PolicyEntries;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -12,13 +14,13 @@ final class PlanException extends Exception {
     private final String path;
 
     /** Why a plan cannot be created, and what to do about it. */
-    record RefusalReason(List<String> reasons, List<String> instead) {
+    record RefusalReason(List<String> reasons, List<Advice> instead) {
         RefusalReason {
             instead = List.copyOf(instead);
         }
 
-        RefusalReason(String why, List<String> instead) {
-            this(List.of(why), instead);
+        RefusalReason(String why, List<? extends CharSequence> instead) {
+            this(List.of(why), Advice.listOf(instead));
         }
 
         String why() {
@@ -31,7 +33,40 @@ final class PlanException extends Exception {
                     Stream.concat(reasons.stream(), other.reasons.stream())
                             .distinct()
                             .toList(),
-                    AdviceLayout.merged(instead, other.instead));
+                    merged(instead, other.instead));
+        }
+
+        /** Combines two lists of steps, each in its order. Blocks with the same instruction become one. */
+        private static List<Advice> merged(List<Advice> some, List<Advice> more) {
+            List<Advice> all = new ArrayList<>(some);
+            int next = all.size();
+            for (Advice step : more.reversed()) {
+                int at = all.stream().map(RefusalReason::identity).toList().indexOf(identity(step));
+                if (at < 0) {
+                    all.add(next, step);
+                } else {
+                    all.set(at, joined(all.get(at), step));
+                    next = Math.min(next, at);
+                }
+            }
+            return all;
+        }
+
+        private static String identity(Advice step) {
+            return step.isBlock() ? step.instruction() : step.toString();
+        }
+
+        private static Advice joined(Advice one, Advice other) {
+            if (one.action() instanceof PolicyEntries(var entries)) {
+                return one.with(new PolicyEntries(Stream.concat(entries.stream(), PolicyEntries.of(other).stream())
+                        .toList()));
+            }
+            Stream<String> lines = Stream.concat(
+                    one.action().text().lines(), other.action().text().lines());
+            return one.isBlock()
+                    ? one.with(
+                            new Advice.OnNode(String.join("\n", lines.distinct().toList())))
+                    : one;
         }
 
         static RefusalReason of(Remedy.Refused refused) {
@@ -39,7 +74,7 @@ final class PlanException extends Exception {
         }
     }
 
-    PlanException(String why, String... instead) {
+    PlanException(String why, CharSequence... instead) {
         this(new RefusalReason(why, List.of(instead)), "");
     }
 

@@ -1,5 +1,6 @@
 package holdfast.operation.fix;
 
+import holdfast.remote.remedy.Effect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.audit.check.Check;
@@ -230,6 +231,7 @@ public final class Planner {
         Set<Change.Reload> reloads = new LinkedHashSet<>();
         Set<Change.Rescue> rescues = new LinkedHashSet<>();
         Set<String> notes = new LinkedHashSet<>();
+List<PamModule> unusedModules = new ArrayList<>();
         Set<String> gains = new LinkedHashSet<>();
         for (Proposal proposal : proposals) {
             boolean guarded = proposal.steps().risk() == FixRisk.GUARDED;
@@ -256,7 +258,8 @@ public final class Planner {
                     case Change.Verify verify -> {}
                     case Change.Lifetime lifetime -> {}
                     case Change.Gain gain -> gains.add(gain.access());
-                    case Change.Description description -> {}
+                    case PamModule module -> unusedModules.add(module);
+case Change.Description description -> {}
                     case Change.Rescue rescue -> rescues.add(rescue);
                     case Change.SideEffect effect ->
                         commands.add(new PlannedCommand(
@@ -267,11 +270,9 @@ public final class Planner {
         }
         touched.removeAll(ofPath.keySet());
         List<PlannedFile> files = files(session, ofPath, touched);
-        List<String> planned = Stream.concat(
-                        files.stream().flatMap(file -> file.after().stream()),
-                        commands.stream().map(PlannedCommand::purpose))
-                .toList();
-        notes.removeIf(note -> PamModule.isObsolete(note, planned));
+        List<String> texts = files.stream().flatMap(file -> file.after().stream()).toList();
+        List<Effect> effects = commands.stream().flatMap(command -> command.effects().stream()).toList();
+        unusedModules.stream().filter(module -> module.isEnabledBy(texts, effects)).forEach(module -> notes.remove(module.note()));
         return new TargetPlan(
                 draft.target(),
                 draft.cluster().isPresent() ? Stage.CLUSTER : draft.account().isPresent() ? Stage.ACCOUNT : Stage.NODE,

@@ -15,6 +15,7 @@ import holdfast.model.policy.Policy;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.session.Parallel;
@@ -187,7 +188,7 @@ public final class PolicyDifferences {
         if (fix.isEmpty() && steps.isComplete() && Evaluator.fixed(check, source, policy) instanceof Verdict.Fail) {
             refusal = Optional.of(Remedy.refused(
                     "the check fails for another reason, so a change of its files could not be verified",
-                    "resolve that failure first: holdfast scan --checks " + check.id()));
+                    Advice.holdfast("resolve that failure first", "scan --checks " + check.id())));
         }
         return Optional.of(new Reconciliation(
                 finding,

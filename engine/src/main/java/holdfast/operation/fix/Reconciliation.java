@@ -3,6 +3,7 @@ package holdfast.operation.fix;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.PresentFiles.Origin;
 import holdfast.audit.result.Finding;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
@@ -114,14 +115,16 @@ record Reconciliation(
     private Remedy againstDiscarding(List<String> edited) {
         List<String> reasons =
                 new ArrayList<>(refusal.map(Remedy.Refused::reasons).orElse(List.of()));
-        List<String> advice =
+        List<Advice> advice =
                 new ArrayList<>(refusal.map(Remedy.Refused::instead).orElse(List.of()));
         edited.forEach(path -> reasons.add(path + " was edited by hand after holdfast wrote it"));
-        advice.add("to keep the edit, move it to the policy, a custom template or a file of your own");
-        advice.add("then review the diff, and overwrite the file: holdfast fix --reconcile --checks %s%s"
-                .formatted(
-                        finding.check(),
-                        edited.stream().map(" --overwrite "::concat).collect(Collectors.joining())));
+        advice.add(Advice.of("to keep the edit, move it to the policy, a custom template or a file of your own"));
+        advice.add(Advice.holdfast(
+                "then review the diff, and overwrite the file",
+                "fix --reconcile --checks %s%s"
+                        .formatted(
+                                finding.check(),
+                                edited.stream().map(" --overwrite "::concat).collect(Collectors.joining()))));
         return new Remedy.Refused(reasons, advice, Optional.empty(), Optional.empty());
     }
 }

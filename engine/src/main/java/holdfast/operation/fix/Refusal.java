@@ -1,5 +1,6 @@
 package holdfast.operation.fix;
 
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 
 /**
@@ -10,14 +11,14 @@ import java.util.List;
  * @param reasons each harm that the fix would do, as a sentence
  * @param instead what to do about it
  */
-public record Refusal(String target, String check, List<String> reasons, List<String> instead) {
+public record Refusal(String target, String check, List<String> reasons, List<Advice> instead) {
     public Refusal {
         reasons = List.copyOf(reasons);
         instead = List.copyOf(instead);
     }
 
-    public Refusal(String target, String check, String why, List<String> instead) {
-        this(target, check, List.of(why), instead);
+    public Refusal(String target, String check, String why, List<? extends CharSequence> instead) {
+        this(target, check, List.of(why), Advice.listOf(instead));
     }
 
     public String why() {

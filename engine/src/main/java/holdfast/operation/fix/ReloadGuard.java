@@ -13,10 +13,11 @@ import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
-import holdfast.remote.remedy.LoadAction;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
+import holdfast.remote.remedy.ServiceLoads;
 import holdfast.remote.session.RootSession;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,7 +25,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,8 +39,8 @@ final class ReloadGuard {
     private final RootSession session;
     private final Policy policy;
 
-    /** Everything that the plan and its rollback run. */
-    private final String script;
+    /** Everything that the plan and its rollback load. */
+    private final ServiceLoads loads;
 
     /** The faults of the present files that the plan itself removes. */
     private final List<LoadFault> removed = new ArrayList<>();
@@ -57,31 +57,30 @@ final class ReloadGuard {
         this.plan = plan;
         this.session = session;
         this.policy = plan.executor().policy();
-        this.script = script(plan);
+        this.loads = loads(plan);
     }
 
-    private static String script(TargetPlan plan) {
+    /** Commands are read as shell text, because a check file and a journal have nothing else. */
+    private static ServiceLoads loads(TargetPlan plan) {
         List<String> commands = new ArrayList<>();
         plan.commands().forEach(command -> commands.add(command.command()));
         plan.reloads().forEach(reload -> commands.add(reload.command()));
         plan.commands().forEach(command -> commands.add(command.undo()));
-        return String.join("\n", commands);
+        return declared(plan).and(ServiceLoads.foundIn(String.join("\n", commands)));
+    }
+
+    private static ServiceLoads declared(TargetPlan plan) {
+        return plan.reloads().stream().map(Change.Reload::loads).reduce(ServiceLoads.NONE, ServiceLoads::and);
     }
 
     /** Returns the services that the plan or its rollback reloads or restarts. */
     static List<Service> services(TargetPlan plan) {
-        return namedIn(script(plan));
+        return loads(plan).services();
     }
 
     /** Returns the services that load the plan's final files. A command may instead stop one, as in an undo. */
     private List<Service> reloadedLast() {
-        return namedIn(plan.reloads().stream().map(Change.Reload::command).collect(Collectors.joining("\n")));
-    }
-
-    private static List<Service> namedIn(String script) {
-        return Stream.of(Service.values())
-                .filter(service -> LoadAction.of(script, service) != LoadAction.NONE)
-                .toList();
+        return declared(plan).services();
     }
 
     static boolean needs(Remedy.Steps steps, Service service) {
@@ -89,18 +88,22 @@ final class ReloadGuard {
         for (Change change : steps.changes()) {
             switch (change) {
                 case Change.Run run -> commands.addAll(List.of(run.command(), run.undo()));
+                case Change.Reload reload
+                when reload.loads().includes(service) -> {
+                    return true;
+                }
                 case Change.Reload reload -> commands.add(reload.command());
                 case Change.SideEffect effect -> commands.add(effect.undo());
                 default -> {}
             }
         }
-        return LoadAction.of(String.join("\n", commands), service) != LoadAction.NONE;
+        return ServiceLoads.foundIn(String.join("\n", commands)).includes(service);
     }
 
     /** Examines the present files, and returns the reason for each service that must not load them. */
     Map<Service, RefusalReason> refusals() throws NodeException {
         Map<Service, RefusalReason> refusals = new EnumMap<>(Service.class);
-        for (Service service : services(plan)) {
+        for (Service service : loads.services()) {
             if (service == Service.PVEPROXY) {
                 api = ApiState.read(session, policy, true);
             }
@@ -258,7 +261,7 @@ final class ReloadGuard {
         boolean isRefusedAlready = fault.service() == Service.PVEPROXY
                 && fault.kind() == LoadFault.Kind.CONTROLLER
                 && api.refusesController();
-        return fault.isCausedBy(script) && !isRefusedAlready;
+        return fault.isCausedBy(loads) && !isRefusedAlready;
     }
 
     private static RefusalReason unexamined(Service service, String why) {
@@ -281,6 +284,6 @@ final class ReloadGuard {
                     "or, if that access has ended already or is meant to end, load the files first: systemctl restart "
                             + service.unit());
         }
-        return new RefusalReason(LoadFault.describe(faults), steps);
+        return new RefusalReason(LoadFault.describe(faults), Advice.listOf(steps));
     }
 }

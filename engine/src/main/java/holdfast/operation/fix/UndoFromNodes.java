@@ -121,7 +121,7 @@ public final class UndoFromNodes {
                 .stream();
     }
 
-    private void refuse(String target, String why, String... instead) {
+    private void refuse(String target, String why, CharSequence... instead) {
         refusals.add(new Refusal(target, "", why, List.of(instead)));
     }
 
@@ -145,7 +145,7 @@ public final class UndoFromNodes {
                             ofCluster ? node.cluster().members() : List.of()));
             outcomes.add(new Entry.Finished(Instant.EPOCH, target, Entry.State.APPLIED, ""));
         } catch (PlanException e) {
-            refuse(target, e.reason().why(), e.reason().instead().toArray(String[]::new));
+            refuse(target, e.reason().why(), e.reason().instead().toArray(CharSequence[]::new));
         } catch (NodeException e) {
             refuse(target, "failed to query %s: %s".formatted(node.name(), Clean.line(e.why(), 400)), "try again");
         }

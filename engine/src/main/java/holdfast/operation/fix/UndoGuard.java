@@ -14,6 +14,7 @@ import holdfast.operation.journal.Entry;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.session.RootSession;
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ final class UndoGuard {
         if (undo.isPresent()) {
             throw new PlanException(
                     "%s has already undone this change".formatted(undo.get().describe()),
-                    "list the runs of all operators: holdfast history --from-nodes");
+                    Advice.holdfast("list the runs of all operators", "history --from-nodes"));
         }
     }
 
@@ -135,7 +136,7 @@ final class UndoGuard {
                                             .orElseGet(() -> "with these differences: " + Plural.list(differences, 5))),
                     later.map(other -> "undo the later run first if you no longer need its changes")
                             .orElse("reverse that change first if it is no longer needed"),
-                    "or keep it, and reach the state that you want with the policy and 'holdfast fix'");
+                    Advice.or("keep it, and reach the state that you want with the policy and 'holdfast fix'"));
         }
     }
 

@@ -14,8 +14,10 @@ import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
+import holdfast.remote.remedy.ServiceLoads;
 import holdfast.remote.remedy.UndoScript;
 import holdfast.remote.remedy.WithdrawnContent;
 import holdfast.remote.session.RootSession;
@@ -125,8 +127,9 @@ public final class Undoer {
                                                 entry.commands().stream().map(Entry.CommandChange::purpose),
                                                 entry.reloads().stream().map(Entry.Purpose::purpose))
                                         .collect(Collectors.joining("; "))),
-                        "if necessary, revert it manually; to see what was done: holdfast history %s"
-                                .formatted(run.id())));
+                        Advice.holdfast(
+                                "if necessary, revert it manually; to see what was done",
+                                "history %s".formatted(run.id()))));
                 continue;
             }
             // Runs that create or revoke tokens leave no state on the node.
@@ -141,7 +144,7 @@ public final class Undoer {
                         "make sure that the node is reachable, then try again"));
             } catch (PlanException e) {
                 refusals.add(
-                        refused(entry, e.reason().why(), e.reason().instead().toArray(String[]::new)));
+                        refused(entry, e.reason().why(), e.reason().instead().toArray(CharSequence[]::new)));
             } catch (RuntimeException e) {
                 refusals.add(refused(entry, "internal error in holdfast: " + e, "please report this bug"));
             }
@@ -168,7 +171,7 @@ public final class Undoer {
                         || entry.files().stream().anyMatch(Entry.FileChange::keptOnNode))) {
             throw new PlanException(
                     "the undo needs the records on %s, which has left the cluster".formatted(entry.node()),
-                    "if necessary, revert it manually; to see what was done: holdfast history " + run.id());
+                    Advice.holdfast("if necessary, revert it manually; to see what was done", "history " + run.id()));
         }
         return new Entry.Planned(
                 entry.at(),
@@ -193,7 +196,7 @@ public final class Undoer {
                 && entry.commands().stream().allMatch(command -> command.undo().isBlank());
     }
 
-    private static Refusal refused(Entry.Planned entry, String why, String... instead) {
+    private static Refusal refused(Entry.Planned entry, String why, CharSequence... instead) {
         return new Refusal(entry.target(), String.join(",", entry.checks()), why, List.of(instead));
     }
 
@@ -291,7 +294,8 @@ public final class Undoer {
         List<PlannedFile> files = files(run, entry, session, members, withheldKeys);
         List<String> withdrawn = withdrawnFileNotes(entry);
         if (!withdrawn.isEmpty() && withdrawn.size() == entry.files().size()) {
-            throw new PlanException(withdrawn.getFirst(), "to undo an earlier run, specify its ID: holdfast undo RUN");
+            throw new PlanException(
+                    withdrawn.getFirst(), Advice.holdfast("to undo an earlier run, specify its ID", "undo RUN"));
         }
         // A file whose keys are withheld only appears restored, so the run's commands must still be reversed.
         boolean hasCommandsLeft = !withheldKeys.isEmpty() && !entry.commands().isEmpty();
@@ -351,7 +355,12 @@ public final class Undoer {
         return entry.reloads().stream()
                 .filter(one -> !LegacyFail2ban.replaces(one.command()))
                 .map(one -> new Change.Reload(
-                        one.command(), one.purpose(), one.command(), one.keepsVote(), Effect.reversed(one.effects())))
+                        one.command(),
+                        one.purpose(),
+                        one.command(),
+                        one.keepsVote(),
+                        Effect.reversed(one.effects()),
+                        ServiceLoads.foundIn(one.command())))
                 .toList();
     }
 
@@ -385,8 +394,9 @@ public final class Undoer {
         if (!harm.isEmpty()) {
             throw new PlanException(
                     String.join("; ", harm),
-                    "keep the repair, and revert other changes manually; to see what was done: holdfast history "
-                            + run.id());
+                    Advice.holdfast(
+                            "keep the repair, and revert other changes manually; to see what was done",
+                            "history " + run.id()));
         }
         TargetPlan plan = guard.noted();
         return JournaledAccessRules.isMissing(entry)
@@ -532,11 +542,13 @@ public final class Undoer {
                 if (look.text().isEmpty() || WithdrawnContent.in(look.text()).isPresent()) {
                     throw new PlanException(
                             notRestored(file, withdrawn.get()),
-                            "install the current version: holdfast fix --checks %s"
-                                    .formatted(
-                                            look.text().isEmpty()
-                                                    ? String.join(",", entry.checks())
-                                                    : withdrawn.get().check()));
+                            Advice.holdfast(
+                                    "install the current version",
+                                    "fix --checks %s"
+                                            .formatted(
+                                                    look.text().isEmpty()
+                                                            ? String.join(",", entry.checks())
+                                                            : withdrawn.get().check())));
                 }
                 before = look.text();
             }

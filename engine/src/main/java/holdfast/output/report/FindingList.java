@@ -391,7 +391,7 @@ final class FindingList {
                         .block(file.content(), MAX_FILE_LENGTH)
                         .raw("</pre></li>");
             }
-            AdviceLayout step = AdviceLayout.of(advice.get(i));
+            AdviceLayout step = finding.steps().get(i).layout();
             page.raw("<li class=\"step\">")
                     .block(
                             step.instruction()

@@ -41,14 +41,14 @@ public sealed interface Change {
      *
      * @param command POSIX shell text; empty if the scan already knows who loses an access
      * @param why the reason for the refusal, or the access that ends
-     * @param instead what lets the fix proceed, or the policy entries that keep the access, one per line
+     * @param instead what lets the fix proceed, or the policy entries that keep the access
      * @param keeping returns the fix that keeps the listed users working
      */
     record Precondition(
             Kind kind,
             String command,
             String why,
-            String instead,
+            Advice instead,
             Optional<Function<List<String>, Remedy>> keeping,
             Identity identity)
             implements Change {
@@ -80,9 +80,9 @@ public sealed interface Change {
                 Kind kind,
                 String command,
                 String why,
-                String instead,
+                CharSequence instead,
                 Optional<Function<List<String>, Remedy>> keeping) {
-            this(kind, command, why, instead, keeping, Identity.TEXT);
+            this(kind, command, why, Advice.of(instead), keeping, Identity.TEXT);
         }
 
         /** How the command's result is used. */
@@ -95,16 +95,16 @@ public sealed interface Change {
             ENDS_ACCESS
         }
 
-        public Precondition(Kind kind, String command, String why, String instead) {
+        public Precondition(Kind kind, String command, String why, CharSequence instead) {
             this(kind, command, why, instead, Optional.empty());
         }
 
-        public Precondition(String command, String why, String instead) {
+        public Precondition(String command, String why, CharSequence instead) {
             this(Kind.SUCCEEDS, command, why, instead);
         }
 
         /** For a side effect of a fix: refuses it while something that it restricts or removes has a user. */
-        public static Precondition unused(String listUsers, String why, String instead) {
+        public static Precondition unused(String listUsers, String why, CharSequence instead) {
             return new Precondition(Kind.UNUSED, listUsers, why, instead);
         }
 
@@ -124,8 +124,8 @@ public sealed interface Change {
         }
 
         /** Adds the policy entries that keep the access. The plan then names it first. */
-        public Precondition keptBy(Collection<String> entries) {
-            return new Precondition(kind, command, why, String.join("\n", entries), keeping, identity);
+        public Precondition keptBy(Advice entries) {
+            return new Precondition(kind, command, why, entries, keeping, identity);
         }
 
         public Precondition identifiedBy(Identity other) {
@@ -259,6 +259,7 @@ public sealed interface Change {
      * @param limit the timeout
      * @param manual the equivalent manual command, without the guards
      * @param keepsVote see {@link #keepingVote}
+     * @param loads see {@link Advice#loading}
      */
     record Run(
             String command,
@@ -268,7 +269,8 @@ public sealed interface Change {
             Duration limit,
             String manual,
             boolean keepsVote,
-            List<Effect> effects)
+            List<Effect> effects,
+            ServiceLoads loads)
             implements Change {
         /**
          * Ends an undo that expects its command to have succeeded, as rmdir does after mkdir. If both fail, the rollback
@@ -284,11 +286,11 @@ public sealed interface Change {
         }
 
         public Run(String command, String purpose, String undo, List<String> touches, Duration limit) {
-            this(command, purpose, undo, touches, limit, command, false, List.of());
+            this(command, purpose, undo, touches, limit, command);
         }
 
         public Run(String command, String purpose, String undo, List<String> touches, Duration limit, String manual) {
-            this(command, purpose, undo, touches, limit, manual, false, List.of());
+            this(command, purpose, undo, touches, limit, manual, false, List.of(), ServiceLoads.NONE);
         }
 
         public Run declaring(Effect... declared) {
@@ -296,16 +298,20 @@ public sealed interface Change {
         }
 
         public Run declaring(List<Effect> declared) {
-            return new Run(command, purpose, undo, touches, limit, manual, keepsVote, declared);
+            return new Run(command, purpose, undo, touches, limit, manual, keepsVote, declared, loads);
+        }
+
+        public Run loading(ServiceLoads services) {
+            return new Run(command, purpose, undo, touches, limit, manual, keepsVote, effects, services);
         }
 
         public Run manual(String typed) {
-            return new Run(command, purpose, undo, touches, limit, typed, keepsVote, effects);
+            return new Run(command, purpose, undo, touches, limit, typed, keepsVote, effects, loads);
         }
 
         @Override
         public Run keepingVote() {
-            return new Run(command, purpose, undo, touches, limit, manual, true, effects);
+            return new Run(command, purpose, undo, touches, limit, manual, true, effects, loads);
         }
     }
 
@@ -334,15 +340,13 @@ public sealed interface Change {
      * @param purpose what it does, in the imperative
      * @param manual the equivalent manual command
      * @param keepsVote see {@link #keepingVote}
+     * @param loads what it reloads or restarts, of the services whose files are examined first
      */
-    record Reload(String command, String purpose, String manual, boolean keepsVote, List<Effect> effects)
+    record Reload(
+            String command, String purpose, String manual, boolean keepsVote, List<Effect> effects, ServiceLoads loads)
             implements Change {
-        public Reload(String command, String purpose) {
-            this(command, purpose, command, false, List.of());
-        }
-
-        public Reload(String command, String purpose, String manual) {
-            this(command, purpose, manual, false, List.of());
+        public Reload(String command, String purpose, ServiceLoads loads) {
+            this(command, purpose, command, false, List.of(), loads);
         }
 
         public Reload declaring(Effect... declared) {
@@ -350,16 +354,16 @@ public sealed interface Change {
         }
 
         public Reload declaring(List<Effect> declared) {
-            return new Reload(command, purpose, manual, keepsVote, declared);
+            return new Reload(command, purpose, manual, keepsVote, declared, loads);
         }
 
         public Reload manual(String typed) {
-            return new Reload(command, purpose, typed, keepsVote, effects);
+            return new Reload(command, purpose, typed, keepsVote, effects, loads);
         }
 
         @Override
         public Reload keepingVote() {
-            return new Reload(command, purpose, manual, true, effects);
+            return new Reload(command, purpose, manual, true, effects, loads);
         }
     }
 }

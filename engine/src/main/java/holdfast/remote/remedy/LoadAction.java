@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** How shell text makes a running service load its files. Check files and journals have only that text. */
+/** How a running service is made to load its files. */
 public enum LoadAction {
     NONE,
     RELOAD,
@@ -18,8 +18,13 @@ public enum LoadAction {
     /** The SSH client, and the jail of that name. */
     private static final Pattern NOT_SSHD = Pattern.compile("\\s*(?:ssh|fail2ban-client) ");
 
+    /** Whether this action has every effect of the other. */
+    public boolean includes(LoadAction other) {
+        return compareTo(other) >= 0;
+    }
+
     /** Recognizes any command that has both the name of the service and such a verb. */
-    public static LoadAction of(String script, Service service) {
+    static LoadAction of(String script, Service service) {
         LoadAction found = NONE;
         boolean isStopped = false;
         for (String command : COMMAND_END.split(script.replace("\\\n", " "), -1)) {

@@ -1,6 +1,5 @@
 package holdfast.remote.remedy;
 
-import holdfast.base.text.AdviceLayout;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -27,17 +26,18 @@ public final class Lockout {
                     + "then systemctl reset-failed \\1 && systemctl restart \\1(?: && journalctl --flush)?; fi");
 
     /** Manual steps have no rollback. A multiplexed connection would reuse the old login and verify nothing. */
-    public static final String KEEP_SESSION =
-            "keep a root session open during these steps, and revert them there unless a new login can still become root: ssh -o ControlPath=none USER@NODE";
+    public static final Advice KEEP_SESSION = Advice.onNode(
+            "keep a root session open during these steps, and revert them there unless a new login can still become root",
+            "ssh -o ControlPath=none USER@NODE");
 
-    public static final String ADD_ACCOUNT =
-            "list your name and public key in host.admins, so that the fix creates that account first; init proposes both: "
-                    + AdviceLayout.INIT;
+    public static final Advice ADD_ACCOUNT = Advice.of(
+            "list your name and public key in host.admins, so that the fix creates that account first; init proposes both",
+            Advice.INIT);
 
     private Lockout() {}
 
     /** Puts the precaution before the manual steps of a check that is about logins. */
-    public static List<String> cautioned(String check, Collection<String> tags, List<String> advice) {
+    public static List<Advice> cautioned(String check, Collection<String> tags, List<Advice> advice) {
         return advice.isEmpty()
                         || Stream.of("sshd", "pam", "sudo")
                                 .noneMatch(tag -> tags.contains(tag) || check.startsWith(tag + "."))

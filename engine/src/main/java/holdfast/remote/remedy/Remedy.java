@@ -1,7 +1,6 @@
 package holdfast.remote.remedy;
 
 import com.google.errorprone.annotations.FormatMethod;
-import holdfast.base.text.AdviceLayout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -17,10 +16,10 @@ public sealed interface Remedy {
      * Returns the equivalent manual steps in order, so that the advice always matches the plan. Commands stop at the
      * first failure. The files from {@link #written} belong before the last step.
      */
-    List<String> advice();
+    List<Advice> advice();
 
     /** Returns a copy with these manual steps. */
-    Remedy advising(List<String> steps);
+    Remedy advising(List<? extends CharSequence> steps);
 
     /** The files that are rendered from templates. */
     List<Change.WriteFile> written();
@@ -45,7 +44,7 @@ public sealed interface Remedy {
             boolean evaluatedBeforeReload,
             Duration settle,
             List<String> notes,
-            List<String> manual,
+            List<Advice> manual,
             Optional<String> member)
             implements Remedy {
 
@@ -57,16 +56,16 @@ public sealed interface Remedy {
         }
 
         @Override
-        public Steps advising(List<String> steps) {
-            return new Steps(changes, risk, needs, evaluatedBeforeReload, settle, notes, steps, member);
+        public Steps advising(List<? extends CharSequence> steps) {
+            return new Steps(changes, risk, needs, evaluatedBeforeReload, settle, notes, Advice.listOf(steps), member);
         }
 
         @Override
-        public List<String> advice() {
+        public List<Advice> advice() {
             if (!manual.isEmpty()) {
                 return manual;
             }
-            List<String> steps = new ArrayList<>();
+            List<CharSequence> steps = new ArrayList<>();
             if (needs.contains(Need.BREAK_GLASS)) {
                 steps.add("make sure that another user can log in with a key and become root");
             }
@@ -76,7 +75,7 @@ public sealed interface Remedy {
                     steps.add(part.manual());
                 }
             }
-            List<String> commands = new ArrayList<>();
+            List<Advice> commands = new ArrayList<>();
             typed(Change.Validate.class).forEach(commands::add);
             List<String> live = edits(true).toList();
             // A validation comes before a live edit only if there is an earlier edit for it to validate.
@@ -90,7 +89,7 @@ public sealed interface Remedy {
             if (!commands.isEmpty()) {
                 steps.add(chain(commands));
             }
-            return steps;
+            return Advice.listOf(steps);
         }
 
         @Override
@@ -110,36 +109,29 @@ public sealed interface Remedy {
                     .flatMap(edit -> edit.manual().lines());
         }
 
-        private Stream<String> typed(Class<? extends Change> kind) {
+        private Stream<Advice> typed(Class<? extends Change> kind) {
             return changes.stream()
                     .filter(kind::isInstance)
                     .map(change -> switch (change) {
-                        case Change.Validate validate -> validate.manual();
-                        case Change.Run run -> run.manual();
-                        case Change.Reload reload -> reload.manual();
-                        case Change.WriteFile write -> "";
-                        case Change.EditFile edit -> "";
-                        case Change.Precondition precondition -> "";
-                        case Change.Rescue rescue -> "";
-                        case Change.SideEffect effect -> "";
-                        case Change.Verify verify -> "";
-                        case Change.Description description -> "";
-                        case Change.Lifetime lifetime -> "";
+                        case Change.Validate validate -> Advice.of(validate.manual());
+                        case Change.Run run -> Advice.of(run.manual()).loading(run.loads());
+                        case Change.Reload reload -> Advice.of(reload.manual()).loading(reload.loads());
+                        default -> Advice.of("");
                     })
                     .filter(command -> !command.isEmpty());
         }
 
         /** Joins commands on one line, so that they can be pasted. Compound commands are wrapped in braces. */
-        private static String chain(List<String> commands) {
-            if (commands.size() == 1) {
-                return commands.get(0);
+        private static Advice chain(List<Advice> commands) {
+            List<String> links = new ArrayList<>();
+            ServiceLoads loads = ServiceLoads.NONE;
+            for (Advice step : commands) {
+                String command = step.toString();
+                boolean isCompound = command.contains("||") || command.contains(";") || command.contains("\n");
+                links.add(isCompound && commands.size() > 1 ? "{ %s; }".formatted(command) : command);
+                loads = loads.and(step.loads());
             }
-            List<String> links = commands.stream()
-                    .map(command -> command.contains("||") || command.contains(";") || command.contains("\n")
-                            ? "{ %s; }".formatted(command)
-                            : command)
-                    .toList();
-            return String.join(" && ", links);
+            return Advice.of(String.join(" && ", links)).loading(loads);
         }
 
         /** Returns a copy with only these changes and preconditions. */
@@ -214,15 +206,15 @@ public sealed interface Remedy {
      * @param then the fix to apply afterwards; empty if it is part of {@code instead} or depends on it
      * @param inquiry the fix with a query that plans it again, if only that query finds all reasons
      */
-    record Refused(List<String> reasons, List<String> instead, Optional<Steps> then, Optional<Steps> inquiry)
+    record Refused(List<String> reasons, List<Advice> instead, Optional<Steps> then, Optional<Steps> inquiry)
             implements Remedy {
         public Refused {
             reasons = List.copyOf(reasons);
             instead = List.copyOf(instead);
         }
 
-        public Refused(String why, List<String> instead, Optional<Steps> then) {
-            this(List.of(why), instead, then, Optional.empty());
+        public Refused(String why, List<? extends CharSequence> instead, Optional<Steps> then) {
+            this(List.of(why), Advice.listOf(instead), then, Optional.empty());
         }
 
         public String why() {
@@ -230,8 +222,8 @@ public sealed interface Remedy {
         }
 
         @Override
-        public Refused advising(List<String> steps) {
-            return new Refused(reasons, steps, Optional.empty(), inquiry);
+        public Refused advising(List<? extends CharSequence> steps) {
+            return new Refused(reasons, Advice.listOf(steps), Optional.empty(), inquiry);
         }
 
         public Refused then(Steps steps) {
@@ -239,13 +231,8 @@ public sealed interface Remedy {
         }
 
         @Override
-        public List<String> advice() {
-            List<String> steps = new ArrayList<>(instead);
-            then.map(Steps::advice).filter(after -> !after.isEmpty()).ifPresent(after -> {
-                steps.add(AdviceLayout.MANUALLY + after.get(0));
-                steps.addAll(after.subList(1, after.size()));
-            });
-            return steps;
+        public List<Advice> advice() {
+            return Advice.orManually(instead, then.map(Steps::advice).orElse(List.of()));
         }
 
         @Override
@@ -287,7 +274,7 @@ public sealed interface Remedy {
      *
      * @param instead what to do about it
      */
-    static Refused refused(String why, String... instead) {
+    static Refused refused(String why, CharSequence... instead) {
         return new Refused(why, List.of(instead), Optional.empty());
     }
 }

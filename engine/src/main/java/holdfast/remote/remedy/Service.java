@@ -2,6 +2,7 @@ package holdfast.remote.remedy;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** The services whose files are examined before holdfast reloads or restarts them. */
 public enum Service {
@@ -43,5 +44,23 @@ public enum Service {
 
     public boolean reads(String file) {
         return paths().stream().anyMatch(path -> file.equals(path) || file.startsWith(path + "/"));
+    }
+
+    public ServiceLoads reload() {
+        return new ServiceLoads(Map.of(this, LoadAction.RELOAD));
+    }
+
+    public ServiceLoads restart() {
+        return new ServiceLoads(Map.of(this, LoadAction.RESTART));
+    }
+
+    /** Returns what a restart of this unit loads. Its name can omit ".service". */
+    public static ServiceLoads restartOf(String unit) {
+        for (Service service : values()) {
+            if (service.names().contains(unit.replace(".service", ""))) {
+                return service.restart();
+            }
+        }
+        return ServiceLoads.NONE;
     }
 }

@@ -72,7 +72,8 @@ public record ServiceUnit(String id, String load, String active, String unitFile
                         List.of(),
                         limit,
                         start.manual().replace("enable --now ", "enable ") + " && systemctl restart " + name())
-                .declaring(start.effects());
+                .declaring(start.effects())
+                .loading(Service.restartOf(id));
     }
 
     /** Returns the command that stops and disables the unit. */

@@ -9,7 +9,8 @@ public final class SshdService {
     public static final Change.Reload RELOAD = new Change.Reload(
                     "if systemctl is-active --quiet ssh.socket; then systemctl try-restart ssh.service; else systemctl reload ssh.service; fi",
                     "reload sshd (existing sessions stay open)",
-                    "systemctl reload ssh")
+                    Service.SSHD.restart())
+            .manual("systemctl reload ssh")
             .keepingVote();
 
     private SshdService() {}

@@ -2,6 +2,7 @@ package holdfast.audit.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.remote.remedy.Advice;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +29,6 @@ final class FaultsTest {
         Verdict.Fail fail = (Verdict.Fail) faults.failure("none").orElseThrow();
         assertThat(fail.because()).endsWith("; rare fault, and 41 more");
         assertThat(fail.actual()).contains("rare fault").hasSizeLessThan(400);
-        assertThat(fail.advice()).contains("rare step");
+        assertThat(fail.advice()).map(Advice::toString).contains("rare step");
     }
 }

@@ -2,13 +2,12 @@ package holdfast.base.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which part of an advice line is a command that can be copied, and which only looks like one. */
-final class AdviceLayoutTest {
+final class AdviceTest {
 
     @ParameterizedTest
     @CsvSource(
@@ -42,11 +41,5 @@ final class AdviceLayoutTest {
     void commandWithEnvironmentVariableIsKeptOnOneLine() {
         String command = "useradd -m sam && echo 'a b' | EDITOR=tee visudo -f /etc/sudoers.d/sam";
         assertThat(AdviceLayout.of(command)).isEqualTo(new AdviceLayout("", command));
-    }
-
-    @Test
-    void mergedStepsKeepTheirOrderAndShareBlocks() {
-        assertThat(AdviceLayout.merged(List.of("paste:\na\nb", "remove"), List.of("paste:\na\nc", "allow", "remove")))
-                .containsExactly("paste:\na\nb\nc", "allow", "remove");
     }
 }

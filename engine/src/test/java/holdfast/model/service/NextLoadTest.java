@@ -165,8 +165,8 @@ final class NextLoadTest {
     void listenAddressMattersOnlyForRestart() {
         assertThat(proxy(recorded("pveproxy-listen-ip")))
                 .hasSize(2)
-                .allMatch(fault -> fault.isCausedBy("systemctl restart pveproxy"))
-                .noneMatch(fault -> fault.isCausedBy("systemctl reload pveproxy"));
+                .allMatch(fault -> fault.isCausedBy(Service.PVEPROXY.restart()))
+                .noneMatch(fault -> fault.isCausedBy(Service.PVEPROXY.reload()));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.ServiceLoads;
 import holdfast.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -254,7 +255,8 @@ final class StepsTest {
         prepare(
                 RUN,
                 NodeScript.reloads(List.of(
-                        new Change.Reload("mkdir /etc/pve/own", "own"), new Change.Reload("echo other", "other"))));
+                        new Change.Reload("mkdir /etc/pve/own", "own", ServiceLoads.NONE),
+                        new Change.Reload("echo other", "other", ServiceLoads.NONE))));
 
         assertThat(sh(script(RUN).call("activate", "90")).output()).contains("not mounted", "other", "@failed reload");
         assertThat(pve).isEmptyDirectory();

@@ -7,6 +7,7 @@ import holdfast.model.policy.Policies;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.node.Target;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.ServiceLoads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,7 +42,8 @@ final class TargetPlanTest {
     @ParameterizedTest
     @CsvSource({"true, SERVICE", "false, MEMBER"})
     void declarationOfAReloadDecidesAndIsRecorded(boolean keepsVote, QuorumGuard.QuorumImpact impact) {
-        TargetPlan plan = plan(List.of(), new Change.Reload("site-reload", "reload", "", keepsVote, List.of()));
+        TargetPlan plan = plan(
+                List.of(), new Change.Reload("site-reload", "reload", "", keepsVote, List.of(), ServiceLoads.NONE));
 
         assertThat(plan.quorumImpact()).isEqualTo(impact);
         assertThat(plan.entry(Instant.EPOCH).reloads().getFirst().keepsVote()).isEqualTo(keepsVote);

@@ -127,7 +127,7 @@ public final class FrameworkSamples {
                 finding.expected(),
                 finding.actual(),
                 finding.evidence(),
-                finding.advice(),
+                finding.steps(),
                 finding.snippet(),
                 finding.remedy(),
                 finding.waiver(),

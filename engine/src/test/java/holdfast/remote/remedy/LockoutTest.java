@@ -34,16 +34,16 @@ final class LockoutTest {
     @Test
     void arbitraryCommandCanLockOut() {
         assertThat(Lockout.byCommand("true")).isTrue();
-        assertThat(Lockout.isPossible(new Change.Reload("systemctl reload postfix", "reload")))
+        assertThat(Lockout.isPossible(new Change.Reload("systemctl reload postfix", "reload", ServiceLoads.NONE)))
                 .isTrue();
     }
 
     @Test
     void noteAboutAnUnusedModuleIsObsoleteIfThePlanEnablesIt() {
-        String note = PamModule.unusedNote("/etc/security/faillock.conf", "faillock");
-        assertThat(PamModule.isObsolete(note, List.of("Auth:\n  requisite pam_faillock.so preauth\n")))
+        PamModule module = new PamModule("/etc/security/faillock.conf", "faillock");
+        assertThat(module.isEnabledBy(List.of("Auth:\n  requisite pam_faillock.so preauth\n"), List.of()))
                 .isTrue();
-        assertThat(PamModule.isObsolete(note, List.of("# see pam_faillock.so\ndeny = 3\n", "install libpam-pwquality")))
+        assertThat(module.isEnabledBy(List.of("# see pam_faillock.so\ndeny = 3\n"), List.of(Effect.Kind.PACKAGE.of("libpam-pwquality"))))
                 .isFalse();
     }
 }

@@ -25,7 +25,8 @@ final class RemedyTest {
     }
 
     private static final Change.WriteFile FILE = new Change.WriteFile("/etc/x.conf", "x/x.conf", new NoValues());
-    private static final Change RELOAD = new Change.Reload("systemctl reload x", "x reads its files");
+    private static final Change RELOAD =
+            new Change.Reload("systemctl reload x", "x reads its files", ServiceLoads.NONE);
     private static final Change VALID = new Change.Validate("x -t", "x accepts its files");
 
     private static Change.Run run(String command) {
@@ -34,15 +35,17 @@ final class RemedyTest {
 
     @Test
     void adviceAboutLoginsStartsWithThePrecaution() {
-        assertThat(Lockout.cautioned("cis.x", List.of("cis", "sshd"), List.of("edit")))
-                .containsExactly(Lockout.KEEP_SESSION, "edit");
-        assertThat(Lockout.cautioned("cis.x", List.of("time"), List.of("edit"))).containsExactly("edit");
+        assertThat(Lockout.cautioned("cis.x", List.of("cis", "sshd"), List.of(Advice.of("edit"))))
+                .containsExactly(Lockout.KEEP_SESSION, Advice.of("edit"));
+        assertThat(Lockout.cautioned("cis.x", List.of("time"), List.of(Advice.of("edit"))))
+                .containsExactly(Advice.of("edit"));
         assertThat(Lockout.cautioned("cis.x", List.of("sshd"), List.of())).isEmpty();
     }
 
     @Test
     void commandsAreChainedInFixOrder() {
         assertThat(Remedy.steps(RELOAD, run("a || b"), VALID, FILE).advice())
+                .map(Advice::toString)
                 .containsExactly("x -t && { a || b; } && systemctl reload x");
     }
 
@@ -50,19 +53,23 @@ final class RemedyTest {
     void validationFollowsItsEdit() {
         assertThat(Remedy.steps(RELOAD, VALID, new Change.EditFile("/etc/live", new UpperCaseEdit(), true))
                         .advice())
+                .map(Advice::toString)
                 .containsExactly("in /etc/live: write it in capitals", "x -t && systemctl reload x");
     }
 
     @Test
     void manualCommandOmitsGuards() {
         assertThat(Remedy.steps(run("has token x || pveum …").manual("pveum …")).advice())
+                .map(Advice::toString)
                 .containsExactly("pveum …");
     }
 
     @Test
     void longCommandsStayOnOneLine() {
         String word = "x".repeat(50);
-        assertThat(Remedy.steps(run(word), run(word)).advice()).containsExactly(word + " && " + word);
+        assertThat(Remedy.steps(run(word), run(word)).advice())
+                .map(Advice::toString)
+                .containsExactly(word + " && " + word);
     }
 
     @Test
@@ -73,6 +80,7 @@ final class RemedyTest {
 
         assertThat(refused.written()).contains(FILE);
         assertThat(refused.advice())
+                .map(Advice::toString)
                 .containsExactly(
                         "log in as another user",
                         "or manually: make sure that another user can log in with a key and become root",

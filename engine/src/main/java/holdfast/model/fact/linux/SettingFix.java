@@ -9,6 +9,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.PamModule;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.ServiceLoads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -181,7 +182,8 @@ record SettingFix(SettingValues values) {
         SettingEdit edit = new SettingEdit(source, values.name(), lines);
         changes.add(new Change.EditFile(edit.path(), edit, true));
         if (!source.activation().isEmpty()) {
-            changes.add(new Change.Reload(source.activation(), "load the new settings of " + source.name())
+            changes.add(new Change.Reload(
+                            source.activation(), "load the new settings of " + source.name(), ServiceLoads.NONE)
                     .keepingVote()
                     .manual(source.activation().replaceFirst("^if .*? && (.*); fi$", "$1")));
         }
@@ -191,7 +193,8 @@ record SettingFix(SettingValues values) {
     private Remedy noted(Remedy.Steps steps, String value) {
         SettingSource source = values.source();
         if (source.isOfModule() && values.of(Kind.MODULE).isEmpty()) {
-            return steps.noting("%s", PamModule.unusedNote(source.file(), source.name()));
+            PamModule unused = new PamModule(source.file(), source.name());
+return steps.describing(unused).noting("%s", unused.note());
         }
         boolean hidesNewFiles = source.syntax() == Syntax.LOGIN_DEFS
                 && values.name().equals("UMASK")

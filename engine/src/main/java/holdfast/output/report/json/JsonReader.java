@@ -1,5 +1,6 @@
 package holdfast.output.report.json;
 
+import holdfast.audit.check.AdviceReader;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.AppliedChange;
@@ -310,7 +311,9 @@ public final class JsonReader {
                 expected,
                 actual,
                 evidence,
-                finding.optional("advice").isPresent() ? finding.texts("advice") : List.of(),
+                optionalTexts(finding, "advice").stream()
+                        .map(AdviceReader::ofStoredRun)
+                        .toList(),
                 finding.optional("snippet").map(JsonReader::file),
                 Optional.empty(),
                 finding.optional("waiver").map(JsonReader::waiver),

@@ -6,6 +6,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.model.fact.Fact;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.FactBench;
@@ -219,6 +220,7 @@ class SystemScriptsTest {
         packages("");
         Verdict.Fail failure = (Verdict.Fail) run(new PackageFact(), "{package: libx, installed: false}");
         assertThat(((Remedy.Refused) failure.remedy().orElseThrow()).instead())
+                .map(Advice::toString)
                 .containsExactly("keep the package, and waive the check for this node");
     }
 

@@ -1,0 +1,41 @@
+package holdfast.remote.remedy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.audit.check.AdviceReader;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class AdviceTest {
+
+    @Test
+    void onlyDeclaredAlternativesAreOmitted() {
+        List<Advice> steps = Advice.orManually(
+                List.of("decide", Advice.or("waive it"), "or ask the owner first"),
+                Advice.listOf(List.of("edit the file", "reload")));
+        assertThat(steps)
+                .map(Advice::toString)
+                .containsExactly(
+                        "decide", "or waive it", "or ask the owner first", "or manually: edit the file", "reload");
+        assertThat(Advice.recommended(steps)).map(Advice::toString).containsExactly("decide", "or ask the owner first");
+    }
+
+    @Test
+    void rewordingKeepsTheMeaning() {
+        Advice step = Advice.or(Advice.holdfast("repair pve1", "fix -l pve1").loading(Service.SSHD.reload()))
+                .reworded(text -> text.replace("pve1", "NODE"));
+        assertThat(step.toString()).isEqualTo("or repair NODE: holdfast fix -l NODE");
+        assertThat(step.role()).isEqualTo(Advice.Role.ALTERNATIVE);
+        assertThat(step.action()).isEqualTo(new Advice.Holdfast("fix -l NODE"));
+        assertThat(step.loads()).isEqualTo(Service.SSHD.reload());
+    }
+
+    @Test
+    void storedTextIsReadAsTheSameStep() {
+        Advice step = Advice.or(Advice.of("set up the project", Advice.INIT));
+        Advice stored = AdviceReader.ofStoredRun(step.toString());
+        assertThat(stored.role()).isEqualTo(Advice.Role.ALTERNATIVE);
+        assertThat(stored.runs(Advice.INIT)).isTrue();
+        assertThat(stored.toString()).isEqualTo("or set up the project: holdfast init");
+    }
+}
