@@ -15,10 +15,7 @@ public record ClusterKey(Optional<String> authority, Optional<String> name) {
 
     public static ClusterKey of(Reading<Source> source) {
         return new ClusterKey(
-                source.then(Certificates.PROBE::read)
-                        .then(Certificates::authority)
-                        .toOptional()
-                        .map(Certificates.Certificate::fingerprint),
+                source.then(Certificates.CA_FINGERPRINT::read).orElse(Optional.empty()),
                 source.then(Membership.EVEN_IF_INVALID::read).toOptional().flatMap(Membership::clusterName));
     }
 }

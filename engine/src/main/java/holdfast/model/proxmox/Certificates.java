@@ -76,14 +76,24 @@ public record Certificates(
                     ? Reading.known(of(Sections.parse(output.stdout())))
                     : Reading.unknown("%s", output.errorMessage()));
 
+    /** Only the fingerprint of the CA, which a scan needs before it evaluates the node. */
+    public static final Probe<Optional<String>> CA_FINGERPRINT = Probe.command(NAME, COMMAND, LIMIT, output -> {
+        Sections sections = Sections.parse(output.stdout());
+        // The last section shows that the output is complete.
+        return sections.section("pveproxy-ssl.key")
+                .flatMap(last -> parse(sections.text("pve-root-ca.pem").orElse("")).stream()
+                        .findFirst())
+                .map(Certificate::fingerprint);
+    });
+
     static Certificates of(Sections sections) {
-        Reading<Optional<String>> custom = sections.file("pveproxy-ssl.pem");
+        Reading<Membership.Members> members = sections.text("members").then(NodeNames::members);
         Optional<String> name = sections.section("local")
                 .filter(Sections.Section::ok)
                 .map(section -> OWN_FOLDER.matcher(section.text().strip()))
                 .filter(Matcher::matches)
                 .map(match -> match.group(1));
-        boolean absent = custom.matches(Optional::isEmpty);
+        boolean absent = sections.file("pveproxy-ssl.pem").matches(Optional::isEmpty);
         boolean hasKey = sections.section("pveproxy-ssl.key")
                 .orElseThrow(() -> new IllegalArgumentException("the certificate data is incomplete"))
                 .ok();
@@ -97,11 +107,9 @@ public record Certificates(
                 chain(sections.text("pve-root-ca.pem").orElse("")).stream()
                         .findFirst()
                         .flatMap(Certificates::strictClientNote),
-                sections.text("members")
-                        .then(NodeNames::members)
-                        .matches(members -> members.clusterName().isEmpty()),
+                members.matches(known -> known.clusterName().isEmpty()),
                 name,
-                name.map(own -> NodeNames.of(own, sections))
+                name.map(own -> members.then(known -> NodeNames.of(own, known, sections)))
                         .orElseGet(() -> Reading.unknown("could not determine the node name from /etc/pve/local")),
                 sections.section("acme").map(Sections.Section::ok).orElse(false),
                 CertificateChain.parse(

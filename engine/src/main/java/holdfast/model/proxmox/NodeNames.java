@@ -36,14 +36,12 @@ public record NodeNames(String name, Optional<String> qualified, Optional<String
      * Parses the names.
      *
      * @param name the node's name
-     * @param sections {@code members}, {@code hosts} and {@code resolv.conf}, as {@code certificates.pl} prints them
+     * @param sections {@code hosts} and {@code resolv.conf}, as {@code certificates.pl} prints them
      */
-    static Reading<NodeNames> of(String name, Sections sections) {
-        return sections.text("members")
-                .then(NodeNames::members)
-                .then(members -> sections.file("hosts")
-                        .then(hosts -> sections.file("resolv.conf")
-                                .map(resolver -> of(name, members, hosts.orElse(""), resolver.orElse("")))));
+    static Reading<NodeNames> of(String name, Membership.Members members, Sections sections) {
+        return sections.file("hosts")
+                .then(hosts -> sections.file("resolv.conf")
+                        .map(resolver -> of(name, members, hosts.orElse(""), resolver.orElse(""))));
     }
 
     static Reading<Membership.Members> members(String text) {

@@ -12,6 +12,7 @@ import holdfast.testkit.Transcripts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,6 +155,20 @@ final class CertificatesTest {
         assertThat(known(files + section("pveproxy-ssl.key", "")).servedFile()).isEqualTo("pveproxy-ssl.pem");
         assertThat(known(files + section("pveproxy-ssl.key", "", 1)).servedFile())
                 .isEqualTo("pve-ssl.pem");
+    }
+
+    @Test
+    void caFingerprintRequiresCompleteOutput() {
+        String authority = section("pve-root-ca.pem", AUTHORITY);
+        assertThat(caFingerprint(authority + absent("pveproxy-ssl.key")))
+                .contains(Certificates.parse(AUTHORITY).getFirst().fingerprint());
+        assertThat(caFingerprint(authority)).isEmpty();
+    }
+
+    private static Optional<String> caFingerprint(String text) {
+        return Certificates.CA_FINGERPRINT
+                .read(new FakeSource().outputs("proxmox.certificates", text))
+                .orThrow();
     }
 
     @Test
