@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -86,9 +87,9 @@ record HostSetup(
         }
     }
 
-    private static final String FILE_SYSTEMS =
+    private static final Pattern FILE_SYSTEMS = Pattern.compile(
             "ext[234]|xfs|btrfs|zfs|f2fs|jfs|bcachefs|vfat|exfat|ntfs.*|iso9660|udf|squashfs|overlay|virtiofs|9p"
-                    + "|ocfs2|gfs2|lustre|davfs|fuse.*|mergerfs|auto|none|bind|proc|(?:sys|tmp|devtmp|ram|hugetlb|efivar|debug|trace|config|security)fs|devpts|cgroup2?|bpf|mqueue";
+                    + "|ocfs2|gfs2|lustre|davfs|fuse.*|mergerfs|auto|none|bind|proc|(?:sys|tmp|devtmp|ram|hugetlb|efivar|debug|trace|config|security)fs|devpts|cgroup2?|bpf|mqueue");
 
     /** The value in {@link #rings} for an address that the node does not have now. */
     static final String NO_INTERFACE = "-";
@@ -126,7 +127,7 @@ record HostSetup(
         }
         network.ifPresent(config -> lines.addAll(config.unrecognized()));
         for (Mount mount : mounts) {
-            boolean isKnown = Stream.of(mount.type().split(",")).allMatch(type -> type.matches(FILE_SYSTEMS));
+            boolean isKnown = Stream.of(mount.type().split(",")).allMatch(FILE_SYSTEMS.asMatchPredicate());
             if (!isContainer && mount.isNeeded() && !isKnown) {
                 lines.add("/etc/fstab: type %s at %s".formatted(mount.type(), mount.mountPoint()));
             }

@@ -63,7 +63,8 @@ record Sshd(
         Optional<ReloadState.Stale> stale,
         boolean socketActivated,
         LoginUsed login,
-        LoginKeys keys)
+        LoginKeys keys,
+        List<String> unrecognized)
         implements Partial {
 
     private static final String LIKE = "like ";
@@ -78,14 +79,6 @@ record Sshd(
         callers = List.copyOf(callers);
         algorithms = Map.copyOf(algorithms);
         peerNetworks = List.copyOf(peerNetworks);
-    }
-
-    @Override
-    public List<String> unrecognized() {
-        return Stream.concat(
-                        callers.stream().map(Caller::settings).distinct().flatMap(Settings::unrecognized),
-                        written.unrecognized().stream())
-                .toList();
     }
 
     boolean hasPeers() {
@@ -367,6 +360,8 @@ record Sshd(
         if (callers.isEmpty()) {
             return Reading.unknown("sshd reported no settings");
         }
+        Stream<Map<String, String>> settings =
+                callers.stream().map(Caller::settings).distinct();
         return Reading.known(new Sshd(
                 callers,
                 sections.section("algorithms")
@@ -398,7 +393,9 @@ record Sshd(
                         .filter(section -> section.text().strip().equals("yes"))
                         .isPresent(),
                 new LoginUsed("", false),
-                keys.apply(sections)));
+                keys.apply(sections),
+                Stream.concat(settings.flatMap(Settings::unrecognized), written.unrecognized().stream())
+                        .toList()));
     }
 
     /** Returns the settings for each kind of connection, in a stable order. */
@@ -459,7 +456,8 @@ record Sshd(
                 stale,
                 socketActivated,
                 used,
-                keys);
+                keys,
+                unrecognized);
     }
 
     /** A pass applies only to the server that was queried. */

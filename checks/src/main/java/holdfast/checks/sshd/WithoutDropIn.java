@@ -72,6 +72,7 @@ final class WithoutDropIn {
                 sshd.stale(),
                 sshd.socketActivated(),
                 sshd.login(),
-                sshd.keys());
+                sshd.keys(),
+                sshd.unrecognized());
     }
 }
