@@ -79,6 +79,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     record Facts(
             Optional<String> clusterText,
             Optional<String> hostText,
+            Optional<FirewallFile> cluster,
+            Optional<FirewallFile> host,
             String pveFirewall,
             String proxmoxFirewall,
             Reading<ProxmoxChains> ipv4,
@@ -93,16 +95,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             Reading<Membership> membership,
             MemberAddresses members) {
 
-        Optional<FirewallFile> cluster() {
-            return clusterText.map(text -> parsed(FirewallLines.Kind.CLUSTER, text));
-        }
-
-        Optional<FirewallFile> host() {
-            return hostText.map(text -> parsed(FirewallLines.Kind.HOST, text));
-        }
-
         /** An ignored ACCEPT rule admits no client, even if holdfast can read it. */
-        private FirewallFile parsed(FirewallLines.Kind kind, String text) {
+        private static FirewallFile parsed(FirewallLines.Kind kind, String text, Reading<List<IgnoredLine>> ignored) {
             return FirewallFile.parse(kind, text)
                     .without(rule -> rule.action().equals("ACCEPT")
                             && ignored.orElse(List.of()).stream()
@@ -113,6 +107,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             return new Facts(
                     clusterText,
                     hostText,
+                    cluster,
+                    host,
                     pveFirewall,
                     proxmoxFirewall,
                     ipv4,
@@ -235,9 +231,14 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         if (sections.section("finished").isEmpty()) {
             throw new IllegalArgumentException("the output of the firewall probe is incomplete");
         }
+        Optional<String> cluster = file(sections, "cluster.fw");
+        Optional<String> host = file(sections, "host.fw");
+        Reading<List<IgnoredLine>> ignored = IgnoredLine.parse(sections, cluster, host);
         return new Facts(
-                file(sections, "cluster.fw"),
-                file(sections, "host.fw"),
+                cluster,
+                host,
+                cluster.map(text -> Facts.parsed(FirewallLines.Kind.CLUSTER, text, ignored)),
+                host.map(text -> Facts.parsed(FirewallLines.Kind.HOST, text, ignored)),
                 read.active("pve-firewall.service"),
                 read.active("proxmox-firewall.service"),
                 rules.iptablesChains(false),
@@ -249,7 +250,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 nftables(sections, rules),
                 sections.section("rejection")
                         .map(error -> Clean.line(error.text().strip(), 300)),
-                IgnoredLine.parse(sections, file(sections, "cluster.fw"), file(sections, "host.fw")),
+                ignored,
                 Instant.ofEpochSecond(sections.section("now")
                         .map(section -> Long.parseLong(section.text().strip()))
                         .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"))),
