@@ -82,7 +82,7 @@ record Frames(
         for (var command : script.commands()) {
             String name = command.name();
             Reading<Output> output = output(
-                    ProbeSubjects.of(command.name()),
+                    name,
                     script.factor().scale(command.limit()),
                     files.get(name + ".r"),
                     files.get(name + ".o"),
@@ -132,7 +132,7 @@ record Frames(
     }
 
     private static Reading<Output> output(
-            String subject,
+            String name,
             Duration limit,
             byte @Nullable [] status,
             byte @Nullable [] out,
@@ -154,7 +154,8 @@ record Frames(
         int code = Integer.parseInt(exit);
         if (TIMED_OUT.contains(exit)) {
             return Reading.unknown(
-                    "reading %s timed out after %s s; %s", subject, limit.toSeconds(), TimeFactor.ADVICE);
+                    "reading %s timed out after %s s; %s",
+                    ProbeSubjects.of(name), limit.toSeconds(), TimeFactor.ADVICE);
         }
         boolean truncated = code == TOO_LONG || out.length >= CollectScript.PROBE_OUTPUT_LIMIT;
         return Reading.known(Output.of(code, out, err, truncated));
