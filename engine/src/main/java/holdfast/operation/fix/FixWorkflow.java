@@ -64,20 +64,17 @@ public record FixWorkflow(Sessions sessions, Scan scan, InventoryLogins logins, 
     public record Result<A>(Planned planned, A applied, Scan.Result after) {}
 
     public <A extends Applied> Result<A> run(Frontend<A> frontend) throws InterruptedException {
-        // 1. Read the nodes, and evaluate the checks.
-        Scan.Result before = frontend.showingProgress(() -> scan.run(request.nodes()));
-        frontend.scanned(before);
-
-        // 2. Compare the files that earlier fixes wrote with the policy. This precedes stage 3, which can widen a
-        // node's
-        // policy, so that the reported differences are those from the policy that the user wrote.
-        PolicyDifferences differences = frontend.showingProgress(() -> PolicyDifferences.of(
-                before, request.checks(), sessions, request.templates(), request.inventory(), request.readForks()));
-
-        // 3. Withhold what is disputed or ended, and 4. plan the rest.
-        String retry = frontend.retryCommand(before);
-        Plan plan = frontend.showingProgress(() -> plan(withhold(before, differences), before, retry));
-        Planned planned = new Planned(before, differences, plan);
+        // Stages 1 to 4 only read, and share one login for each node unless that would exceed --forks. The sharing ends
+        // before the prompt: it can stay open for hours, and what was read before it must not decide a change.
+        if (request.nodes().size() <= request.readForks()) {
+            sessions.shared().start();
+        }
+        Planned planned;
+        try {
+            planned = readAndPlan(frontend);
+        } finally {
+            sessions.shared().stop();
+        }
 
         // 5. Apply. The Rollout orders the targets, and an Applier changes and verifies each, or rolls it back.
         A applied = frontend.confirmAndApply(planned);
@@ -85,8 +82,27 @@ public record FixWorkflow(Sessions sessions, Scan scan, InventoryLogins logins, 
         // 6. Read again, also after a rollback, so that the report shows the nodes as they are now.
         boolean mayHaveChanged =
                 applied.outcomes().stream().anyMatch(outcome -> outcome.state() != Entry.State.NOT_TOUCHED);
-        Scan.Result after = mayHaveChanged ? frontend.showingProgress(() -> readAgain(applied)) : before;
+        Scan.Result after = mayHaveChanged ? frontend.showingProgress(() -> readAgain(applied)) : planned.before();
         return new Result<>(planned, applied, after);
+    }
+
+    private Planned readAndPlan(Frontend<?> frontend) throws InterruptedException {
+        // 1. Read the nodes, and evaluate the checks.
+        Scan.Result before = frontend.showingProgress(() -> scan.run(request.nodes()));
+        frontend.scanned(before);
+
+        // 2. Compare the files that earlier fixes wrote with the policy. Stage 3 can widen a node's policy, so this
+        // comes first, and reports the differences from the policy that the user wrote.
+        PolicyDifferences differences = frontend.showingProgress(() -> PolicyDifferences.of(
+                before, request.checks(), sessions, request.templates(), request.inventory(), request.readForks()));
+
+        // 3. Withhold the fixes that would end a disputed access, or restore an ended one.
+        Permitted permitted = frontend.showingProgress(() -> withhold(before, differences));
+
+        // 4. Plan the remaining fixes.
+        String retry = frontend.retryCommand(before);
+        Plan plan = frontend.showingProgress(() -> plan(permitted, before, retry));
+        return new Planned(before, differences, plan);
     }
 
     /** The findings with the remedies that may be planned, and the reasons for those that were withheld. */

@@ -17,6 +17,11 @@ public interface Connection extends AutoCloseable {
      */
     Execution execute(Command command) throws NodeException;
 
+    /** Whether the connection is not known to be lost. */
+    default boolean isOpen() {
+        return true;
+    }
+
     /** The remote address, such as {@code 192.0.2.1:22}; {@code local} for this machine. */
     String address();
 

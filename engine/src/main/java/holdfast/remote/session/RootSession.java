@@ -53,6 +53,11 @@ public final class RootSession implements AutoCloseable {
     /** Why the target's password is not used; reported only if sudo requires one. */
     private @Nullable NodeException passwordError;
 
+    private @Nullable SharedSessions shared;
+
+    /** Whether a script is running, or did not run to its end. */
+    private volatile boolean isBusy;
+
     private RootSession(
             Connection connection,
             Target target,
@@ -272,8 +277,27 @@ public final class RootSession implements AutoCloseable {
         return connection.address();
     }
 
+    RootSession returningTo(SharedSessions sessions) {
+        shared = sessions;
+        return this;
+    }
+
+    boolean isReusable() {
+        return !isBusy && connection.isOpen();
+    }
+
+    boolean usesJumpHost() {
+        return connection.usesJumpHost();
+    }
+
     @Override
     public void close() {
+        if (shared == null || !shared.keep(target, this)) {
+            disconnect();
+        }
+    }
+
+    void disconnect() {
         connection.close();
     }
 
@@ -305,13 +329,16 @@ public final class RootSession implements AutoCloseable {
         List<byte[]> input = new ArrayList<>();
         input.add((password + nonce + "\n").getBytes(UTF_8));
         input.addAll(script);
-        return connection.execute(new Command(
+        isBusy = true;
+        Execution execution = connection.execute(new Command(
                 become.commandLine(nonce, limit.toSeconds() + 10, encoding),
                 input,
                 marker,
                 onMarker,
                 outputLimit,
                 limit.plus(GRACE)));
+        isBusy = execution.ended() != null;
+        return execution;
     }
 
     private NodeException notRoot(int uid) {

@@ -16,9 +16,15 @@ import java.util.function.Consumer;
  * @param sudoPassword the password entered with -K, which takes precedence over a target's own
  * @param time the controller's clock, against which node clocks are compared
  * @param factor scales the limits of probes and queries
+ * @param shared the sessions that {@link #open} reuses, once the caller has started it
  */
-public record Sessions(Connector connector, Optional<Secret> sudoPassword, Clock time, TimeFactor factor)
+public record Sessions(
+        Connector connector, Optional<Secret> sudoPassword, Clock time, TimeFactor factor, SharedSessions shared)
         implements AutoCloseable {
+
+    public Sessions(Connector connector, Optional<Secret> sudoPassword, Clock time, TimeFactor factor) {
+        this(connector, sudoPassword, time, factor, new SharedSessions());
+    }
 
     public Sessions(Connector connector, Optional<Secret> sudoPassword, Clock time) {
         this(connector, sudoPassword, time, TimeFactor.NONE);
@@ -40,10 +46,15 @@ public record Sessions(Connector connector, Optional<Secret> sudoPassword, Clock
      * @param progress called at the start of each phase
      */
     public RootSession open(Target target, Consumer<Phase> progress) throws NodeException {
-        return RootSession.open(connector.open(target, progress), target, sudoPassword, time, factor, progress);
+        Optional<RootSession> kept = shared.take(target);
+        if (kept.isPresent()) {
+            return kept.get();
+        }
+        return RootSession.open(connector.open(target, progress), target, sudoPassword, time, factor, progress)
+                .returningTo(shared);
     }
 
-    /** Opens a session without queuing; see {@link Connector#openUrgently}. */
+    /** Always makes a new login, without queuing; see {@link Connector#openUrgently}. */
     public RootSession openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
         return RootSession.open(connector.openUrgently(target, progress), target, sudoPassword, time, factor, progress);
     }

@@ -187,6 +187,11 @@ final class SshConnection implements Connection {
     }
 
     @Override
+    public boolean isOpen() {
+        return session.isOpen();
+    }
+
+    @Override
     public boolean usesJumpHost() {
         return !context.host.jumps().isEmpty();
     }
