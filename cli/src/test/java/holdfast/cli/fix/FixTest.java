@@ -54,18 +54,27 @@ final class FixTest extends OwnState {
 
     // ------------------------------------------------------------------ from fail to pass
 
-    /**
-     * The scan, the comparison of holdfast's files, the plan and the change. After it the checks, the login test, the
-     * confirmation and a scan.
-     */
+    /** The stages before the prompt, the change, the checks after it, the verification with the confirmation, and a scan. */
     @Test
-    void guardedFixLogsInEightTimes() throws IOException {
+    void guardedFixLogsInFiveTimes() throws IOException {
         try (SimulatedCluster cluster =
                 SimulatedCluster.start(1).withoutTcpDelays().withDemoFaults()) {
             Invocation fixed = fix(cluster, "--checks", "sshd.root-login");
 
             assertThat(fixed.code()).as(fixed.out()).isZero();
-            assertThat(cluster.node(1).logins()).isEqualTo(8);
+            assertThat(cluster.node(1).logins()).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void selectionLargerThanForksKeepsNoSessionOpen() throws IOException {
+        try (SimulatedCluster cluster =
+                SimulatedCluster.start(2).withoutTcpDelays().withDemoFaults()) {
+            fix(cluster, "--checks", "sshd.root-login", "--check", "--forks", "2");
+            assertThat(cluster.node(1).logins()).isEqualTo(1);
+
+            fix(cluster, "--checks", "sshd.root-login", "--check", "--forks", "1");
+            assertThat(cluster.node(1).logins()).isEqualTo(1 + 3);
         }
     }
 

@@ -41,6 +41,38 @@ final class HealthCheckTest extends OwnState {
         }
     }
 
+    /** The earlier members have verified all of its logins, so it repeats them only after its own change. */
+    @Test
+    @Tag("exhaustive")
+    void changeThatBreaksLoginsOfTheLastMemberIsRolledBack() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            SimulatedNode last = cluster.node(3).file("/state/ssh-192.0.2.11.while", ROOT_LOGIN);
+
+            Invocation failed = fix(cluster, "--checks", "sshd.root-login");
+
+            assertThat(failed.code()).as(failed.out()).isEqualTo(4);
+            assertThat(failed.out().replaceAll("\\s+", " "))
+                    .contains("root login between pve3 and pve1 no longer works");
+            assertThat(cluster.node(2).has(ROOT_LOGIN)).isTrue();
+            assertThat(last.has(ROOT_LOGIN)).isFalse();
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void failureOnAnEarlierMemberExcusesNoLaterOne() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            cluster.node(1).file("/state/ssh-192.0.2.12", "root@192.0.2.12: Permission denied (publickey).\n");
+            cluster.node(2).file("/state/ssh-192.0.2.11.while", ROOT_LOGIN);
+
+            Invocation failed = fix(cluster, "--checks", "sshd.root-login");
+
+            assertThat(failed.code()).as(failed.out()).isEqualTo(4);
+            assertThat(cluster.node(1).has(ROOT_LOGIN)).isTrue();
+            assertThat(cluster.node(2).has(ROOT_LOGIN)).isFalse();
+        }
+    }
+
     @Test
     @Tag("exhaustive")
     void changeThatBreaksTheMigrationNetworkIsRolledBack() throws IOException {

@@ -32,9 +32,6 @@ final class NodeProbeCache {
     /** Longer outputs are not cached, because those of an entire fleet must fit in the history database. */
     private static final int MAX_CACHED_LENGTH = 64 * 1024;
 
-    /** The maximum length of a command's {@code before} value. */
-    private static final int MAX_BEFORE_LENGTH = 4096;
-
     /** The signature that {@code inputs} of {@code sections.pl} prints. */
     private static final Pattern INPUTS = Pattern.compile("#: inputs\n(\\d{1,18})\n");
 
@@ -87,7 +84,7 @@ final class NodeProbeCache {
                         reuse(command, last);
                     }
                 }
-                case CacheMode.Continued continued -> due.add(continuing(command, continued, last));
+                case CacheMode.Continued continued -> due.add(command.continuing(last.text()));
             }
         }
     }
@@ -104,12 +101,6 @@ final class NodeProbeCache {
     private static String commandDigest(ProbeCommand command) {
         return DIGESTS.computeIfAbsent(
                 command.command(), text -> Digests.sha256(text).substring(0, 32));
-    }
-
-    private static ProbeCommand continuing(
-            ProbeCommand command, CacheMode.Continued continued, CachedProbeResult last) {
-        String before = continued.before().apply(last.text());
-        return before.isEmpty() || before.length() > MAX_BEFORE_LENGTH ? command : command.given(before);
     }
 
     /** The commands that must run. */

@@ -170,9 +170,7 @@ final class Applier {
                 return notTouched(plan);
             }
             checkQuorum(attempt, session);
-            attempt.healthy = plan.guarded()
-                    ? health.before(attempt, session, note -> watcher.note(plan.target(), note))
-                    : List.of();
+            attempt.healthy = health.before(attempt, session, note -> watcher.note(plan.target(), note));
             attempt.breakGlass = verifier.workingBreakGlassUsers(plan, session.login());
             attempt.api = ApiState.read(
                     session,
@@ -187,8 +185,10 @@ final class Applier {
             Attempt.checkInterrupted();
             validate(attempt, session);
             activate(attempt, session, config, guard);
-            verifier.verify(attempt, attempt.healthy);
-            return confirm(attempt, access, config);
+            try (LoginRound newLogin = new LoginRound(logins, () -> attempt.connectDeadline)) {
+                verifier.verify(attempt, newLogin);
+                return confirm(attempt, newLogin, access, config);
+            }
         } catch (StepFailedException e) {
             if (e.refused) {
                 return new Outcome(
@@ -556,16 +556,17 @@ final class Applier {
     // ------------------------------------------------------------------ confirmation and rollback
 
     /** Confirms over a new login: the session that made the change does not show that access still works. */
-    private Outcome confirm(Attempt attempt, Optional<AccountChanges.Start> access, Optional<ConfigWatch> config)
+    private Outcome confirm(
+            Attempt attempt, LoginRound newLogin, Optional<AccountChanges.Start> access, Optional<ConfigWatch> config)
             throws NodeException, StepFailedException, InterruptedException {
         attempt.step("confirm");
-        try (RootSession session = logins.open(attempt.target, attempt.connectDeadline)) {
-            attempt.isConfirming = true;
-            attempt.call(session, attempt.script().call("confirm"), STEP_LIMIT);
-            // After the confirmation, so that a slow home directory cannot cause a rollback.
-            access.ifPresent(start -> start.finish(session, NodeScript.BASE + "/" + attempt.state()));
-            config.ifPresent(watch -> configChanges.addAll(watch.finish(session)));
-        }
+        RootSession session = newLogin.on(attempt.target);
+        attempt.isConfirming = true;
+        attempt.call(session, attempt.script().call("confirm"), STEP_LIMIT);
+        health.confirmed(attempt);
+        // After the confirmation, so that a slow home directory cannot cause a rollback.
+        access.ifPresent(start -> start.finish(session, NodeScript.BASE + "/" + attempt.state()));
+        config.ifPresent(watch -> configChanges.addAll(watch.finish(session)));
         return new Outcome(attempt.plan, State.APPLIED, "changed, verified and confirmed");
     }
 

@@ -42,6 +42,8 @@ final class Attempt {
     /** What worked before the change, and must also work after its rollback. */
     List<Health.Baseline> healthy = List.of();
 
+    Health.VerifiedLogins recentLogins = Health.VerifiedLogins.NONE;
+
     List<String> breakGlass = List.of();
     ApiState api = ApiState.UNKNOWN;
 

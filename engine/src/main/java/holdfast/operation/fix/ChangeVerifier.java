@@ -59,10 +59,10 @@ final class ChangeVerifier {
     /**
      * Verifies a change, or throws a {@link StepFailedException} with the reason.
      *
-     * @param healthy what worked before the change
+     * @param round receives the login that verifies access. It stays open for the confirmation if only the health check
+     *     follows it, so that the confirmation always uses a login from after the last check
      */
-    void verify(Attempt attempt, List<Health.Baseline> healthy)
-            throws StepFailedException, InterruptedException, NodeException {
+    void verify(Attempt attempt, LoginRound round) throws StepFailedException, InterruptedException, NodeException {
         TargetPlan plan = attempt.plan;
         List<PlannedCheck> guarded =
                 plan.checks().stream().filter(PlannedCheck::guarded).toList();
@@ -74,23 +74,26 @@ final class ChangeVerifier {
             if (guarded.isEmpty()) {
                 awaitEffect(attempt);
             }
-            try (LoginRound round = new LoginRound(logins, attempt.connectDeadline)) {
-                logIn(attempt, round);
-                health.after(attempt, healthy, round);
-                Duration settling = longest(others);
-                if (!others.isEmpty() && settling.compareTo(attempt.left()) > 0) {
-                    // Access is verified, so the remaining checks can have a longer window.
-                    attempt.step("arm the way back again");
-                    attempt.arm(round.on(attempt.target), Applier.SETTLING, Applier.CONFIRMING, settling.plus(confirm));
-                }
+            logIn(attempt, round);
+            health.after(attempt, round);
+            if (others.isEmpty()) {
+                return;
             }
-        }
-        recheck(attempt, others);
-        if (!plan.guarded()) {
+            Duration settling = longest(others);
+            if (settling.compareTo(attempt.left()) > 0) {
+                // Access is verified, so the remaining checks can have a longer window.
+                attempt.step("arm the way back again");
+                attempt.arm(round.on(attempt.target), Applier.SETTLING, Applier.CONFIRMING, settling.plus(confirm));
+            }
+            round.close();
+            recheck(attempt, others);
+        } else {
+            recheck(attempt, others);
             attempt.step("log in anew");
-            Optional<String> problem = logins.asRunUser(attempt.target, attempt.connectDeadline);
-            if (problem.isPresent()) {
-                throw new StepFailedException(false, true, "a new login failed: " + Clean.line(problem.get(), 500));
+            try {
+                Logins.requireRoot(round.on(attempt.target));
+            } catch (NodeException e) {
+                throw new StepFailedException(false, true, "a new login failed: " + Clean.line(e.why(), 500));
             }
         }
     }
@@ -192,7 +195,7 @@ final class ChangeVerifier {
 
     private Map<String, String> recheckOnce(Attempt attempt, List<PlannedCheck> checks, Map<String, String> earlier)
             throws StepFailedException, InterruptedException {
-        try (LoginRound round = new LoginRound(logins, attempt.connectDeadline)) {
+        try (LoginRound round = new LoginRound(logins, () -> attempt.connectDeadline)) {
             Map<String, String> problems = stillFailing(attempt, checks, round);
             // After the timer's rollback, every check fails again. Only the earlier results show the cause.
             if (!problems.isEmpty() && hasRolledBack(attempt, round)) {

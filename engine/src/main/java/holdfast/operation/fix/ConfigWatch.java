@@ -11,7 +11,10 @@ import holdfast.remote.cached.ConfigChange.Kind;
 import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.session.RootSession;
 import java.util.ArrayList;
@@ -63,8 +66,23 @@ public final class ConfigWatch {
     /** Those that the running step declares, and that nothing else had changed before it. */
     private List<String> writing = List.of();
 
+    /** The commands of the later readings. They pass apt's result on, so that apt is queried only once. */
+    private final List<ProbeCommand> again;
+
     private ConfigWatch(
-            String run, Kind kind, List<Effect> effects, List<PlannedFile> files, String cluster, ConfigFiles read) {
+            String run,
+            Kind kind,
+            List<Effect> effects,
+            List<PlannedFile> files,
+            String cluster,
+            ConfigFiles read,
+            Source first) {
+        this.again = ConfigFiles.PROBE
+                .commands()
+                .distinct()
+                .map(command -> command.continuing(
+                        first.output(command).map(Output::stdout).orElse("")))
+                .toList();
         this.run = run;
         this.kind = kind;
         this.effects = effects;
@@ -82,12 +100,12 @@ public final class ConfigWatch {
             return Optional.empty();
         }
         List<Effect> all = withRelated(effects, session);
-        return read(
-                session,
-                Probe.both(
-                        CLUSTER_KEY,
-                        ConfigFiles.PROBE,
-                        (cluster, read) -> new ConfigWatch(run, kind, all, files, cluster, read)));
+        Probe<Map.Entry<String, ConfigFiles>> probe = Probe.both(CLUSTER_KEY, ConfigFiles.PROBE, Map::entry);
+        return read(session, probe.commands().distinct().toList())
+                .flatMap(source -> probe.read(source)
+                        .toOptional()
+                        .map(first ->
+                                new ConfigWatch(run, kind, all, files, first.getKey(), first.getValue(), source)));
     }
 
     /** A file without a declared text may change only while its own step runs. */
@@ -257,14 +275,15 @@ public final class ConfigWatch {
         }
     }
 
-    private static Optional<ConfigSnapshot> snapshot(RootSession session) {
-        return read(session, ConfigFiles.PROBE).map(read -> ConfigFiles.snapshot(List.of(read)));
+    private Optional<ConfigSnapshot> snapshot(RootSession session) {
+        return read(session, again)
+                .flatMap(source -> ConfigFiles.PROBE.read(source).toOptional())
+                .map(read -> ConfigFiles.snapshot(List.of(read)));
     }
 
-    private static <T> Optional<T> read(RootSession session, Probe<T> probe) {
+    private static Optional<Source> read(RootSession session, List<ProbeCommand> commands) {
         try {
-            return probe.read(session.read(probe.commands().distinct().toList()))
-                    .toOptional();
+            return Optional.of(session.read(commands));
         } catch (NodeException e) {
             return Optional.empty();
         }

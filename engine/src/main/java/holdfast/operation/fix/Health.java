@@ -19,9 +19,13 @@ import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -50,6 +54,9 @@ final class Health {
     /** How long a service that was just reloaded may keep failing. */
     private static final Duration SETTLE = Duration.ofSeconds(10);
 
+    /** How long a successful test after one member's change also serves as the baseline of the next member. */
+    private static final Duration RECENT = Duration.ofSeconds(30);
+
     private static final Pattern TIMEOUT = Pattern.compile("(?i)timed out|timeout");
 
     /** An sshd does this for a moment because of MaxStartups, or always because of hosts.deny or pam_access. */
@@ -61,6 +68,34 @@ final class Health {
 
     private final Sessions sessions;
     private final Logins logins;
+
+    /** For each cluster, the logins between members that its last change has verified. */
+    private final Map<String, VerifiedLogins> verified = new ConcurrentHashMap<>();
+
+    /**
+     * The logins between members that worked after a series of confirmed, guarded changes.
+     *
+     * @param times when each pair of members was tested, as a {@link System#nanoTime} value
+     */
+    record VerifiedLogins(Map<Set<String>, Long> times) {
+        static final VerifiedLogins NONE = new VerifiedLogins(Map.of());
+
+        boolean covers(HealthItem item) {
+            return item.memberPair()
+                    .map(times::get)
+                    .filter(time -> System.nanoTime() - time < RECENT.toNanos())
+                    .isPresent();
+        }
+
+        VerifiedLogins with(List<Baseline> tested) {
+            Map<Set<String>, Long> all = new HashMap<>(times);
+            for (Baseline baseline : tested) {
+                baseline.working()
+                        .forEach(item -> item.memberPair().ifPresent(pair -> all.put(pair, System.nanoTime())));
+            }
+            return new VerifiedLogins(all);
+        }
+    }
 
     Health(Sessions sessions, Logins logins) {
         this.sessions = sessions;
@@ -78,24 +113,31 @@ final class Health {
     }
 
     /**
-     * Determines what works now. A timeout is inconclusive, so it is retried and then stops a fix. It does not stop an
+     * Determines what works now, if the change is guarded. A timeout is inconclusive, so it is retried and then stops a fix. It does not stop an
      * undo, which may be what ends the timeouts.
      *
      * @param session a session on the node that makes the change
      */
     List<Baseline> before(Attempt attempt, RootSession session, Consumer<String> notes)
             throws StepFailedException, InterruptedException {
-        attempt.step(STEP);
         TargetPlan plan = attempt.plan;
+        // Only the confirmation puts them back, because a change that fails can leave anything behind.
+        VerifiedLogins recent =
+                Optional.ofNullable(verified.remove(plan.lane())).orElse(VerifiedLogins.NONE);
+        if (!plan.guarded()) {
+            return List.of();
+        }
+        attempt.step(STEP);
+        attempt.recentLogins = recent;
         List<Tested> all = Parallel.map(PARALLEL, plan.verifiedOn(), member -> {
             Target node = member.target();
             for (int tries = 1; ; tries++) {
                 try {
                     if (tries == 1 && node.name().equals(attempt.target.name())) {
-                        return baseline(node, session, plan.peers(), plan);
+                        return baseline(node, session, plan.peers(), plan, recent);
                     }
                     try (RootSession own = logins.open(node, System.nanoTime())) {
-                        return baseline(node, own, peers(own), plan);
+                        return baseline(node, own, peers(own), plan, recent);
                     }
                 } catch (NodeException e) {
                     // A rejected login is not repeated: sshd and fail2ban count it.
@@ -141,7 +183,7 @@ final class Health {
         };
     }
 
-    private Tested baseline(Target node, RootSession session, Peers peers, TargetPlan plan)
+    private Tested baseline(Target node, RootSession session, Peers peers, TargetPlan plan, VerifiedLogins recent)
             throws NodeException, InterruptedException {
         List<HealthItem> items = new ArrayList<>(HealthItem.all(
                 node.name(), peers, run(session, "discover"), plan.verifiedOn().size() == 1));
@@ -155,7 +197,9 @@ final class Health {
             items.removeIf(item -> item.call().getFirst().equals(HealthItem.THROUGH_NETWORK));
         }
         List<Failure> failures = new ArrayList<>();
-        List<HealthItem> pending = items;
+        // A recent success only adds an item to those that must work afterward. A failure is never taken over.
+        List<HealthItem> pending =
+                items.stream().filter(item -> !recent.covers(item)).toList();
         for (int attempt = 1; !pending.isEmpty(); attempt++) {
             List<HealthItem> again = new ArrayList<>();
             for (Failure failure : test(node, session, pending)) {
@@ -175,15 +219,21 @@ final class Health {
     }
 
     /** Tests again what worked before, over the logins that were made after the change. */
-    void after(Attempt attempt, List<Baseline> baselines, LoginRound round)
-            throws StepFailedException, InterruptedException {
+    void after(Attempt attempt, LoginRound round) throws StepFailedException, InterruptedException {
         attempt.step(STEP);
-        for (Optional<String> broken : Parallel.map(PARALLEL, baselines, before -> broken(before, attempt, round))) {
+        for (Optional<String> broken :
+                Parallel.map(PARALLEL, attempt.healthy, before -> broken(before, attempt, round))) {
             if (broken.isPresent()) {
                 throw new StepFailedException(false, true, STEP + ": " + broken.get());
             }
         }
         attempt.requireTimeLeft();
+        attempt.recentLogins = attempt.recentLogins.with(attempt.healthy);
+    }
+
+    /** Spares the next member the tests of the logins that this change has verified. */
+    void confirmed(Attempt attempt) {
+        verified.put(attempt.plan.lane(), attempt.recentLogins);
     }
 
     private Optional<String> broken(Baseline before, Attempt attempt, LoginRound round) throws InterruptedException {

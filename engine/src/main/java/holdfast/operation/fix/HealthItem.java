@@ -42,6 +42,13 @@ record HealthItem(String what, List<String> call) {
         };
     }
 
+    /** Returns the two members of a test of the logins in both directions, which is the same on either of them. */
+    Optional<Set<String>> memberPair() {
+        return call.getFirst().equals("test_ssh_both_directions")
+                ? Optional.of(Set.of(call.get(1) + " " + call.get(2), call.get(3) + " " + call.get(4)))
+                : Optional.empty();
+    }
+
     private static HealthItem of(String what, String... call) {
         return new HealthItem(what, List.of(call));
     }

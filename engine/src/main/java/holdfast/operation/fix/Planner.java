@@ -1,6 +1,5 @@
 package holdfast.operation.fix;
 
-import holdfast.remote.remedy.Effect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.audit.check.Check;
@@ -20,6 +19,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
+import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.FixRisk;
 import holdfast.remote.remedy.PamModule;
 import holdfast.remote.remedy.Remedy;
@@ -41,7 +41,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Creates one plan per node and one per cluster by merging the remedies of the failed checks and applying their edits
@@ -231,7 +230,7 @@ public final class Planner {
         Set<Change.Reload> reloads = new LinkedHashSet<>();
         Set<Change.Rescue> rescues = new LinkedHashSet<>();
         Set<String> notes = new LinkedHashSet<>();
-List<PamModule> unusedModules = new ArrayList<>();
+        List<PamModule> unusedModules = new ArrayList<>();
         Set<String> gains = new LinkedHashSet<>();
         for (Proposal proposal : proposals) {
             boolean guarded = proposal.steps().risk() == FixRisk.GUARDED;
@@ -259,7 +258,7 @@ List<PamModule> unusedModules = new ArrayList<>();
                     case Change.Lifetime lifetime -> {}
                     case Change.Gain gain -> gains.add(gain.access());
                     case PamModule module -> unusedModules.add(module);
-case Change.Description description -> {}
+                    case Change.Description description -> {}
                     case Change.Rescue rescue -> rescues.add(rescue);
                     case Change.SideEffect effect ->
                         commands.add(new PlannedCommand(
@@ -270,9 +269,13 @@ case Change.Description description -> {}
         }
         touched.removeAll(ofPath.keySet());
         List<PlannedFile> files = files(session, ofPath, touched);
-        List<String> texts = files.stream().flatMap(file -> file.after().stream()).toList();
-        List<Effect> effects = commands.stream().flatMap(command -> command.effects().stream()).toList();
-        unusedModules.stream().filter(module -> module.isEnabledBy(texts, effects)).forEach(module -> notes.remove(module.note()));
+        List<String> texts =
+                files.stream().flatMap(file -> file.after().stream()).toList();
+        List<Effect> effects =
+                commands.stream().flatMap(command -> command.effects().stream()).toList();
+        unusedModules.stream()
+                .filter(module -> module.isEnabledBy(texts, effects))
+                .forEach(module -> notes.remove(module.note()));
         return new TargetPlan(
                 draft.target(),
                 draft.cluster().isPresent() ? Stage.CLUSTER : draft.account().isPresent() ? Stage.ACCOUNT : Stage.NODE,

@@ -45,7 +45,8 @@ final class RollbackVerifier {
 
     /** Returns what worked before the change and does not work now. */
     Optional<Outcome.LostAccess> lostAccess() throws NodeException, InterruptedException {
-        try (LoginRound round = new LoginRound(logins, deadline())) {
+        long until = deadline();
+        try (LoginRound round = new LoginRound(logins, () -> until)) {
             RootSession working = logIn(round, attempt.target).orElse(session);
             verifyBreakGlass();
             verifyApi(working);

@@ -22,6 +22,8 @@ import java.util.TreeSet;
 public record ProbeCommand(
         String name, String command, Duration limit, CacheMode recall, String before, List<String> subjects) {
 
+    private static final int MAX_BEFORE_LENGTH = 4096;
+
     public ProbeCommand {
         subjects = List.copyOf(subjects);
         if (!name.matches("[a-z0-9][a-z0-9.-]*")) {
@@ -44,6 +46,14 @@ public record ProbeCommand(
     /** Returns the command to send, with a value for {@code before}. */
     public ProbeCommand given(String words) {
         return new ProbeCommand(name, command, limit, CacheMode.NOTHING, words);
+    }
+
+    /** Returns the command that continues from this earlier output, if it is incremental and the output has a summary. */
+    public ProbeCommand continuing(String earlier) {
+        String summary = recall instanceof CacheMode.Continued continued
+                ? continued.before().apply(earlier)
+                : "";
+        return summary.isEmpty() || summary.length() > MAX_BEFORE_LENGTH ? this : given(summary);
     }
 
     ProbeCommand reading(List<String> others) {

@@ -13,6 +13,7 @@ public record PamModule(String file, String name) implements Change.Description 
     /** Takes the new content of a plan's files, and the effects of its commands. */
     public boolean isEnabledBy(List<String> files, List<Effect> effects) {
         Pattern use = Pattern.compile("(?m)^[^#\n]*\\spam_%s\\.so".formatted(Pattern.quote(name)));
-        return effects.contains(Effect.Kind.PACKAGE.of("libpam-" + name)) || files.stream().anyMatch(use.asPredicate());
+        return effects.contains(Effect.Kind.PACKAGE.of("libpam-" + name))
+                || files.stream().anyMatch(use.asPredicate());
     }
 }

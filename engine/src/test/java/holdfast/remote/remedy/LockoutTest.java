@@ -43,7 +43,9 @@ final class LockoutTest {
         PamModule module = new PamModule("/etc/security/faillock.conf", "faillock");
         assertThat(module.isEnabledBy(List.of("Auth:\n  requisite pam_faillock.so preauth\n"), List.of()))
                 .isTrue();
-        assertThat(module.isEnabledBy(List.of("# see pam_faillock.so\ndeny = 3\n"), List.of(Effect.Kind.PACKAGE.of("libpam-pwquality"))))
+        assertThat(module.isEnabledBy(
+                        List.of("# see pam_faillock.so\ndeny = 3\n"),
+                        List.of(Effect.Kind.PACKAGE.of("libpam-pwquality"))))
                 .isFalse();
     }
 }

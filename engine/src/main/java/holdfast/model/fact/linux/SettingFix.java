@@ -194,7 +194,7 @@ record SettingFix(SettingValues values) {
         SettingSource source = values.source();
         if (source.isOfModule() && values.of(Kind.MODULE).isEmpty()) {
             PamModule unused = new PamModule(source.file(), source.name());
-return steps.describing(unused).noting("%s", unused.note());
+            return steps.describing(unused).noting("%s", unused.note());
         }
         boolean hidesNewFiles = source.syntax() == Syntax.LOGIN_DEFS
                 && values.name().equals("UMASK")
