@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 final class BuiltInAdviceTest {
 
     /** In a Java or YAML string: a colon, then a word with an option or a path among its first three arguments. */
-    private static final Pattern COMMAND =
-            Pattern.compile("[a-z]: ([a-z][\\w-]*)(?: [\\w+]+){0,2} (?:--?[a-zA-Z]|/[a-z])[^,;\"\n]*\"");
+    private static final Pattern COMMAND = Pattern.compile(
+            "(?:[a-z]: |onNode\\([^;]*?,\\s+\")([a-z][\\w-]*)(?: [\\w+]+){0,2} (?:--?[a-zA-Z]|/[a-z])[^,;\"\n]*\"");
 
     private static final Pattern NEXT_PROGRAM = Pattern.compile("(?:&&|\\|) ([a-z][\\w-]*)");
 

@@ -150,10 +150,10 @@ public final class Names implements Check.OfNode<Names.Facts> {
 
     private static CharSequence invalidChainAdvice(Facts facts) {
         if (!facts.isIssuedByClusterCa()) {
-            return UPLOAD.after("have the issuing CA correct the certificate or its chain, then ");
+            return UPLOAD.prefixed("have the issuing CA correct the certificate or its chain, then ");
         }
         return facts.disk().renew(List.of("pve-ssl.pem")) instanceof Remedy.Steps steps
-                ? steps.advice().getLast().after("check the node's clock, then: ")
+                ? steps.advice().getLast().prefixed("check the node's clock, then: ")
                 : "the node certificate cannot be renewed yet: see certificate.expiry";
     }
 

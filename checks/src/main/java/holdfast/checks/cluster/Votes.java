@@ -146,7 +146,7 @@ public final class Votes implements Check.OfCluster<MemberState> {
                 .filter(ClusterState.RespondingMember::lacksDevice)
                 .toList();
         List<String> why = new ArrayList<>();
-        List<String> advice = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
         if (!absent.isEmpty()) {
             why.add("%s %s missing".formatted(String.join(", ", absent), Plural.of(absent.size(), "is", "are")));
             advice.add(
@@ -200,7 +200,7 @@ public final class Votes implements Check.OfCluster<MemberState> {
                 .remedy(MemberProbes.refused(
                         "%d of the votes must be restored: %s"
                                 .formatted(first.wanted() - first.count().total(), String.join("; ", why)),
-                        advice.toArray(String[]::new))));
+                        advice.toArray(CharSequence[]::new))));
     }
 
     /**

@@ -172,14 +172,16 @@ final class GuestAccess {
                 .min(Comparator.comparing(Opening::path));
     }
 
-    /** Returns what the uncertainties advise to load. */
+    /** Returns what the first uncertainty advises to load. */
     ServiceLoads advised() {
         return advised;
     }
 
     private void addUncertainty(String link, Service service, Reachability access, boolean possible) {
         if (possible) {
-            advised = advised.and(ProxyAccess.advisedBy(access.cause(access.uncertain())));
+            if (uncertainties.isEmpty()) {
+                advised = ProxyAccess.advisedBy(access.cause(access.uncertain()));
+            }
             uncertainties.add("%s on %s depends on %s"
                     .formatted(
                             service.label(),

@@ -196,7 +196,7 @@ public final class Running implements Check.OfNode<Running.Facts> {
             steps.add("a reboot inside a VM keeps its QEMU process, so migrate each VM or restart it: qm reboot VMID");
         }
         if (!disruptive.isEmpty()) {
-            steps.add(reboot.after(
+            steps.add(reboot.prefixed(
                     "restarting %s can interrupt guests or the cluster, so ".formatted(Plural.list(disruptive, 3))));
         }
         return steps;

@@ -96,7 +96,7 @@ record FixConsole(
     }
 
     @Override
-    public Shown confirmAndApply(FixWorkflow.Planned planned) throws InterruptedException {
+    public Shown promptAndApply(FixWorkflow.Planned planned) throws InterruptedException {
         FleetContext fleet = run.fleet();
         InventoryOptions inventory = fleet.inventory();
         Scan.Result before = planned.before();

@@ -14,8 +14,8 @@ final class TypedCommandTest {
     @ValueSource(strings = {" --framework cis,hse", " --framework=cis-debian13", " '--framework=cis'"})
     void suggestionsRepeatTheFrameworksWhereTheyAreAccepted(String option) {
         TypedCommand typed = TypedCommand.of("holdfast", "scan" + option + " -v");
-        assertThat(typed.completed("holdfast fix")).isEqualTo("holdfast fix" + option);
-        assertThat(typed.completed("holdfast waive cis.aide")).isEqualTo("holdfast waive cis.aide");
+        assertThat(typed.completed("fix")).isEqualTo("holdfast fix" + option);
+        assertThat(typed.completed("waive cis.aide")).isEqualTo("holdfast waive cis.aide");
     }
 
     @ParameterizedTest
@@ -23,28 +23,28 @@ final class TypedCommandTest {
     void suggestionsRepeatTheCheckDirectories(String directory) {
         String options = " --checks-dir " + Shell.word(directory) + " " + Shell.word("--checks-dir=" + directory);
         TypedCommand typed = TypedCommand.of("holdfast", "scan" + options + " -l 'a b'");
-        assertThat(typed.completed("holdfast fix")).isEqualTo("holdfast fix" + options);
-        assertThat(typed.completed("holdfast token list")).isEqualTo("holdfast token list");
+        assertThat(typed.completed("fix")).isEqualTo("holdfast fix" + options);
+        assertThat(typed.completed("token list")).isEqualTo("holdfast token list");
     }
 
     @Test
     void suggestedFixKeepsTheSelectionUnlessItHasItsOwn() {
         TypedCommand scan = TypedCommand.of("holdfast", "scan --checks 'certificate.*' -v -t tls");
-        assertThat(scan.completed("holdfast fix")).isEqualTo("holdfast fix --checks 'certificate.*' -t tls");
-        assertThat(scan.completed("holdfast fix --checks a.b")).isEqualTo("holdfast fix --checks a.b");
+        assertThat(scan.completed("fix")).isEqualTo("holdfast fix --checks 'certificate.*' -t tls");
+        assertThat(scan.completed("fix --checks a.b")).isEqualTo("holdfast fix --checks a.b");
     }
 
     @Test
     void initTakesHostsAsArguments() {
         assertThat(new TypedCommand("holdfast", "holdfast scan", " -k -i root@a,root@b, -l 'a*' --policy p.yml")
-                        .completed("holdfast init"))
+                        .completed("init"))
                 .isEqualTo("holdfast init -k root@a root@b");
     }
 
     @Test
     void initKeepsTheVariables() {
         for (String options : List.of(" -i hosts.yml -e ansible_host=192.0.2.1", " -i a, -e @vars.yml")) {
-            assertThat(new TypedCommand("holdfast", "holdfast scan", options).completed("holdfast init"))
+            assertThat(new TypedCommand("holdfast", "holdfast scan", options).completed("init"))
                     .isEqualTo("holdfast init" + options);
         }
     }

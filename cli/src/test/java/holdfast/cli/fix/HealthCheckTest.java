@@ -26,6 +26,13 @@ final class HealthCheckTest extends OwnState {
         return fix(cluster, "-l", "pve1", "--checks", "sshd.root-login");
     }
 
+    private static void permitRootLoginEverywhere(SimulatedCluster cluster) throws IOException {
+        String installed = cluster.node(1).read("/etc/ssh/sshd_config");
+        for (int member = 2; member <= 3; member++) {
+            cluster.node(member).file("/etc/ssh/sshd_config", installed).without("/etc/ssh/sshd_config.d/00-root.conf");
+        }
+    }
+
     private static void assertRolledBack(SimulatedCluster cluster, String reason) {
         Invocation failed = fixRootLogin(cluster);
         assertThat(failed.code()).as(failed.out()).isEqualTo(4);
@@ -46,6 +53,7 @@ final class HealthCheckTest extends OwnState {
     @Tag("exhaustive")
     void changeThatBreaksLoginsOfTheLastMemberIsRolledBack() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            permitRootLoginEverywhere(cluster);
             SimulatedNode last = cluster.node(3).file("/state/ssh-192.0.2.11.while", ROOT_LOGIN);
 
             Invocation failed = fix(cluster, "--checks", "sshd.root-login");
@@ -62,6 +70,7 @@ final class HealthCheckTest extends OwnState {
     @Tag("exhaustive")
     void failureOnAnEarlierMemberExcusesNoLaterOne() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            permitRootLoginEverywhere(cluster);
             cluster.node(1).file("/state/ssh-192.0.2.12", "root@192.0.2.12: Permission denied (publickey).\n");
             cluster.node(2).file("/state/ssh-192.0.2.11.while", ROOT_LOGIN);
 

@@ -5,7 +5,9 @@ import holdfast.model.policy.PolicyEntries;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.ServiceLoads;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Derives the meaning of a step from its text. Only stored runs and check files need this, since they have only text. */
 public final class AdviceReader {
@@ -28,13 +30,16 @@ public final class AdviceReader {
         return new Advice(role, lead, new Advice.Holdfast(command.substring(PROGRAM.length())), ServiceLoads.NONE);
     }
 
+    /** Reads a step of a check file. The {@code holdfast policy} commands on its last lines are policy entries. */
     public static Advice ofCheckFile(String text) {
         Advice step = ofStoredRun(text).loading(ServiceLoads.foundIn(text));
-        List<String> lines = step.action().text().lines().toList();
-        List<PolicyEntry> entries = lines.stream()
-                .flatMap(line -> PolicyEntry.ofCommand(line).stream())
-                .toList();
-        boolean hasOnlyEntries = AdviceLayout.isBlock(text) && !entries.isEmpty() && entries.size() == lines.size();
-        return hasOnlyEntries ? step.with(new PolicyEntries(entries)) : step;
+        List<String> lines = text.lines().toList();
+        List<PolicyEntry> entries = new ArrayList<>();
+        int first = lines.size();
+        while (first > 0 && PolicyEntry.ofCommand(lines.get(first - 1)).isPresent()) {
+            entries.addFirst(PolicyEntry.ofCommand(lines.get(--first)).orElseThrow());
+        }
+        String lead = lines.stream().limit(first).map(line -> line + "\n").collect(Collectors.joining());
+        return entries.isEmpty() ? step : new Advice(step.role(), lead, new PolicyEntries(entries), step.loads());
     }
 }

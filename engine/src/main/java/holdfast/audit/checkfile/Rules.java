@@ -12,6 +12,7 @@ import holdfast.base.yaml.Value.Sequence;
 import holdfast.model.fact.Fact;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.ServiceLoads;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -218,7 +219,9 @@ record Rules(
 
     private static Verdict unknown(Result result) {
         List<String> messages = result.messages().stream().distinct().toList();
-        return new Verdict.Unknown(sentence(messages), messages.size() > 1 ? messages : List.of());
+        String because = sentence(messages);
+        // The result of a rule is only text, which can have the command that reloads a service.
+        return new Verdict.Unknown(because, messages.size() > 1 ? messages : List.of(), ServiceLoads.foundIn(because));
     }
 
     static String sentence(List<String> messages) {

@@ -126,7 +126,7 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
 
     /** Returns what a message advises to load if it quotes this cause of a {@link Reachability}. */
     public static ServiceLoads advisedBy(Optional<String> cause) {
-        return cause.filter(text -> text.endsWith(STALE_LIST.toString())).isPresent()
+        return cause.filter(text -> text.contains(STALE_LIST.toString())).isPresent()
                 ? STALE_LIST.loads()
                 : ServiceLoads.NONE;
     }

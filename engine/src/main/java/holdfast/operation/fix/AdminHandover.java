@@ -170,15 +170,15 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
                 .equals(Reading.known(Optional.empty()));
     }
 
-    private static String selectToo(List<Finding> findings) {
-        return Stream.concat(
+    private static Advice selectToo(List<Finding> findings) {
+        String checks = Stream.concat(
                         Stream.of(CHECK),
                         findings.stream().filter(Finding::fixable).map(Finding::check))
-                .collect(Collectors.joining(
-                        ",", Advice.holdfast("include the account in the fix", "fix --checks "), ""));
+                .collect(Collectors.joining(","));
+        return Advice.holdfast("include the account in the fix", "fix --checks " + checks);
     }
 
-    private static AdminHandover blocked(Optional<String> ready, String why, String... instead) {
+    private static AdminHandover blocked(Optional<String> ready, String why, CharSequence... instead) {
         return new AdminHandover(
                 ready,
                 Optional.empty(),

@@ -185,9 +185,9 @@ final class Applier {
             Attempt.checkInterrupted();
             validate(attempt, session);
             activate(attempt, session, config, guard);
-            try (LoginRound newLogin = new LoginRound(logins, () -> attempt.connectDeadline)) {
-                verifier.verify(attempt, newLogin);
-                return confirm(attempt, newLogin, access, config);
+            try (LoginRound round = new LoginRound(logins, () -> attempt.connectDeadline)) {
+                verifier.verify(attempt, round);
+                return confirm(attempt, round, access, config);
             }
         } catch (StepFailedException e) {
             if (e.refused) {
@@ -557,10 +557,10 @@ final class Applier {
 
     /** Confirms over a new login: the session that made the change does not show that access still works. */
     private Outcome confirm(
-            Attempt attempt, LoginRound newLogin, Optional<AccountChanges.Start> access, Optional<ConfigWatch> config)
+            Attempt attempt, LoginRound round, Optional<AccountChanges.Start> access, Optional<ConfigWatch> config)
             throws NodeException, StepFailedException, InterruptedException {
         attempt.step("confirm");
-        RootSession session = newLogin.on(attempt.target);
+        RootSession session = round.on(attempt.target);
         attempt.isConfirming = true;
         attempt.call(session, attempt.script().call("confirm"), STEP_LIMIT);
         health.confirmed(attempt);

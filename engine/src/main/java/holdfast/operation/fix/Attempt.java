@@ -42,7 +42,7 @@ final class Attempt {
     /** What worked before the change, and must also work after its rollback. */
     List<Health.Baseline> healthy = List.of();
 
-    Health.VerifiedLogins recentLogins = Health.VerifiedLogins.NONE;
+    Health.MemberResults memberResults = Health.MemberResults.NONE;
 
     List<String> breakGlass = List.of();
     ApiState api = ApiState.UNKNOWN;

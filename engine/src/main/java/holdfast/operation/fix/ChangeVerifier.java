@@ -59,8 +59,8 @@ final class ChangeVerifier {
     /**
      * Verifies a change, or throws a {@link StepFailedException} with the reason.
      *
-     * @param round receives the login that verifies access. It stays open for the confirmation if only the health check
-     *     follows it, so that the confirmation always uses a login from after the last check
+     * @param round makes the new login that verifies access. The caller confirms the change over the same login, unless
+     *     this method has closed it
      */
     void verify(Attempt attempt, LoginRound round) throws StepFailedException, InterruptedException, NodeException {
         TargetPlan plan = attempt.plan;
@@ -76,16 +76,16 @@ final class ChangeVerifier {
             }
             logIn(attempt, round);
             health.after(attempt, round);
-            if (others.isEmpty()) {
-                return;
-            }
             Duration settling = longest(others);
-            if (settling.compareTo(attempt.left()) > 0) {
+            if (!others.isEmpty() && settling.compareTo(attempt.left()) > 0) {
                 // Access is verified, so the remaining checks can have a longer window.
                 attempt.step("arm the way back again");
                 attempt.arm(round.on(attempt.target), Applier.SETTLING, Applier.CONFIRMING, settling.plus(confirm));
             }
-            round.close();
+            if (!others.isEmpty() || PasswordLogins.areTested(plan)) {
+                // Further checks take time, and wrong passwords can lock an account, so the confirmation logs in again.
+                round.close();
+            }
             recheck(attempt, others);
         } else {
             recheck(attempt, others);

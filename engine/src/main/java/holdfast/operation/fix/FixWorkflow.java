@@ -1,6 +1,7 @@
 package holdfast.operation.fix;
 
 import holdfast.audit.scan.Scan;
+import holdfast.inventory.Assignment;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
@@ -8,6 +9,15 @@ import java.util.List;
 
 /**
  * The stages of {@code holdfast fix}, in their order. Only the fifth changes a node.
+ *
+ * <ol>
+ *   <li>Read the nodes, and evaluate the checks.
+ *   <li>Compare holdfast's files with the policy.
+ *   <li>Withhold what is disputed or ended.
+ *   <li>Plan.
+ *   <li>Prompt, and apply.
+ *   <li>Read the nodes again.
+ * </ol>
  *
  * <p>A failed check proposes a remedy, which is a part of its finding. The stages before the plan add remedies to the
  * findings, or replace them with refusals. The {@link Planner} then plans whatever remedies remain.
@@ -32,7 +42,7 @@ public record FixWorkflow(Sessions sessions, Scan scan, InventoryLogins logins, 
         String retryCommand(Scan.Result scan);
 
         /** Shows the plan, prompts, and passes it to a {@link Rollout}. A dry run or a declined plan has no outcomes. */
-        A confirmAndApply(Planned planned) throws InterruptedException;
+        A promptAndApply(Planned planned) throws InterruptedException;
     }
 
     /** A stage that contacts the nodes. */
@@ -77,7 +87,7 @@ public record FixWorkflow(Sessions sessions, Scan scan, InventoryLogins logins, 
         }
 
         // 5. Apply. The Rollout orders the targets, and an Applier changes and verifies each, or rolls it back.
-        A applied = frontend.confirmAndApply(planned);
+        A applied = frontend.promptAndApply(planned);
 
         // 6. Read again, also after a rollback, so that the report shows the nodes as they are now.
         boolean mayHaveChanged =
@@ -149,6 +159,8 @@ public record FixWorkflow(Sessions sessions, Scan scan, InventoryLogins logins, 
     /** A confirmed change can have disabled root's login, so each node is read with the login that it has now. */
     private Scan.Result readAgain(Applied applied) throws InterruptedException {
         Plan confirmed = new Plan(applied.confirmed(), List.of(), List.of());
-        return scan.run(request.nodes().stream().map(confirmed::switched).toList());
+        List<Assignment> withPresentLogins =
+                request.nodes().stream().map(confirmed::switched).toList();
+        return scan.run(withPresentLogins);
     }
 }

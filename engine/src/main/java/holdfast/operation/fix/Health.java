@@ -70,15 +70,15 @@ final class Health {
     private final Logins logins;
 
     /** For each cluster, the logins between members that its last change has verified. */
-    private final Map<String, VerifiedLogins> verified = new ConcurrentHashMap<>();
+    private final Map<String, MemberResults> verified = new ConcurrentHashMap<>();
 
     /**
      * The logins between members that worked after a series of confirmed, guarded changes.
      *
      * @param times when each pair of members was tested, as a {@link System#nanoTime} value
      */
-    record VerifiedLogins(Map<Set<String>, Long> times) {
-        static final VerifiedLogins NONE = new VerifiedLogins(Map.of());
+    record MemberResults(Map<Set<String>, Long> times) {
+        static final MemberResults NONE = new MemberResults(Map.of());
 
         boolean covers(HealthItem item) {
             return item.memberPair()
@@ -87,13 +87,13 @@ final class Health {
                     .isPresent();
         }
 
-        VerifiedLogins with(List<Baseline> tested) {
+        MemberResults with(List<Baseline> tested) {
             Map<Set<String>, Long> all = new HashMap<>(times);
             for (Baseline baseline : tested) {
                 baseline.working()
                         .forEach(item -> item.memberPair().ifPresent(pair -> all.put(pair, System.nanoTime())));
             }
-            return new VerifiedLogins(all);
+            return new MemberResults(all);
         }
     }
 
@@ -113,22 +113,21 @@ final class Health {
     }
 
     /**
-     * Determines what works now, if the change is guarded. A timeout is inconclusive, so it is retried and then stops a fix. It does not stop an
-     * undo, which may be what ends the timeouts.
+     * Determines what works now, if the change is guarded. A timeout is inconclusive, so it is retried and then stops a
+     * fix. It does not stop an undo, which may be what ends the timeouts.
      *
      * @param session a session on the node that makes the change
      */
     List<Baseline> before(Attempt attempt, RootSession session, Consumer<String> notes)
             throws StepFailedException, InterruptedException {
         TargetPlan plan = attempt.plan;
-        // Only the confirmation puts them back, because a change that fails can leave anything behind.
-        VerifiedLogins recent =
-                Optional.ofNullable(verified.remove(plan.lane())).orElse(VerifiedLogins.NONE);
+        // Any change discards the cluster's earlier results. Only a guarded change that is confirmed stores them again.
+        MemberResults recent = Optional.ofNullable(verified.remove(plan.lane())).orElse(MemberResults.NONE);
         if (!plan.guarded()) {
             return List.of();
         }
         attempt.step(STEP);
-        attempt.recentLogins = recent;
+        attempt.memberResults = recent;
         List<Tested> all = Parallel.map(PARALLEL, plan.verifiedOn(), member -> {
             Target node = member.target();
             for (int tries = 1; ; tries++) {
@@ -183,7 +182,7 @@ final class Health {
         };
     }
 
-    private Tested baseline(Target node, RootSession session, Peers peers, TargetPlan plan, VerifiedLogins recent)
+    private Tested baseline(Target node, RootSession session, Peers peers, TargetPlan plan, MemberResults recent)
             throws NodeException, InterruptedException {
         List<HealthItem> items = new ArrayList<>(HealthItem.all(
                 node.name(), peers, run(session, "discover"), plan.verifiedOn().size() == 1));
@@ -197,7 +196,7 @@ final class Health {
             items.removeIf(item -> item.call().getFirst().equals(HealthItem.THROUGH_NETWORK));
         }
         List<Failure> failures = new ArrayList<>();
-        // A recent success only adds an item to those that must work afterward. A failure is never taken over.
+        // A recent success only adds an item to those that must work afterward. A failure is never reused.
         List<HealthItem> pending =
                 items.stream().filter(item -> !recent.covers(item)).toList();
         for (int attempt = 1; !pending.isEmpty(); attempt++) {
@@ -228,12 +227,12 @@ final class Health {
             }
         }
         attempt.requireTimeLeft();
-        attempt.recentLogins = attempt.recentLogins.with(attempt.healthy);
+        attempt.memberResults = attempt.memberResults.with(attempt.healthy);
     }
 
-    /** Spares the next member the tests of the logins that this change has verified. */
+    /** Stores the logins that this change has verified, for the next member's baseline. */
     void confirmed(Attempt attempt) {
-        verified.put(attempt.plan.lane(), attempt.recentLogins);
+        verified.put(attempt.plan.lane(), attempt.memberResults);
     }
 
     private Optional<String> broken(Baseline before, Attempt attempt, LoginRound round) throws InterruptedException {

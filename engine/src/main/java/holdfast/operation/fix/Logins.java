@@ -88,7 +88,7 @@ final class Logins {
         return login.byKey() && login.user().equals(user);
     }
 
-    /** Opens a new session as this run's user. */
+    /** Logs in as this run's user. The session is never a shared one, so it shows that a new login works. */
     RootSession open(Target target, long until) throws NodeException, InterruptedException {
         return open(sessions, target, until);
     }

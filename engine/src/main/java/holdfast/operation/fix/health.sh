@@ -59,22 +59,16 @@ network_ssh $4 $5 $1"
 }
 
 # An ordinary API ticket, valid for two hours. It is sent only to members, and only to one that presents its own certificate.
-# PVE::AccessControl takes five times as long to load as the rest. It is needed to replace the signing key in /etc/pve,
+# PVE::AccessControl takes five times as long to load as PVE::Ticket. It is needed to replace the signing key in /etc/pve,
 # which is due after a day.
 make_ticket() {
-    ticket=$(with_pve 20 perl -e '
-        my $age = -M "/etc/pve/authkey.pub" // -1;
-        print $age >= 0 && $age < 0.9 && eval {
-            require Crypt::OpenSSL::RSA;
-            require PVE::Ticket;
-            open(my $key, "<", "/etc/pve/priv/authkey.key") or die;
-            PVE::Ticket::assemble_rsa_ticket(Crypt::OpenSSL::RSA->new_private_key(join "", <$key>), "PVE", q(root@pam));
-        } || do {
-            require PVE::AccessControl;
-            require PVE::Cluster;
-            PVE::Cluster::cfs_update();
-            PVE::AccessControl::assemble_ticket(q(root@pam));
-        }' 2>"$work/.ticket")
+    ticket=$(with_pve 20 perl -MCrypt::OpenSSL::RSA -MPVE::Ticket -e '
+        my $days = -M "/etc/pve/authkey.pub" // exit 1;
+        $days >= 0 && $days < 0.9 && open(my $key, "<", "/etc/pve/priv/authkey.key") or exit 1;
+        print PVE::Ticket::assemble_rsa_ticket(Crypt::OpenSSL::RSA->new_private_key(join "", <$key>), "PVE", q(root@pam))' 2>"$work/.ticket")
+    ticket_status=$?
+    case $ticket_status in 0 | 124) return ;; esac
+    ticket=$(with_pve 20 perl -MPVE::AccessControl -MPVE::Cluster -e 'PVE::Cluster::cfs_update(); print PVE::AccessControl::assemble_ticket(q(root@pam))' 2>"$work/.ticket")
     ticket_status=$?
 }
 

@@ -11,20 +11,21 @@ import org.jspecify.annotations.Nullable;
  * One step of advice. Decisions depend on its {@link #role}, {@link #action} and {@link #loads}, never on its text.
  *
  * <p>A step that decides nothing can be written as a plain string, so methods that take steps accept any {@link
- * CharSequence}. Reports and the history store only the text, and two steps with the same text are equal.
+ * CharSequence}. Reports and the history store only the text, so steps are equal if their text is, and a list without duplicates
+ * keeps the meaning of the first.
  */
 public final class Advice implements CharSequence {
 
-    /** The command of a step that the set-up of a project performs. */
+    /** The command that sets up a project. */
     public static final Holdfast INIT = new Holdfast("init");
 
     /** The command that corrects the inventory and the overrides. */
     public static final Holdfast SYNC = new Holdfast("inventory sync");
 
-    /** Whether a short output shows the step. */
+    /** How a step relates to the steps before it. */
     public enum Role {
         RECOMMENDED(""),
-        /** Replaces the steps before it. */
+        /** Another method than the steps before it. A short output omits it. */
         ALTERNATIVE("or "),
         /** An alternative that includes all later steps. */
         MANUAL_ALTERNATIVE("or manually: ");
@@ -130,13 +131,13 @@ public final class Advice implements CharSequence {
         return new Advice(other, other.prefix + lead(), action, loads);
     }
 
-    /** Declares what the step reloads or restarts, so that a scan withholds it if that would end an access. */
+    /** Declares what the step reloads or restarts, so that {@code ReloadAdvice} withholds it if that would end an access. */
     public Advice loading(ServiceLoads services) {
         return new Advice(role, lead(), action, services);
     }
 
     /** Returns the step with more words at its start. */
-    public Advice after(String start) {
+    public Advice prefixed(String start) {
         return new Advice(role, start + lead(), action, loads);
     }
 
@@ -185,9 +186,7 @@ public final class Advice implements CharSequence {
 
     /** Returns the text without the action. */
     public String instruction() {
-        String lead = lead();
-        boolean hasSeparator = !(action instanceof None) && !lead.isEmpty();
-        return hasSeparator ? lead.substring(0, lead.length() - ": ".length()) : lead;
+        return action instanceof None ? text : lead().replaceFirst(":?\\s\\z", "");
     }
 
     /** Returns the part that may be wrapped, and the part that must stay as it is. */

@@ -31,8 +31,8 @@ public record Sessions(
     }
 
     /**
-     * Opens a new connection, logs in, and verifies the sudo password if one is needed. The first script determines
-     * whether the session really has root privileges.
+     * Opens a new connection, logs in, and verifies the sudo password if one is needed. While sessions are {@link #shared},
+     * it returns an idle one instead. The first script determines whether the session really has root privileges.
      *
      * @throws NodeException with the phase that failed
      */

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Lets consecutive stages use one login for each node. While sharing is on, closing a session keeps it open for the next
- * {@link Sessions#open} of its target. A session has one user at a time, so a concurrent caller gets a new login.
+ * {@link Sessions#open} of its target. A session serves one caller at a time, so a concurrent caller gets a new login.
  */
 public final class SharedSessions {
 

@@ -3,6 +3,8 @@ package holdfast.remote.remedy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.AdviceReader;
+import holdfast.model.policy.PolicyEntries;
+import holdfast.model.policy.PolicyEntry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +30,16 @@ final class AdviceTest {
         assertThat(step.role()).isEqualTo(Advice.Role.ALTERNATIVE);
         assertThat(step.action()).isEqualTo(new Advice.Holdfast("fix -l NODE"));
         assertThat(step.loads()).isEqualTo(Service.SSHD.reload());
+    }
+
+    @Test
+    void policyCommandsAtTheEndOfAStepOfACheckFileAreEntries() {
+        PolicyEntry entry = PolicyEntry.add("sshd.break_glass", "ann");
+        for (String lead : List.of("", "add the user:\n", "first decide\n")) {
+            Advice step = AdviceReader.ofCheckFile(lead + entry.command());
+            assertThat(PolicyEntries.of(step)).containsExactly(entry);
+            assertThat(step.toString()).isEqualTo(lead + entry.command());
+        }
     }
 
     @Test
