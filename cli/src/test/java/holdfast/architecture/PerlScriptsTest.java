@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +29,10 @@ final class PerlScriptsTest {
     private static final Path ROWS = Path.of("../engine/src/main/java/holdfast/model/fact/rows.pl");
     private static final Path FILES = Path.of("../engine/src/main/java/holdfast/model/proxmox/etc-pve.pl");
 
+    /** Scripts that are sent after another one, which they continue. */
+    private static final Map<String, String> PREDECESSORS =
+            Map.of("checks/sshd/keys.pl", "effective.pl", "checks/host/fail2ban.pl", "ban-actions.pl");
+
     /** Scripts that are older than the Perl::Critic profile. Do not add to this list. */
     private static final List<String> EXEMPT = List.of(
             "model/access/failed-logins.pl",
@@ -41,7 +46,6 @@ final class PerlScriptsTest {
             "checks/firewall/state.pl",
             "checks/host/fail2ban.pl",
             "checks/host/startup.pl",
-            "checks/sshd/effective.pl",
             "checks/sshd/keys.pl",
             "checks/storage/disks.pl",
             "checks/storage/state.pl",
@@ -85,8 +89,8 @@ final class PerlScriptsTest {
 
     /** Writes the script after the shared code, as a node receives it. Messages name the script's own file and line. */
     private String assembled(Path script) throws IOException {
-        // keys.pl continues effective.pl, so it is sent after it.
-        String before = script.endsWith("sshd/keys.pl") ? read(script.resolveSibling("effective.pl")) : "";
+        String predecessor = PREDECESSORS.get(name(script));
+        String before = predecessor == null ? "" : read(script.resolveSibling(predecessor));
         String rows = script.endsWith("rows.pl") || !read(script).contains("subject(") ? "" : read(ROWS);
         String readers = name(script).contains("/readers/") ? "" : SourceReader.code(SourceReader.values());
         return written(script, read(COMMON) + read(FILES) + readers + rows + before);

@@ -134,7 +134,7 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
                 """
                 for address in %s; do
                     settings=$(sshd -T -C "user=root,host=$address,addr=$address") || exit
-                    if printf '%%s\\n' "$settings" | grep -Eqx 'disableforwarding yes|allow(tcp|streamlocal)forwarding (no|remote)'; then echo "$address"; fi
+                    if printf '%%s\\n' "$settings" | grep -Eiqx 'disableforwarding yes|allow(tcp|streamlocal)forwarding (no|remote)'; then echo "$address"; fi
                 done""".formatted(facts.addresses().stream()
                         .map(Cidr::shortest)
                         .map(Shell::quote)

@@ -7,6 +7,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,7 +63,9 @@ record Startup(
             ExpectedLines.of(
                     Probe.command(
                             "host.startup",
-                            Perl.command(HostSetup.SCRIPT + ScriptFile.beside(Startup.class, "startup.pl")),
+                            Perl.command(SourceReader.code(SourceReader.SSHD)
+                                    + HostSetup.SCRIPT
+                                    + ScriptFile.beside(Startup.class, "startup.pl")),
                             Duration.ofSeconds(20),
                             output -> of(Sections.parse(output.stdout()).finished())),
                     "host.startup",

@@ -93,17 +93,16 @@ sub grub_menu {
 # its options.
 sub sshd_obstacle {
     return "disabled" if -e "/etc/ssh/sshd_not_to_be_run";
-    my $options = (needed("/etc/default/ssh") =~ /^[ \t]*SSHD_OPTS=(.*)/mg)[-1] // "";
-    my @options = map { s/["']//gr } $options =~ s/^(["'])(.*)\1\s*$/$2/r =~ /(?:"[^"]*"|'[^']*'|\S)+/g;
-    my ($text, $status);
+        my @options = sshd_next_options();
+my ($text, $status);
     local $time_limit = 6;
-    for my $test (["-t"], ["-T", @options]) {
-        ($text, $status) = output("sshd", @$test);
+    for my $has_options (0, 1) {
+        ($text, $status) = $has_options ? sshd_settings(@options) : output("sshd", "-t");
         return ("sshd timed out", 124) if $status == 124;
         # systemd creates this directory when it starts the unit. sshd looks for it last.
         next if !$status || $text =~ /^Missing privilege separation directory/m;
         my ($error) = grep { /\S/ && !/(?:Deprecated|Unsupported) option|^@/ } split /[\r\n]+/, $text;
-        return "invalid " . substr($error // "exit status $status", 0, 300) . ($test->[1] ? " (with SSHD_OPTS of /etc/default/ssh)" : "");
+        return "invalid " . substr($error // "exit status $status", 0, 300) . ($has_options && @options ? " (with SSHD_OPTS of /etc/default/ssh)" : "");
     }
     # sshd starts if it can bind one of its addresses.
     my %own = map { $_ => 1 } "0.0.0.0", "::", own_addresses();

@@ -28,7 +28,7 @@ record PasswordFix(PasswordSources sources, Policy policy) {
     private static final Change.Validate ROOT_WITHOUT_PASSWORD =
             new Change.Validate("""
             settings=$(sshd -T -C user=root,host=203.0.113.77,addr=203.0.113.77) || exit
-            [ "$(printf '%s\\n' "$settings" | grep -cx -e 'permitrootlogin yes' -e 'passwordauthentication yes')" != 2 ] && exit 0
+            [ "$(printf '%s\\n' "$settings" | grep -cix -e 'permitrootlogin yes' -e 'passwordauthentication yes')" != 2 ] && exit 0
             echo 'root could log in with its password, which the policy forbids; reconcile sshd.root-login in the same run'
             exit 1""", "that root gets no password login", "");
 

@@ -298,6 +298,7 @@ record Sshd(
     private static final String SCRIPT = SourceReader.code(
                     SourceReader.UNITS,
                     SourceReader.DATACENTER,
+                    SourceReader.SSHD,
                     SourceReader.LOGIN_AGENTS,
                     SourceReader.TCP_WRAPPERS,
                     SourceReader.KEY_FILES)

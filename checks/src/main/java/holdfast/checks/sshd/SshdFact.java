@@ -53,7 +53,7 @@ public final class SshdFact implements Fact<SshdFact.State> {
 
     /** The subjects become the keywords of effective.pl. With UsePAM, no connection's settings are empty. */
     private static final String SCRIPT = "splice @ARGV, 3, @ARGV, join '|', 'usepam', @ARGV[3 .. $#ARGV];\n"
-            + SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER)
+            + SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER, SourceReader.SSHD)
             + ScriptFile.beside(Sshd.class, "effective.pl")
             + "clocks();\nsection('finished');\n";
 

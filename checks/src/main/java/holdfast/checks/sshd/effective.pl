@@ -1,6 +1,6 @@
 # Queries sshd's effective settings for each type of connection. Arguments: addresses in the admin networks, break-glass
 # users, outside addresses (each list separated by spaces), and the relevant keywords (separated by |). Requires
-# sections.pl; keys.pl runs next.
+# sections.pl and sshd-state.pl; keys.pl runs next.
 #
 # sshd takes ten times as long to start as anything else here, so connections that no Match block distinguishes share
 # one query.
@@ -14,39 +14,32 @@ my ($unit, $unit_status) = show_units("MainPID,ActiveState,ExecMainStartTimestam
 my ($service, $socket) = unit_properties($unit);
 $unit =~ s/\n\n.*/\n/s;
 section("socket", ($socket->{ActiveState} // "") eq "active" ? "yes" : "");
-my ($pid) = ($service->{MainPID} // "") =~ /^([1-9]\d*)$/;
-# The listener rewrites this file whenever it loads its configuration, including on a reload.
-my ($listener) = (slurp("/run/sshd.pid") // "") =~ /(\d+)/;
-$pid //= $listener;
-my $options = "";
-if ($pid && -r "/proc/$pid/cmdline") {
-    my $title = title($pid);
-    if ($title =~ m{/sshd (.*?)\[listener\]}s || $title =~ m{/sshd (-.*)}s) { $options = $1 }
-} elsif (defined(my $defaults = slurp("/etc/default/ssh"))) {
-    ($options) = $defaults =~ /^SSHD_OPTS=(.*)$/m;
-    ($options //= "") =~ tr/"'//d;
-}
-my @options = split ' ', $options;
-my $main = "/etc/ssh/sshd_config";
-for my $i (0 .. $#options) {
-    if ($options[$i] =~ /^-f(.+)/) { $main = $1 } elsif ($options[$i] eq "-f" && $i < $#options) { $main = $options[$i + 1] }
+my ($pid, $load_mark) = sshd_listener(($service->{MainPID} // "") =~ /^(\d+)$/);
+my @options = $pid && -r "/proc/$pid/cmdline" ? sshd_running_options($pid) : sshd_next_options();
+my $main_file = main_file();
+sub main_file {
+    my $file = "/etc/ssh/sshd_config";
+    for my $i (0 .. $#options) {
+        if ($options[$i] =~ /^-f(.+)/) { $file = $1 } elsif ($options[$i] eq "-f" && $i < $#options) { $file = $options[$i + 1] }
+    }
+    return $file;
 }
 section("options", "@options");
-sub title { my $text = slurp("/proc/$_[0]/cmdline") // ""; $text =~ tr/\0/ /; return $text }
+
 
 # A second server has its own configuration. Servers in containers and session processes do not listen on the node. ss
 # runs only if there is a candidate, because it inspects all files of all processes.
-my @others = grep { $_ ne ($pid // "") && title($_) =~ /\[listener\]|dropbear/ } processes("sshd|dropbear");
-if (@others) {
+section("others", join "", map { "pid $_, " . process_title($_) . "\n" } other_servers());
+sub other_servers {
+    my @others = grep { $_ ne ($pid // "") && process_title($_) =~ /\[listener\]|dropbear/ } processes("sshd|dropbear") or return;
     my ($sockets, $failed) = output("ss", "-ltnpH");
     give_up("ss cannot list the listening sockets, so a second SSH server cannot be detected") if $failed;
-    @others = grep { $sockets =~ /,pid=$_,/ } @others;
+    return grep { $sockets =~ /,pid=$_,/ } @others;
 }
-section("others", join "", map { "pid $_, " . title($_) . "\n" } @others);
 
 # The relevant lines, in the order in which sshd reads them, including those of included files.
 my (@written, $after_match, $keys_in_match, $quoted_key_files);
-walk($main, 0) or give_up("$main, or a file that it includes, cannot be read");
+walk($main_file, 0) or give_up("$main_file, or a file that it includes, cannot be read");
 section("written", join "\n", map { join "\t", @$_ } @written);
 sub walk {
     my ($file, $depth) = @_;
@@ -66,7 +59,7 @@ sub walk {
         next unless $key =~ /^(?:$keywords|$algorithms|match|include)$/;
         $line =~ s/^"?[A-Za-z0-9]+"?[ \t]*=?[ \t]*//;
         push @written, [$file, $number, "$key $line"];
-        next unless $key eq "include" && $depth < 16;
+        next if $key ne "include" || $depth >= 16;
         for my $included (map { files(m{^/} ? $_ : "/etc/ssh/$_") } words($line)) { walk($included, $depth + 1) or return 0 }
     }
     push @written, [$file, 0, "end"];
@@ -86,8 +79,9 @@ sub words {
 }
 # The files that match a wildcard path, in the order of glob(3).
 sub files {
+    my ($path) = @_;
     my @found = ("");
-    for my $name (split m{/+}, substr($_[0], 1)) {
+    for my $name (split m{/+}, substr($path, 1)) {
         if ($name !~ /[*?[\\]/) { $_ .= "/$name" for @found; next }
         my $wanted = wild($name);
         my @deeper;
@@ -103,10 +97,10 @@ sub wild {
     my ($pattern) = @_;
     my $regex = "";
     while ($pattern =~ /\G(?:\[([!^]?)(\]?(?:\[:[a-z]+:\]|[^]])*)\]|(\\?.))/gs) {
-        my ($not, $set, $one) = ($1, $2, $3);
+        my ($not, $class, $one) = ($1, $2, $3);
         if (defined $one) { $regex .= $one eq "*" ? ".*" : $one eq "?" ? "." : quotemeta substr $one, -1; next }
-        $set =~ s/(\[:[a-z]+:\])|([\\\[\]^])/$1 \/\/ "\\$2"/ge;
-        $regex .= "[" . ($not ? "^" : "") . "$set]";
+        $class =~ s/(\[:[a-z]+:\])|([\\\[\]^])/$1 \/\/ "\\$2"/ge;
+        $regex .= "[" . ($not ? "^" : "") . "$class]";
     }
     return qr/^$regex\z/s;
 }
@@ -114,10 +108,11 @@ sub wild {
 # Determine whether the daemon has loaded its files since they last changed. A file that was moved or copied into place
 # may have an old mtime, so its ctime counts too.
 my %files = map { $_->[0] => 1 } @written;
-my $changed = join "", map { my @at = stat; @at ? "$at[9] $_\n$at[10] $_\n" : () } sort keys %files, "/etc/ssh/sshd_config.d";
+my $changed = join "", map { file_times($_) } sort keys %files, "/etc/ssh/sshd_config.d";
+sub file_times { my ($file) = @_; return map { "$_ $file\n" } (stat $file)[9, 10] }
 section("changed", $changed);
 section("loaded", $unit, $unit_status);
-section("read", (stat "/run/sshd.pid")[9]) if $pid && $pid eq ($listener // "");
+section("read", (stat $load_mark)[9]) if $load_mark;
 
 # The source addresses to test: members, this node, admin networks, addresses in Match blocks, and outside addresses.
 my $me = slurp("/proc/sys/kernel/hostname") // "";
@@ -125,26 +120,34 @@ $me =~ s/[.\n].*//s;
 # Why some members' addresses are unknown.
 my $missing = "";
 my (@peers, @networks, @addresses);
-if (-e "/usr/bin/pmxcfs" && defined(my $corosync = slurp("/etc/corosync/corosync.conf"))) {
-    my ($inside, $name, @rings);
-    for (split /\n/, $corosync) {
-        my ($key, $value) = split ' ';
-        if (/^[ \t]*node[ \t]*\{/) { ($inside, $name, @rings) = (1, "") }
-        elsif ($inside && /^[ \t]*\}/) { push @peers, map { [$name eq $me ? "SELF" : "PEER", $_] } @rings; $inside = 0 }
-        elsif ($inside && ($key // "") eq "name:") { $name = $value // "" }
-        elsif ($inside && ($key // "") =~ /^(?:ring|link)[0-7]_addr:$/) { push @rings, $value // "" }
-    }
+read_members();
+sub read_members {
+    my $corosync = -e "/usr/bin/pmxcfs" ? slurp("/etc/corosync/corosync.conf") : undef;
+    return if !defined $corosync;
+    push @peers, ring_addresses($corosync);
     my ($members, $datacenter) = read_within_limit("/etc/pve/.members", "/etc/pve/datacenter.cfg");
-    if (!defined $members || $members eq "") { $missing = "/etc/pve/.members could not be read" }
-    else {
-        for (split /\n/, $members) {
-            my ($address) = /"ip": *"([0-9a-fA-F.:]+)"/ or next;
-            push @peers, [/^\s*"\Q$me\E":/ ? "SELF" : "PEER", $address];
-        }
-        # Migration and replication connect from the networks that datacenter.cfg sets for them.
-        if (defined $datacenter) { @networks = datacenter_networks($datacenter) }
-        else { $missing = "/etc/pve/datacenter.cfg could not be read" }
+    if (!defined $members || $members eq "") { $missing = "/etc/pve/.members could not be read"; return }
+    for (split /\n/, $members) {
+        my ($address) = /"ip": *"([0-9a-fA-F.:]+)"/ or next;
+        push @peers, [/^\s*"\Q$me\E":/ ? "SELF" : "PEER", $address];
     }
+    # Migration and replication connect from the networks that datacenter.cfg sets for them.
+    if (defined $datacenter) { @networks = datacenter_networks($datacenter) }
+    else { $missing = "/etc/pve/datacenter.cfg could not be read" }
+    return;
+}
+sub ring_addresses {
+    my ($corosync) = @_;
+    my ($inside, $name, @rings, @found);
+    for (split /\n/, $corosync) {
+        if (/^[ \t]*node[ \t]*\{/) { ($inside, $name, @rings) = (1, ""); next }
+        next if !$inside;
+        my ($key, $value) = split ' ';
+        if (/^[ \t]*\}/) { push @found, map { [$name eq $me ? "SELF" : "PEER", $_] } @rings; $inside = 0 }
+        elsif (($key // "") eq "name:") { $name = $value // "" }
+        elsif (($key // "") =~ /^(?:ring|link)[0-7]_addr:$/) { push @rings, $value // "" }
+    }
+    return @found;
 }
 section("networks", "@networks");
 # Reads files in /etc/pve, treating a missing one as empty. A hung /etc/pve must not block the rest, so a child process
@@ -171,17 +174,17 @@ sub read_within_limit {
     }
     kill KILL => $reader;
     my @texts;
-    while (length $all >= 4 && length $all >= 4 + unpack("N", $all)) { push @texts, unpack("N/a*", $all); substr($all, 0, 4 + length $texts[-1]) = "" }
+    while (length $all >= 4 && length $all >= 4 + unpack("N", $all)) { push @texts, unpack("N/a*", $all); substr($all, 0, 4 + length $texts[-1], "") }
     return @texts;
 }
-for (@peers) {
-    my ($kind, $address) = @$_;
-    if ($address !~ /^[0-9a-fA-F.:]*$/) {
-        my ($found) = (output("getent", "ahosts", $address))[0] =~ /^([0-9a-fA-F.:]+)\s/;
-        if (!defined $found) { $missing = "$address in corosync.conf does not resolve on this node"; next }
-        $address = $found;
-    }
-    push @addresses, [$kind, $address];
+push @addresses, map { resolved_peer(@$_) } @peers;
+sub resolved_peer {
+    my ($kind, $address) = @_;
+    return [$kind, $address] if $address =~ /^[0-9a-fA-F.:]*$/;
+    my ($found) = (output("getent", "ahosts", $address))[0] =~ /^([0-9a-fA-F.:]+)\s/;
+    return [$kind, $found] if defined $found;
+    $missing = "$address in corosync.conf does not resolve on this node";
+    return;
 }
 section("missing-peers", $missing);
 my @connection = split ' ', $ENV{SSH_CONNECTION} // "";
@@ -194,7 +197,7 @@ my @matches = map { $_->[2] =~ /^match (.*)/s ? $1 : () } @written;
 sub effective {
     my ($user, $host, $address, $to, $port) = @_;
     my $caller = "user=$user,host=$host,addr=$address" . ($to eq "" ? "" : ",laddr=$to") . ($port eq "" ? "" : ",lport=$port");
-    my ($response, $status) = output("sshd", "-T", @options, "-C", $caller);
+    my ($response, $status) = sshd_settings(@options, "-C", $caller);
     give_up($response) if $status;
     return $response;
 }
@@ -207,24 +210,24 @@ sub numbers {
     my ($text) = @_;
     if ($text =~ /^\d{1,3}(?:\.\d{1,3}){3}$/) { my @all = split /\./, $text; return (grep { $_ > 255 } @all) ? () : @all }
     return unless $text =~ /^[0-9a-fA-F:]*:[0-9a-fA-F:]*$/;
-    my ($left, $right) = map { [split /:/] } split /::/, $text, 2;
-    my $gap = 8 - @$left - ($right ? @$right : 0);
-    return if $gap < 0 || ($gap && !$right) || $text =~ /::.*::|:::|[0-9a-fA-F]{5}/;
-    return map { hex } @$left, (0) x $gap, $right ? @$right : ();
+    my ($head, $tail) = map { [split /:/] } split /::/, $text, 2;
+    my $gap = 8 - @$head - ($tail ? @$tail : 0);
+    return if $gap < 0 || ($gap && !$tail) || $text =~ /::.*::|:::|[0-9a-fA-F]{5}/;
+    return map { hex } @$head, (0) x $gap, $tail ? @$tail : ();
 }
-sub spelled { return @_ == 4 ? join(".", @_) : join(":", map { sprintf "%x", $_ } @_) }
+sub spelled { my @numbers = @_; return @numbers == 4 ? join(".", @numbers) : join(":", map { sprintf "%x", $_ } @numbers) }
 # The first and last address of the network that contains an address.
 sub network {
     my ($bits, @numbers) = @_;
     my $width = @numbers == 4 ? 8 : 16;
-    my (@first, @last);
+    my (@first, @final);
     for my $i (0 .. $#numbers) {
         my $fixed = $bits - $width * $i;
         my $size = 2**($width - ($fixed < 0 ? 0 : $fixed > $width ? $width : $fixed));
         push @first, int($numbers[$i] / $size) * $size;
-        push @last, $first[-1] + $size - 1;
+        push @final, $first[-1] + $size - 1;
     }
-    return (\@first, \@last);
+    return (\@first, \@final);
 }
 # The adjacent address; an empty list at the end of the address space.
 sub neighbour {
@@ -248,14 +251,14 @@ sub samples {
         my $most = @numbers == 4 ? 32 : 128;
         $bits //= $most;
         return if $bits !~ /^\d+$/ || $bits > $most;
-        my ($first, $last) = network($bits, @numbers);
+        my ($first, $final) = network($bits, @numbers);
         return spelled(@$first) if $bits == $most;
-        return (spelled(@$first), spelled(@$last), neighbour(-1, @$first), neighbour(1, @$last));
+        return (spelled(@$first), spelled(@$final), neighbour(-1, @$first), neighbour(1, @$final));
     }
     if ($text =~ /^[0-9.*?]*[0-9][0-9.*?]*$/) {
         my $fill = ".1" x (3 - ($text =~ tr/.//));
         $text =~ s/\*/1$fill/ if $fill;
-        return map { (my $one = $text) =~ s/[*?]/$_/g; $one } 1, 2;
+        return map { $text =~ s/[*?]/$_/gr } 1, 2;
     }
     if ($text =~ /^[0-9a-f:*?]*:[0-9a-f:*?]*$/) {
         $text =~ s/\*$/:1/;
@@ -268,69 +271,91 @@ sub samples {
     $text =~ s/[*?]/x/g;
     return "203.0.113.77\@$text";
 }
-my %named;
-for my $words (map { [split /[ \t="]+/] } @matches) {
-    for (1 .. $#$words) { $named{$words->[$_]} = 1 if $words->[$_ - 1] =~ /^(?:address|host)$/i }
+my @samples = map { samples(lc) } named_sources();
+sub named_sources {
+    my %named;
+    for my $words (map { [split /[ \t="]+/] } @matches) {
+        for (1 .. $#$words) { $named{$words->[$_]} = 1 if $words->[$_ - 1] =~ /^(?:address|host)$/i }
+    }
+    for (map { $_->[2] =~ /^(?:allow|deny)users (.*)/s ? split(/[ \t]+/, $1 =~ tr/"//dr) : () } @written) { $named{$1} = 1 if /^[^#]*@(.*)/s }
+    my %sampled = map { s/^!//r => 1 } map { split /,/ } keys %named;
+    return @{[sort keys %sampled]};
 }
-for (map { $_->[2] =~ /^(?:allow|deny)users (.*)/s ? split(/[ \t]+/, $1 =~ tr/"//dr) : () } @written) { $named{$1} = 1 if /^[^#]*@(.*)/s }
-my %sampled = map { s/^!//r => 1 } map { split /,/ } keys %named;
-my @samples = map { samples(lc) } sort keys %sampled;
 push @addresses, map { ["MATCH", $_] } @samples;
 
 my @users = ("root", "nobody");
 my @locals = ("$laddr/$lport");
 if (@matches) {
-    # If a Match block tests the local port or address, try all of them.
-    if ("@matches" =~ /local(?:port|address)/i) {
-        my %ports = map { s/.*://r => 1 } $general =~ /^(?:port|listenaddress) (\S+)$/mg;
-        my @own_addresses = "@matches" =~ /localaddress/i ? (output("ip", "-o", "addr", "show"))[0] =~ /^\d+: (?!lo\b)\S+\s+\S+\s+([0-9a-fA-F.:]+)/mg : $laddr;
-        push @own_addresses, "@matches" =~ /localaddress\W+(?:\S*,)?(?:127\.|::1\b)/i ? ("127.0.0.1", "::1") : ();
-        @locals = map { my $own = $_; map { "$own/$_" } sort keys %ports ? sort keys %ports : $lport } @own_addresses;
-    }
-    # If a directory service provides accounts, it must be queried: the local files alone would miss users that a
-    # pattern matches.
-    my $listed = sub {
-        my ($database, $what) = @_;
-        my ($rows, $is_complete) = rows_of($database);
-        return $rows if $is_complete;
+    @locals = local_sockets() if "@matches" =~ /local(?:port|address)/i;
+    push @users, matched_users();
+}
+# If a Match block tests the local port or address, try all of them.
+sub local_sockets {
+    my %ports = map { s/.*://r => 1 } $general =~ /^(?:port|listenaddress) (\S+)$/mg;
+    my @own_addresses = "@matches" =~ /localaddress/i ? (output("ip", "-o", "addr", "show"))[0] =~ /^\d+: (?!lo\b)\S+\s+\S+\s+([0-9a-fA-F.:]+)/mg : $laddr;
+    push @own_addresses, "@matches" =~ /localaddress\W+(?:\S*,)?(?:127\.|::1\b)/i ? ("127.0.0.1", "::1") : ();
+    my @sockets;
+    for my $own (@own_addresses) { push @sockets, map { "$own/$_" } %ports ? sort keys %ports : $lport }
+    return @sockets;
+}
+# If a directory service provides accounts, it must be queried: the local files alone would miss users that a pattern
+# matches.
+sub all_entries {
+    my ($database, $what) = @_;
+    my ($rows, $is_complete) = rows_of($database);
+    if (!$is_complete) {
         ($rows, my $failed) = output("getent", $database);
         give_up("the $what cannot be listed, so the Match blocks cannot be evaluated") if $failed;
-        return $rows;
-    };
-    my ($accounts, $groups) = ($listed->("passwd", "users"), $listed->("group", "groups"));
-    my @accounts = map { [split /:/] } split /\n/, $accounts;
-    my @groups = map { [split /:/] } split /\n/, $groups;
-    # The policy's users are all tested, and may be exempt, so they cannot represent others.
-    my $few = sub { my $most = shift; @_ = grep { index(" $glass ", " $_ ") < 0 } @_; return @_ > $most ? @_[0 .. $most - 1] : @_ };
+    }
+    return map { [split /:/] } split /\n/, $rows;
+}
+# The policy's users are all tested, and may be exempt, so they cannot represent others.
+sub few {
+    my ($most, @names) = @_;
+    @names = grep { index(" $glass ", " $_ ") < 0 } @names;
+    return splice @names, 0, $most;
+}
+# Some users for each pattern of the Match blocks, the break-glass users, and some ordinary users.
+sub matched_users {
+    my @accounts = all_entries("passwd", "users");
+    my @groups = all_entries("group", "groups");
+    my @found;
     for my $words (map { [split /[ \t="]+/] } @matches) {
         for my $i (1 .. $#$words) {
-            next unless $words->[$i - 1] =~ /^(user|group)$/i;
-            my $kind = lc $1;
+            my ($kind) = lc($words->[$i - 1]) =~ /^(user|group)$/ or next;
             for my $pattern (grep { $_ ne "*" && /^[A-Za-z0-9_.\@\$+*?\\-]+$/ } split /,/, $words->[$i]) {
-                my $wanted = wild($pattern);
-                if ($kind eq "user") {
-                    my @meant = $pattern =~ /[*?]/ ? $few->(3, grep { /$wanted/ } map { $_->[0] } @accounts) : $pattern;
-                    push @users, @meant ? @meant : $pattern =~ tr/*?/xx/r;
-                    next;
-                }
-                my @meant = grep { $_->[0] =~ /$wanted/ } @groups;
-                if (!@meant && $pattern !~ /[*?]/) {
-                    # Not every group source supports enumeration. Exit status 2 means that the group does not exist.
-                    my ($row, $status) = output("getent", "group", $pattern);
-                    give_up("the group $pattern cannot be looked up") if $status && $status != 2;
-                    @meant = [split /:/, $row =~ s/\n.*//sr] unless $status;
-                }
-                for my $group (@meant) {
-                    push @users, $few->(3, split /,/, $group->[3] // "");
-                    push @users, $few->(2, map { $_->[0] } grep { $_->[3] eq $group->[2] } @accounts);
-                }
+                push @found, $kind eq "user" ? users_named($pattern, @accounts) : group_members($pattern, \@groups, \@accounts);
             }
         }
     }
-    push @users, split(' ', $glass), $few->(4, map { $_->[0] } grep { $_->[2] >= 1000 && $_->[2] < 60000 && ($_->[6] // "") !~ /(?:nologin|false)$/ } @accounts);
+    my @ordinary = grep { $_->[2] >= 1000 && $_->[2] < 60000 && ($_->[6] // "") !~ /(?:nologin|false)$/ } @accounts;
+    return @found, split(' ', $glass), few(4, map { $_->[0] } @ordinary);
+}
+sub users_named {
+    my ($pattern, @accounts) = @_;
+    my $wanted = wild($pattern);
+    my @meant = $pattern =~ /[*?]/ ? few(3, grep { /$wanted/ } map { $_->[0] } @accounts) : $pattern;
+    return @meant ? @meant : $pattern =~ tr/*?/xx/r;
+}
+sub group_members {
+    my ($pattern, $groups, $accounts) = @_;
+    my $wanted = wild($pattern);
+    my @meant = grep { $_->[0] =~ /$wanted/ } @$groups;
+    if (!@meant && $pattern !~ /[*?]/) {
+        # Not every group source supports enumeration. Exit status 2 means that the group does not exist.
+        my ($row, $status) = output("getent", "group", $pattern);
+        give_up("the group $pattern cannot be looked up") if $status && $status != 2;
+        @meant = [split /:/, $row =~ s/\n.*//sr] unless $status;
+    }
+    my @found;
+    for my $group (@meant) {
+        push @found, few(3, split /,/, $group->[3] // "");
+        push @found, few(2, map { $_->[0] } grep { $_->[3] eq $group->[2] } @$accounts);
+    }
+    return @found;
 }
 # Needed only for AllowGroups and DenyGroups.
-if ("$options @{[map { $_->[2] } @written]}" =~ /(?:allow|deny)groups/i) { section("root-groups", output("id", "-Gn", "root")) }
+if ("@options @{[map { $_->[2] } @written]}" =~ /(?:allow|deny)groups/i) { section("root-groups", output("id", "-Gn", "root")) }
 push @addresses, map { ["OUTSIDE", $_] } split ' ', $outside;
 
 my %seen;
@@ -341,26 +366,33 @@ section("local", "$laddr/$lport");
 
 # The criteria by which Match blocks distinguish connections. An unrecognized criterion is assumed to distinguish all of
 # them.
-my @criteria;
-for (@matches) {
-    my @words = split ' ', s/=/ /gr;
+my @criteria = map { criteria_of($_) } @matches;
+sub criteria_of {
+    my ($line) = @_;
+    my @words = split ' ', $line =~ s/=/ /gr;
+    my @found;
     while (defined(my $key = shift @words)) {
         last if $key =~ /^#/;
         next if lc $key eq "all";
         my $value = shift @words // "";
         my $kind = lc $key;
         my $sure = $value !~ /"/ && ($kind eq "user" || $kind eq "host" || ($kind eq "address" && !grep { !numbers(s{^!|/.*}{}gr) && !/[*?]/ } split /,/, $value));
-        push @criteria, [$sure ? $kind : "all", $value];
+        push @found, [$sure ? $kind : "all", $value];
     }
+    return @found;
 }
 sub seen_as {
     my ($user, $address, $own) = @_;
     my ($from, $host) = split /@/, $address, 2;
     $host //= $from;
-    return join " ", map {
-        my ($kind, $value) = @$_;
-        $kind eq "all" ? ($user, $address, $own) : listed($kind eq "host" ? lc $value : $value, $kind eq "user" ? $user : $kind eq "host" ? lc $host : $from, $kind eq "address") ? 1 : 0
-    } @criteria;
+    my %subject = (user => $user, host => lc $host, address => $from);
+    my @results;
+    for my $criterion (@criteria) {
+        my ($kind, $value) = @$criterion;
+        if ($kind eq "all") { push @results, $user, $address, $own; next }
+        push @results, listed($kind eq "host" ? lc $value : $value, $subject{$kind}, $kind eq "address") ? 1 : 0;
+    }
+    return "@results";
 }
 # Whether a value matches a pattern list. A negated pattern excludes it, regardless of its position (ssh_config(5)).
 sub listed {
@@ -383,22 +415,23 @@ sub listed {
 
 # The settings for each type of connection that was queried.
 my %printed;
-sub settings_section { my ($caller, $response) = @_; section("ask $caller", join "\n", $response =~ /^((?:$keywords) .*)$/mg) }
+sub settings_section { my ($caller, $response) = @_; return section("ask $caller", join "\n", $response =~ /^((?:$keywords) .*)$/mg) }
 my %first;
 my %responses = $laddr eq "" ? () : (seen_as("root", "203.0.113.77", "$laddr/$lport") => $general);
 sub query_sshd {
     my ($user, $address, $own) = @_;
     my $caller = "$user $address $own";
-    my $kind = seen_as(@_);
+    my $kind = seen_as($user, $address, $own);
     return section("ask $caller", "like $first{$kind}") if defined $first{$kind};
     $first{$kind} = $caller;
     give_up("the Match blocks distinguish more than 800 types of connection") if keys %first > 800;
     my ($from, $host) = split /@/, $address, 2;
     $printed{$kind} = $responses{$kind} // effective($user, $host // $from, $from, split(m{/}, $own, 2));
-    settings_section($caller, $printed{$kind});
+    return settings_section($caller, $printed{$kind});
 }
-if (!@matches) { settings_section("root $addresses[0][1] $laddr/$lport", $general) }
-else {
+query_all();
+sub query_all {
+    return settings_section("root $addresses[0][1] $laddr/$lport", $general) if !@matches;
     my (%queried, %sample);
     $sample{$_} = 1 for @samples;
     for my $user (grep { !$queried{$_}++ } @users) {
@@ -410,4 +443,5 @@ else {
             query_sshd($user, $address, $_) for @locals;
         }
     }
+    return;
 }

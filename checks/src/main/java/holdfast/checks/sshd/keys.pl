@@ -71,7 +71,7 @@ for my $user (@people) {
         my $response = settings_of($user, $address, $entrance);
         want_files($user, $response, "$user/$address");
         my @programs = $response =~ /^((?:forcecommand|authorized(?:keys|principals)command) \S+)/mg;
-        my @revoked = map { "revokedkeyschanged " . ((stat)[10] // 0) } setting($response, "revokedkeys");
+        my @revoked = map { "revokedkeyschanged $_" } (sort { $b <=> $a } map { (stat)[10] // 0 } revoked_key_files($response))[0] // ();
         section("login $user @$origin", join "\n", $response =~ /^((?:$login_keywords) .*)$/mg, @programs, @revoked, map { "principals $_" } principals($user, $response));
     }
     # Unless a Match block can change the files, one connection represents all.

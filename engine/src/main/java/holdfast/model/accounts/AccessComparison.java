@@ -125,7 +125,7 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
         List<String> notes = new ArrayList<>();
         SourceAddresses blocked = change.newLogins()
                 .and(filter.blocked())
-                .minus(run.firewall(AccessPath.SSH).map(AccessRule::gained).orElse(SourceAddresses.NONE));
+                .minus(run.firewall(AccessPath.SSH).map(AccessRule::after).orElse(SourceAddresses.NONE));
         if (!blocked.isEmpty() && !blocked.isWide()) {
             notes.add("the granted login from %s does not work yet, because the firewall of %s blocks it%s"
                     .formatted(

@@ -28,8 +28,8 @@ public record NodeKeys(
         List<String> limits,
         List<String> agents) {
 
-    private static final String SCRIPT =
-            SourceReader.code(SourceReader.LOGIN_AGENTS) + ScriptFile.beside(NodeKeys.class, "node-keys.pl");
+    private static final String SCRIPT = SourceReader.code(SourceReader.LOGIN_AGENTS, SourceReader.SSHD)
+            + ScriptFile.beside(NodeKeys.class, "node-keys.pl");
     private static final String FINGERPRINT = "SHA256:[A-Za-z0-9+/]{43}";
 
     public enum Kind {

@@ -36,7 +36,7 @@ sub users_of {
     my ($name) = @_;
     my @all = sort keys %row;
     my @some = grep {
-        $settings_of{$_} //= (output("sshd", "-T", "-C", "user=$_,host=localhost,addr=127.0.0.1"))[0];
+        $settings_of{$_} //= (sshd_settings("-C", "user=$_,host=localhost,addr=127.0.0.1"))[0];
         $settings_of{$_} =~ /^authorizedkeysfile(?: .*)? \Q$name\E(?: |$)/m;
     } @all > 100 ? () : @all;
     return @some ? @some : @all;
@@ -44,7 +44,7 @@ sub users_of {
 
 # Returns pairs of an account and a file.
 sub key_files {
-    my ($settings, $failed) = output("sshd", "-T");
+    my ($settings, $failed) = sshd_settings();
     $gaps .= "sshd -T failed\n" if $failed;
     my %is_general = map { $_ => 1 } ".ssh/authorized_keys", values_of("authorizedkeysfile", $settings);
     # sshd -T does not show the settings in Match blocks.

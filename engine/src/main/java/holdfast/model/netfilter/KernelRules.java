@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 /** The kernel's rules for incoming packets, as its own tools list them. */
 public final class KernelRules {
 
-    static final String SCRIPT =
-            SourceReader.code(SourceReader.TCP_WRAPPERS) + ScriptFile.beside(KernelRules.class, "rules.pl");
+    static final String SCRIPT = SourceReader.code(SourceReader.TCP_WRAPPERS, SourceReader.SSHD)
+            + ScriptFile.beside(KernelRules.class, "rules.pl");
 
     public static final Probe<KernelRules> PROBE = probe();
 

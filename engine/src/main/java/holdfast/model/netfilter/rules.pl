@@ -23,7 +23,7 @@ for (my @files = "/etc/ssh/sshd_config"; defined(my $file = shift @files);) {
     push @files, map { glob(m{^/} ? $_ : "/etc/ssh/$_") } map { split ' ', tr/"//dr } $sshd[-1] =~ /^\s*Include[\s=]+(.*)/mgi;
 }
 if ((grep { /^\s*AllowUsers[\s=].*\@/mi } @sshd) && !grep { /^\s*Match[\s=].*^\s*(?:AllowUsers|Include)[\s=]/msi } @sshd) {
-    my ($text, $status) = output("/usr/sbin/sshd", "-T");
+    my ($text, $status) = sshd_settings();
     section("logins", join("", $text =~ /^(?:allowusers|usedns|listenaddress) .*\n/mgi), $status);
 }
 my ($sockets, $unlisted) = output("ss", "-H", "-ltunp");

@@ -20,7 +20,8 @@ public final class ServiceProbe {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final String COMMON =
             SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER) + script("load.pl");
-    private static final String SSHD_SCRIPT = COMMON + SourceReader.code(SourceReader.KEY_FILES) + script("sshd.pl");
+    private static final String SSHD_SCRIPT =
+            COMMON + SourceReader.code(SourceReader.KEY_FILES, SourceReader.SSHD) + script("sshd.pl");
     private static final String PROXY_SCRIPT = COMMON + script("pveproxy.pl");
     private static final String PROXY_TRIAL = script("pveproxy-trial.pl");
 

@@ -1,22 +1,18 @@
 # Asks sshd what its files mean for each login, if they have changed since it loaded them. Arguments: the scope (see
-# LoadScope.java), then the policy's logins as USER/METHOD/ADDRESS. Requires load.pl and key-files.pl.
+# LoadScope.java), then the policy's logins as USER/METHOD/ADDRESS. Requires load.pl, key-files.pl and sshd-state.pl.
 my ($scope, @listed) = @ARGV;
 my $keywords = join "|", qw(port listenaddress addressfamily hostkey hostcertificate hostkeyalgorithms kexalgorithms ciphers macs
     (?:allow|deny)(?:users|groups) usedns permitrootlogin \w+authentication authenticationmethods usepam maxauthtries maxsessions
     refuseconnection chrootdirectory authorizedkeysfile strictmodes revokedkeys trustedusercakeys pubkeyaccepted\w+ requiredrsasize);
 # The arguments of these programs may contain a password.
 my $setting = qr/(?:$keywords) .*|(?:force|authorizedkeys)command \S+/i;
-my ($defaults, $pid_file) = ("/etc/default/ssh", "/run/sshd.pid");
+my $defaults = "/etc/default/ssh";
 
-my ($pid, @since) = running_unit("ssh.service");
-# The listener rewrites this file when it loads its configuration. systemd's time also counts a reload that failed.
-my ($listener) = (slurp($pid_file) // "") =~ /(\d+)/;
-if ($listener && $listener == ($pid // $listener)) {
-    # After the clock was set back, any file can be newer.
-    ($pid, @since) = ($listener, (stat $pid_file)[9] > time ? () : ("-newercm", $pid_file));
-}
-my $title = $pid && (slurp("/proc/$pid/cmdline") // "") =~ tr/\0/ /r;
-finish("stopped") if !$title;
+my ($main_process, @since) = running_unit("ssh.service");
+my ($pid, $load_mark) = sshd_listener($main_process);
+# systemd's time also counts a reload that failed. After the clock was set back, any file can be newer.
+@since = (stat $load_mark)[9] > time ? () : ("-newercm", $load_mark) if $load_mark;
+finish("stopped") if !$pid || !process_title($pid);
 @since = () if $scope eq "all";
 my ($has_new_options, @options) = options();
 
@@ -35,20 +31,19 @@ finish("examined");
 
 # Returns whether the next start has other options than the running daemon, and those options.
 sub options {
-    my $running = $title =~ s/^.*?\/sshd(?: -D)? *| *\[listener\].*| +$//gr;
-    my $line = (needed($defaults) =~ /^[ \t]*SSHD_OPTS=(.*)/mg)[-1] // "";
-    my @next = map { s/["']//gr } $line =~ s/^(["'])(.*)\1\s*$/$2/r =~ /(?:"[^"]*"|'[^']*'|\S)+/g;
-    return (0, @next) if "@next" eq $running;
-    # systemd creates this directory when it starts the unit. Without a later edit, the unit itself has the options.
+        my @running = sshd_running_options($pid);
+    my @next = sshd_next_options();
+    return (0, @next) if "@next" eq "@running";
+# systemd creates this directory when it starts the unit. Without a later edit, the unit itself has the options.
     return (1, @next) if -d "/run/sshd" && found([$defaults], "-newercm", "/run/sshd");
-    return (0, map { /^(-\w) (.*)/ ? ($1, $2) : $_ } split / (?=-)/, $running);
+    return (0, @running);
 }
 
 # Returns the output of sshd -T, and its error if it fails.
 sub ask {
     my @connection = @_;
     # The last -E wins, so the debug output never reaches the daemon's log file.
-    my ($text, $status) = output("sshd", "-T", "-ddd", @options, "-E", "/dev/stderr", @connection);
+    my ($text, $status) = sshd_settings("-ddd", @options, "-E", "/dev/stderr", @connection);
     $text =~ tr/\r//d;
     my ($first) = grep { /\S/ && !/^debug\d|(?:Deprecated|Unsupported) option|^@/ } split /\n/, $text;
     return ($text, $status ? substr($first // "exit status $status", 0, 300) : undef);
@@ -134,7 +129,7 @@ sub key_rows {
             my ($flags, $key) = @$line;
             my ($bits, $print) = split ' ', fingerprint($key) or next;
             my $type = $flags =~ /cert-authority/i ? "authority" : $key =~ s/ .*//r;
-            $rows .= join("\t", "key", $type, $bits, $print, $obstacle || (is_revoked($key, $value{revokedkeys}) ? "revokedkeys" : "-")) . "\n";
+            $rows .= join("\t", "key", $type, $bits, $print, $obstacle || ((grep { is_revoked($key, $_) } revoked_key_files($text)) ? "revokedkeys" : "-")) . "\n";
         }
     }
     return $rows;
@@ -146,7 +141,7 @@ sub fingerprint { my ($key) = @_; return (keygen($key, "-lf", "-"))[0] =~ /^(\d+
 # sshd refuses every key if it cannot read the file.
 sub is_revoked {
     my ($key, $file) = @_;
-    return 0 if $file eq "none";
+    
     my $list = slurp($file) // return 1;
     return $list =~ /^SSHKRL/ ? (keygen($key, "-Qf", $file, "/dev/stdin"))[1] : $list =~ /^\s*\Q$key\E/m;
 }

@@ -19,6 +19,7 @@ public enum SourceReader {
     LOGIN_AGENTS("login-agents"),
     PAM("lines", "pam"),
     ROOT_CAS("root-cas"),
+    SSHD("sshd-state"),
     SUDOERS("sudoers"),
     SYSTEMD_SETTINGS("lines", "systemd-settings"),
     TCP_WRAPPERS("tcp-wrappers"),
