@@ -28,7 +28,7 @@ import java.util.function.Function;
 record ApiProxies(Remedy.Steps fix, List<Cidr> listed, List<Cidr> members, List<Cidr> administrators)
         implements Function<List<String>, Remedy> {
 
-    private static final String QUERY = ScriptFile.beside(ApiProxies.class, "api-clients.sh");
+    static final String QUERY = ScriptFile.beside(ApiProxies.class, "api-clients.sh");
 
     private record Client(Cidr address, boolean hasSeveralUsers) {}
 
@@ -66,6 +66,24 @@ record ApiProxies(Remedy.Steps fix, List<Cidr> listed, List<Cidr> members, List<
         return hasUnnamedProxy && listed.isEmpty()
                 ? refusal("", PolicyEntry.add(Policy.Fail2ban.EXEMPT, PolicyEntry.Placeholder.ADDRESS))
                 : fix;
+    }
+
+    /** Returns a note if the lines show a proxy that is in use, or an exempt address that may be one. */
+    static Optional<String> unprotected(List<String> lines, List<Cidr> listed) {
+        Set<String> proxies = new LinkedHashSet<>();
+        for (String line : lines) {
+            List<String> words = List.of(line.split(" ", -1));
+            Optional<Cidr> address = words.size() > 1 ? Cidr.parse(words.get(1)) : Optional.empty();
+            address.filter(one -> words.getFirst().equals("proxy") || one.isLoopback() || one.isWithin(listed))
+                    .ifPresent(one -> proxies.add(one.shortest()));
+        }
+        listed.stream().filter(Cidr::isLoopback).forEach(one -> proxies.add(one.shortest()));
+        if (proxies.isEmpty() && !lines.contains("header")) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "fail2ban does not protect the API for clients of a reverse proxy%s; limit failed logins on the proxy"
+                        .formatted(proxies.isEmpty() ? "" : " at " + Plural.list(proxies, 3)));
     }
 
     private static Optional<Cidr> singleAddress(String text) {

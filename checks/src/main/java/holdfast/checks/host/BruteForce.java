@@ -34,9 +34,12 @@ import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Checks that password guessing is stopped. It evaluates the effect, regardless of the mechanism. */
@@ -149,12 +152,17 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
             }
             return jails instanceof Verdict.Unknown
                     ? jails
-                    : pass(facts.logins().failures().isEmpty()
-                                    ? "no failed logins in the last 24 hours"
-                                    : unstopped.isEmpty()
-                                            ? "no address exceeded 100 failed logins in an hour"
-                                            : "every address that exceeded 100 failed logins in an hour is now blocked")
-                            .evidence("no unblocked address with 100 failed logins in an hour", FailedLogins.SOURCE);
+                    : withNotes(
+                            facts,
+                            policy,
+                            pass(facts.logins().failures().isEmpty()
+                                            ? "no failed logins in the last 24 hours"
+                                            : unstopped.isEmpty()
+                                                    ? "no address exceeded 100 failed logins in an hour"
+                                                    : "every address that exceeded 100 failed logins in an hour is now blocked")
+                                    .evidence(
+                                            "no unblocked address with 100 failed logins in an hour",
+                                            FailedLogins.SOURCE));
         }
         List<String> evidence = unblocked.stream()
                 .map(attacker -> "%s (%s)".formatted(attacker.address(), attacker.method().label))
@@ -169,6 +177,35 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                 .actual("none")
                 .evidence(evidence)
                 .remedy(remedy(facts, unblocked, policy));
+    }
+
+    /** Says what a pass does not show. */
+    private Verdict withNotes(Facts facts, Policy policy, Verdict.Pass pass) {
+        if (!isSetUp(facts)) {
+            return pass;
+        }
+        Fail2banState state = facts.fail2ban().orElseThrow();
+        Set<String> unverified = new LinkedHashSet<>();
+        ports(state, policy)
+                .forEach((jail, ports) -> unverified.addAll(state.bans().unverified(jail, ports, facts.filter())));
+        Verdict.Pass noted = unverified.isEmpty()
+                ? pass
+                : pass.noting(
+                        "whether fail2ban's bans block a client is not verified, because holdfast does not recognize the action "
+                                + Plural.list(unverified, 3));
+        return ApiProxies.unprotected(
+                        state.apiClients(), policy.host().fail2ban().exempt())
+                .map(noted::noting)
+                .orElse(noted);
+    }
+
+    /** Returns the ports that each of holdfast's jails must block. */
+    private static Map<String, List<Integer>> ports(Fail2banState state, Policy policy) {
+        return new TreeMap<>(Map.of(
+                Fail2ban.SSH_JAIL,
+                state.sshPorts(),
+                Fail2ban.API_JAIL,
+                List.of(policy.pveproxy().port())));
     }
 
     /** Evaluates the jails that holdfast has written, with or without an attack. */
@@ -188,10 +225,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
             return pass("holdfast has not set up fail2ban").evidence("no jail of holdfast", "/etc/fail2ban/jail.d");
         }
         Optional<List<Cidr>> required = requiredExemptions(facts, policy);
-        List<FaultMessage> faults = faults(
-                facts.fail2ban().orElseThrow(),
-                required.orElse(List.of()),
-                policy.pveproxy().port());
+        List<FaultMessage> faults = faults(facts, required.orElse(List.of()), policy);
         if (!faults.isEmpty()) {
             return Faults.of(faults.stream())
                     .expected("active jails for all SSH and API ports, with members and admin networks exempt")
@@ -205,7 +239,8 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                 : unknown("fail2ban's exemptions could not be verified because the members' addresses are unknown");
     }
 
-    private static List<FaultMessage> faults(Fail2banState state, List<Cidr> required, int apiPort) {
+    private static List<FaultMessage> faults(Facts facts, List<Cidr> required, Policy policy) {
+        Fail2banState state = facts.fail2ban().orElseThrow();
         if (!state.outdated().isEmpty()) {
             return List.of(new FaultMessage(
                     FaultId.of("outdated-jail", state.outdated()),
@@ -232,16 +267,10 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                     .forEach(network -> faults.add(new FaultMessage(
                             FaultId.of("not-exempt", jail.name(), network.text()),
                             "the fail2ban jail %s does not exempt %s".formatted(jail.name(), network))));
-            List<Integer> ports = switch (jail.name()) {
-                case Fail2ban.SSH_JAIL -> state.sshPorts();
-                case Fail2ban.API_JAIL -> List.of(apiPort);
-                default -> List.of();
-            };
-            ports.stream()
-                    .filter(port -> !jail.blocks(port))
-                    .forEach(port -> faults.add(new FaultMessage(
-                            FaultId.of("port-not-blocked", jail.name(), port),
-                            "the fail2ban jail %s does not block port %d".formatted(jail.name(), port))));
+            List<Integer> ports = ports(state, policy).get(jail.name());
+            if (ports != null) {
+                faults.addAll(state.bans().faults(jail.name(), ports, facts.filter()));
+            }
         }
         return faults;
     }
@@ -268,7 +297,11 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
     private static Remedy setUp(Fail2banState state, List<Cidr> required, Policy policy) {
         Remedy remedy = withBannable(
                 Fail2ban.remedy(
-                        state, required, state.client(), policy.pveproxy().port()),
+                        state,
+                        required,
+                        state.listed(),
+                        state.client(),
+                        policy.pveproxy().port()),
                 required,
                 policy);
         boolean isFirstSetUp = !state.managed() && state.outdated().isEmpty();
@@ -299,17 +332,32 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
         Fail2banState state = facts.fail2ban().get();
         Exemptions exemptions =
                 Exemptions.of(present.text(Fail2ban.JAIL).orElseThrow(), required.get(), state.client(), policy);
+        List<Cidr> kept = exemptions.outdated().stream()
+                .filter(network -> staysAdminNetwork(network, facts, policy))
+                .toList();
         Remedy remedy = Fail2ban.remedy(
                 state,
                 required.get(),
+                kept,
                 exemptions.controller(),
                 policy.pveproxy().port());
-        List<String> outdated =
-                exemptions.outdated().stream().map(Cidr::shortest).toList();
+        List<String> outdated = exemptions.outdated().stream()
+                .filter(network -> !kept.contains(network))
+                .map(Cidr::shortest)
+                .toList();
         return Optional.of(
                 remedy instanceof Remedy.Steps steps && !outdated.isEmpty()
                         ? steps.given(Change.Precondition.ends("the exemption from fail2ban's bans", outdated))
                         : remedy);
+    }
+
+    /** An emptied list of admin networks is no longer enforced, so the firewall keeps admitting the former ones. */
+    private static boolean staysAdminNetwork(Cidr network, Facts facts, Policy policy) {
+        SourceAddresses blocked =
+                facts.filter().map(SshFilter::of).orElse(SshFilter.UNKNOWN).configured();
+        return policy.firewall().adminNetworks().isEmpty()
+                && !blocked.isEmpty()
+                && blocked.and(SourceAddresses.of(List.of(network))).isEmpty();
     }
 
     /** Restarting fail2ban does not stop an address that is exempt, or that the running jails have already missed. */

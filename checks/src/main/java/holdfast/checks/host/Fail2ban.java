@@ -8,6 +8,7 @@ import holdfast.model.access.FailedLogins;
 import holdfast.model.fact.linux.PackageFact;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
@@ -40,6 +41,13 @@ public final class Fail2ban {
 
     static final String SSH_JAIL = "sshd";
     static final String API_JAIL = "holdfast-proxmox";
+
+    static final String TRIAL = ScriptFile.beside(Fail2ban.class, "fail2ban-trial.sh");
+
+    private static final Change STARTS = new Change.Precondition(
+            TRIAL + "trial -t",
+            "fail2ban would not start with your own jails",
+            "correct or disable that jail, then run the fix again. Debian 12 and 13 write no daemon.log, so a jail for it needs 'backend = systemd'");
 
     private static final Duration LIMIT = Duration.ofSeconds(45);
 
@@ -116,9 +124,11 @@ public final class Fail2ban {
      * Returns the fix that sets up the jails.
      *
      * @param required the networks that must never be banned
+     * @param kept the present exemptions that stay, although they are not required
      * @param controller a further address that must not be banned
      */
-    static Remedy remedy(Fail2banState state, List<Cidr> required, Optional<Cidr> controller, int apiPort) {
+    static Remedy remedy(
+            Fail2banState state, List<Cidr> required, List<Cidr> kept, Optional<Cidr> controller, int apiPort) {
         if (state.configured().isEmpty()) {
             return Remedy.refused("fail2ban rejects its current configuration", "show the error: fail2ban-client -t");
         }
@@ -134,12 +144,21 @@ public final class Fail2ban {
                     "a fail2ban jail name contains unsupported characters",
                     "use only letters, digits, '.', '_' and '-' in jail names");
         }
+        Optional<Remedy> obstacle = state.bans().obstacle(state.missing());
+        if (obstacle.isPresent()) {
+            return obstacle.get();
+        }
         // The file is the same for every controller in the admin networks.
         Stream<Cidr> client =
                 controller.stream().filter(own -> required.stream().noneMatch(network -> network.covers(own)));
         Jail jail = new Jail(
                 apiPort,
-                Stream.of(required.stream(), client, state.outdatedExempt().stream())
+                Stream.of(
+                                required.stream(),
+                                kept.stream()
+                                        .filter(old -> !old.isWithin(required) && !controller.equals(Optional.of(old))),
+                                client,
+                                state.outdatedExempt().stream())
                         .flatMap(networks -> networks)
                         .filter(network -> !network.isLoopback())
                         .distinct()
@@ -152,6 +171,10 @@ public final class Fail2ban {
                         "with the built-in template, an address is banned for an hour after five failed API logins within an hour; SSH keeps the node's own limits (by default, a ten-minute ban after five failures within ten minutes)")
                 .noting(
                         "cluster members, firewall.admin_networks and this machine's address are never banned, and your own exemptions are preserved");
+        if (state.bans().hasOtherActions()) {
+            steps = steps.noting(
+                    "like any restart of fail2ban, this runs the start and stop commands of your own actions, which may send mail; holdfast bans no address");
+        }
         return state.outdated().isEmpty()
                 ? steps
                 : steps.noting(
@@ -177,9 +200,7 @@ public final class Fail2ban {
                     state.outdated(),
                     LIMIT));
         }
-        if (!state.isInstalled()) {
-            changes.add(OTHER_JAILS);
-        }
+        changes.add(state.isInstalled() ? STARTS : OTHER_JAILS);
         boolean masks = !state.isInstalled() && !state.unit().isMasked();
         if (masks) {
             changes.add(MASK);
@@ -222,11 +243,26 @@ public final class Fail2ban {
         return "printf %s %s >%s".formatted(Shell.quote(format), jails, UNDO_EXEMPTIONS);
     }
 
-    /** One line for each jail, so that nothing is banned and none of the operator's ban actions runs. */
+    /**
+     * Logs one line for each jail. It omits the test if any jail could then ban the test address, because that would run the
+     * operator's actions. Earlier tests count too.
+     */
     private static final String TEST_LINES = """
             total() { fail2ban-client status $1 2>&1 | sed -n 's/.*Total failed:[^0-9]*//p' | grep .; }
             await() { for i in $(seq 15); do [ "$(total $1 || echo -1)" -gt $2 ] && return; sleep 1; done; echo "the jail $1 $3"; exit 1; }
-            counts() { await $1 -1 'did not start: is python3-systemd installed?'; n=$(total $1); logger -i -t $2 "$3"; await $1 $n 'did not count the test line'; }
+            could_ban() {
+                for jail in $(fail2ban-client status | sed -n 's/.*Jail list://p' | tr -d ,); do
+                    seconds=$(fail2ban-client get $jail findtime) && limit=$(fail2ban-client get $jail maxretry) || return 0
+                    earlier=$(journalctl -q -o cat -t $1 --since "-${seconds%.*}s" | grep -c holdfast-test)
+                    [ $((earlier + 1)) -lt "$limit" ] || return 0
+                done
+                return 1
+            }
+            counts() {
+                await $1 -1 'did not start: is python3-systemd installed?'
+                if could_ban $2; then echo "@note the jail $1 was not tested, because one more failed login could cause a ban"; return; fi
+                n=$(total $1); logger -i -t $2 "$3"; await $1 $n 'did not count the test line'
+            }
             counts sshd sshd 'Connection closed by authenticating user holdfast-test ADDRESS port 1 [preauth]'
             counts holdfast-proxmox pvedaemon 'authentication failure; rhost=ADDRESS user=holdfast-test msg=test'
             """.replace("ADDRESS", FailedLogins.TEST_ADDRESS);

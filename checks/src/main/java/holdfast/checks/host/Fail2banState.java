@@ -15,8 +15,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -28,10 +26,12 @@ import java.util.stream.Stream;
  * @param outdated the jail files of earlier versions that exist
  * @param outdatedExempt the exemptions in those files
  * @param hasDefaultIgnoreip whether jail.conf itself defines {@code ignoreip}
- * @param configured the enabled jails, without their ports; empty if fail2ban rejects its configuration
+ * @param configured the enabled jails; empty if fail2ban rejects its configuration
  * @param running the jails of the running server; read only if {@code managed}
  * @param client the address that this run connects from
  * @param clusterNetworks the migration and replication networks; empty if datacenter.cfg could not be read
+ * @param listed the exemptions in holdfast's present jail file
+ * @param apiClients see {@link ApiProxies}; read only while the jails run
  */
 record Fail2banState(
         List<String> missing,
@@ -45,27 +45,16 @@ record Fail2banState(
         List<JailState> running,
         Optional<Cidr> client,
         List<Integer> sshPorts,
-        Optional<List<Cidr>> clusterNetworks) {
+        Optional<List<Cidr>> clusterNetworks,
+        List<Cidr> listed,
+        Bans bans,
+        List<String> apiClients) {
 
-    /**
-     * The state of one jail.
-     *
-     * @param ports the ports and port ranges that a ban blocks
-     */
-    record JailState(String name, List<Cidr> exempt, List<String> ports) {
-
-        private static final Pattern RANGE = Pattern.compile("(\\d{1,5})(?:[:-](\\d{1,5}))?");
+    /** A jail with the networks that it never bans. */
+    record JailState(String name, List<Cidr> exempt) {
 
         boolean exempts(Cidr network) {
             return exempt.stream().anyMatch(entry -> entry.covers(network));
-        }
-
-        boolean blocks(int port) {
-            return ports.stream()
-                    .map(RANGE::matcher)
-                    .filter(Matcher::matches)
-                    .anyMatch(range -> Integer.parseInt(range.group(1)) <= port
-                            && port <= Integer.parseInt(range.group(range.group(2) == null ? 1 : 2)));
         }
     }
 
@@ -74,7 +63,7 @@ record Fail2banState(
     private static final String PACKAGE = "fail2ban";
 
     /** In the order of their installation. */
-    private static final List<String> PACKAGES = List.of("iptables", "nftables", "python3-systemd", PACKAGE);
+    private static final List<String> PACKAGES = List.of("iptables", "nftables", "ipset", "python3-systemd", PACKAGE);
 
     private static final Probe<Optional<Fail2banState>> OPTIONAL = expected(command("0"));
     private static final Probe<Optional<Fail2banState>> REQUIRED = expected(command("1"));
@@ -92,11 +81,14 @@ record Fail2banState(
         return Probe.command(
                 "host.fail2ban",
                 Perl.command(
-                        SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER)
+                        SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER, SourceReader.SSHD)
+                                + ScriptFile.beside(Fail2banState.class, "ban-actions.pl")
                                 + ScriptFile.beside(Fail2banState.class, "fail2ban.pl"),
-                        Stream.concat(Stream.of(Fail2ban.JAIL, required), OUTDATED.stream())
+                        Stream.concat(
+                                        Stream.of(Fail2ban.JAIL, required, Fail2ban.TRIAL, ApiProxies.QUERY),
+                                        OUTDATED.stream())
                                 .toArray(String[]::new)),
-                Duration.ofSeconds(40),
+                Duration.ofSeconds(60),
                 output -> parse(Sections.parse(output.stdout()).finished()));
     }
 
@@ -155,7 +147,10 @@ record Fail2banState(
                         .toList(),
                 Optional.of(section(sections, "networks"))
                         .filter(Sections.Section::ok)
-                        .map(section -> networks(section.text()))));
+                        .map(section -> networks(section.text())),
+                networks(text(sections, "listed")),
+                Bans.parse(sections),
+                text(sections, "api-clients").lines().toList()));
     }
 
     private static List<JailState> jails(Sections.Section section) {
@@ -163,8 +158,7 @@ record Fail2banState(
                 .lines()
                 .filter(line -> !line.isBlank())
                 .map(line -> (line + "\t\t").split("\t", -1))
-                .map(row ->
-                        new JailState(row[0], networks(row[1]), words(row[2]).toList()))
+                .map(row -> new JailState(row[0], networks(row[1])))
                 .toList();
     }
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 final class BruteForceTest {
 
     private static final String ATTACK = "ssh\t203.0.113.9\t1795390000\n";
+    private static final String API_ACTION = "holdfast-proxmox\tnftables\tfilter\t\t8006\n";
     private static final String ADMINS = "198.51.100.0/24";
 
     private static final Map<String, String> STOPPED = Map.ofEntries(
@@ -32,7 +33,13 @@ final class BruteForceTest {
             Map.entry("outdated-exempt", ""),
             Map.entry("default-ignoreip", ""),
             Map.entry("client", "192.0.2.7"),
-            Map.entry("configured", "sshd\t\t\n"),
+            Map.entry("configured", "sshd\t\n"),
+            Map.entry("listed", ""),
+            Map.entry("action-settings", ""),
+            Map.entry("planned-actions", ""),
+            Map.entry("actions", ""),
+            Map.entry("banned", ""),
+            Map.entry("api-clients", ""),
             Map.entry("running", ""),
             Map.entry("ssh-ports", "22 2222 22"),
             Map.entry("networks", ""));
@@ -40,11 +47,18 @@ final class BruteForceTest {
     private static final Map<String, String> SET_UP = with(
             STOPPED,
             Map.of(
-                    "unit", "LoadState=loaded\nActiveState=active\nUnitFileState=enabled\n",
-                    "started", "1795391000",
-                    "managed", "yes",
-                    "configured", "holdfast-proxmox\t%1$s\t\nsshd\t%1$s\t\n".formatted(ADMINS),
-                    "running", "holdfast-proxmox\t%1$s\t8006\nsshd\t%1$s\t22 2222\n".formatted(ADMINS)));
+                    "unit",
+                    "LoadState=loaded\nActiveState=active\nUnitFileState=enabled\n",
+                    "started",
+                    "1795391000",
+                    "managed",
+                    "yes",
+                    "configured",
+                    "holdfast-proxmox\t%1$s\nsshd\t%1$s\n".formatted(ADMINS),
+                    "running",
+                    "holdfast-proxmox\t%1$s\nsshd\t%1$s\n".formatted(ADMINS),
+                    "actions",
+                    API_ACTION + "sshd\tnftables\tfilter\t\t22 2222\n"));
 
     private static Map<String, String> with(Map<String, String> base, Map<String, String> changed) {
         Map<String, String> all = new HashMap<>(base);
@@ -102,7 +116,7 @@ final class BruteForceTest {
     void jailCoversSshPortsMigrationNetworksAndExistingJails() {
         node(
                         ATTACK + "api\t2001:db8::9\t1795390000\n",
-                        with(STOPPED, Map.of("configured", "recidive\t\t\nsshd\t\t\n", "networks", "10.9.0.1/24")))
+                        with(STOPPED, Map.of("configured", "recidive\t\nsshd\t\n", "networks", "10.9.0.1/24")))
                 .fails("203.0.113.9 (SSH), 2001:db8::9 (web interface and API) exceeded 100 failed logins")
                 .fixedBy(steps -> assertThat(steps.written())
                         .extracting(Change.WriteFile::model)
@@ -171,7 +185,7 @@ final class BruteForceTest {
 
     @Test
     void unsafeJailNameIsNeverWritten() {
-        node(ATTACK, with(STOPPED, Map.of("configured", "a]b\t\t\n")))
+        node(ATTACK, with(STOPPED, Map.of("configured", "a]b\t\n")))
                 .refusesToFix("jail name contains unsupported characters");
     }
 
@@ -193,9 +207,62 @@ final class BruteForceTest {
                 .fixedBy(steps -> {});
     }
 
+    /** Runs the check on a node whose jail sshd has these actions now and after a restart. */
+    private static CheckBench withActions(String... actions) {
+        String rows =
+                API_ACTION + Stream.of(actions).map("sshd\t%s\n"::formatted).collect(Collectors.joining());
+        return node(
+                "",
+                with(
+                        SET_UP,
+                        Map.of(
+                                "actions",
+                                rows,
+                                "planned-actions",
+                                rows.replace("failed", ""),
+                                "action-settings",
+                                "/etc/fail2ban/jail.local:5 banaction = ufw")));
+    }
+
+    @Test
+    void actionThatCannotBlockFailsAndNamesTheSetting() {
+        withActions("ufw\tfilter\tmissing ufw\t0:65535")
+                .fails("the action ufw needs the program ufw, which is missing")
+                .refusesToFix("the jail sshd would block no client")
+                .advising("/etc/fail2ban/jail.local:5 banaction = ufw");
+        withActions("iptables\tfilter\tchain DOCKER-USER\t0:65535").fails("uses the chain DOCKER-USER");
+        withActions("sendmail\treport\t\t").fails("the action sendmail blocks nothing on this node");
+    }
+
+    @Test
+    void failedBanIsNotHiddenByRestart() {
+        withActions("own\tunknown\tfailed\t0:65535")
+                .fails("has failed to ban an address since the jail started")
+                .refusesToFix("a restart would hide the failed ban");
+    }
+
+    @Test
+    void oneWorkingActionIsEnough() {
+        withActions("ufw\tfilter\tinactive ufw\t0:65535", "route\tother\t\t0:65535")
+                .passesThoughUnread("no failed logins");
+    }
+
+    @Test
+    void unrecognizedActionIsNotClaimedToBlock() {
+        withActions("own\tunknown\t\t0:65535").passesThoughUnread("holdfast does not recognize the action own");
+    }
+
     @Test
     void runningJailsAreVerified() {
-        node("", with(SET_UP, Map.of("running", "holdfast-proxmox\t::1\t8006\nsshd\t198.51.0.0/16\t22\n")))
+        node(
+                        "",
+                        with(
+                                SET_UP,
+                                Map.of(
+                                        "running",
+                                        "holdfast-proxmox\t::1\nsshd\t198.51.0.0/16\n",
+                                        "actions",
+                                        API_ACTION + "sshd\tnftables\tfilter\t\t22\n")))
                 .fails("the fail2ban jail holdfast-proxmox does not exempt " + ADMINS)
                 .showing("the fail2ban jail sshd does not block port 2222")
                 .notShowing("sshd does not exempt");

@@ -56,6 +56,9 @@ public sealed interface Verdict {
             List<String> details)
             implements Verdict {
 
+        /** The key of the details that {@link #noting} adds. */
+        public static final String NOTE = "note";
+
         /** The longest observed value that is shown. */
         private static final int VALUE = 200;
 
@@ -87,8 +90,15 @@ public sealed interface Verdict {
                     evidence,
                     reason,
                     exemption,
-                    Stream.concat(details.stream(), Stream.of(Clean.line(detail.key() + " " + detail.value(), VALUE)))
+                    Stream.concat(
+                                    details.stream(),
+                                    Stream.of(Clean.line(detail.key() + " " + detail.value(), 2 * VALUE)))
                             .toList());
+        }
+
+        /** Adds what the pass does not show. The console prints it even without -v. */
+        public Pass noting(String note) {
+            return and("; " + note).withDetail(new FaultId(NOTE, note));
         }
 
         public Pass withReason(SkipReason why) {
