@@ -307,6 +307,10 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 case Verdict.Pass pass
                 when !all.isEmpty() ->
                     pass.and("; Proxmox VE ignores " + Plural.list(all, 3))
+                            .withDetail(new FaultId(
+                                    Verdict.Pass.NOTE,
+                                    "Proxmox VE ignores %s of the firewall's files, so clients may be locked out; the first is %s"
+                                            .formatted(Plural.count(all.size(), "line"), all.getFirst())))
                             .evidence("ignored lines", all, "pve-firewall compile");
                 case Verdict.Fail fail -> fail.alsoEvidence(evidence);
                 default -> verdict;

@@ -12,32 +12,67 @@ import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
-/** Checks that root's password is not empty and not too old. */
+/** Checks that root's password is not empty and not too old, and that no administrator is locked out. */
 @CheckInfo(
         id = "host.root-password",
         since = 2,
-        title = "Root's password is not empty or too old",
-        problem = "Root's password is empty or too old",
+        title = "Root's password is sound, and no administrator is locked out",
+        problem = "Root's password is empty or too old, or an administrator is locked out",
         severity = Severity.MEDIUM,
         tags = {"accounts"},
         proxmoxOnly = false,
-        references = {"shadow(5)", "policy host.root_password_days"})
-public final class RootPassword implements Check.OfNode<Reading<List<Observation>>> {
+        references = {"shadow(5)", "pam_faillock(8)", "policy host.root_password_days"})
+public final class RootPassword implements Check.OfNode<RootPassword.Facts> {
+
+    private static final String NEW_PASSWORD = "set a new password on the node: passwd root";
+
+    record Facts(Reading<List<Observation>> users, Reading<List<AccountLock>> locks) {}
 
     @Override
-    public Probe<Reading<List<Observation>>> probe(Policy policy) {
-        return new AccountsFact().observations(Query.of("users", "password", "password_age"), policy);
+    public Probe<Facts> probe(Policy policy) {
+        return Probe.both(
+                new AccountsFact().observations(Query.of("users", "password", "password_age"), policy),
+                Probe.attempt(AccountLock.PROBE),
+                Facts::new);
     }
 
     @Override
-    public Verdict evaluate(Reading<List<Observation>> users, Policy policy) {
-        return users.orThrow().stream()
+    public Verdict evaluate(Facts facts, Policy policy) {
+        Verdict password = facts.users().orThrow().stream()
                 .filter(user -> user.name().equals("user root"))
                 .findFirst()
                 .map(root -> evaluate(root, policy.host().rootPasswordDays()))
                 .orElseGet(() -> Verdict.unknown("/etc/passwd has no user root"));
+        return switch (facts.locks()) {
+            case Reading.Unknown<List<AccountLock>>(var why) ->
+                password instanceof Verdict.Pass ? new Verdict.Unknown(why) : password;
+            case Reading.Known<List<AccountLock>>(var locks) -> locks.isEmpty() ? password : lockedOut(locks, password);
+        };
+    }
+
+    /** Returns the failure for the locks, which includes a failure of the password. */
+    private static Verdict lockedOut(List<AccountLock> locks, Verdict password) {
+        String message = "after failed logins, pam_faillock refuses the password of "
+                + locks.stream().map(AccountLock::describe).collect(Collectors.joining(", and of "));
+        List<CharSequence> advice = new ArrayList<>();
+        advice.add("find the source of the failed logins, and stop it: faillock");
+        locks.forEach(lock -> advice.add("unlock %s: %s".formatted(lock.user(), lock.resetCommand())));
+        Verdict.Fail failure = Verdict.fail("%s", message).severity(Severity.HIGH);
+        if (password instanceof Verdict.Fail other) {
+            advice.add(NEW_PASSWORD);
+            failure = Verdict.fail("%s; %s", message, other.because())
+                    .comparedOn("password")
+                    .severity(other.severity().orElse(Severity.HIGH));
+        }
+        return failure.comparedOn(
+                        "locked-out", locks.stream().map(AccountLock::user).toList())
+                .expected("no administrator is locked out")
+                .actual(Plural.count(locks.size(), "locked account"))
+                .advice(advice.toArray(CharSequence[]::new));
     }
 
     private static Verdict evaluate(Observation root, int maxDays) {
@@ -63,9 +98,6 @@ public final class RootPassword implements Check.OfNode<Reading<List<Observation
     }
 
     private static Verdict.Fail failure(String message, String key) {
-        return Verdict.fail("%s", message)
-                .comparedOn(key)
-                .actual(message)
-                .advice("set a new password on the node: passwd root");
+        return Verdict.fail("%s", message).comparedOn(key).actual(message).advice(NEW_PASSWORD);
     }
 }

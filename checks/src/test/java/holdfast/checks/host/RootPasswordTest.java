@@ -7,19 +7,37 @@ import holdfast.audit.check.Verdict;
 import holdfast.model.fact.Observation;
 import holdfast.model.policy.Policies;
 import holdfast.remote.probe.Reading;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class RootPasswordTest {
 
-    private static Verdict enhanced(String state, int days) {
+    private static Verdict enhanced(String state, int days, AccountLock... locks) {
         Observation root =
                 Observation.of("user root", Map.of("password", state, "password_age", Long.toString(days * 86_400L)));
         return new RootPassword()
                 .evaluate(
-                        Reading.known(List.of(root)),
+                        new RootPassword.Facts(Reading.known(List.of(root)), Reading.known(List.of(locks))),
                         Policies.builtIn("enhanced").base());
+    }
+
+    @Test
+    void lockedAdministratorFailsWithTheCommandThatUnlocks() {
+        AccountLock root = new AccountLock("root", Optional.empty(), "/var/run/faillock");
+        AccountLock anna = new AccountLock("anna", Optional.of(Duration.ofSeconds(590)), "/var/lib/faillock");
+
+        assertThat(enhanced("set", 366, root, anna)).isInstanceOfSatisfying(Verdict.Fail.class, fail -> {
+            assertThat(fail.because())
+                    .contains("root until the lock is reset", "anna for another 10 minutes", "366 days old");
+            assertThat(fail.advice().toString())
+                    .contains(
+                            "faillock --user root --reset",
+                            "faillock --dir /var/lib/faillock --user anna --reset",
+                            "passwd root");
+        });
     }
 
     @Test

@@ -1,11 +1,12 @@
 # The value of "tests:" for the checks in library/checks/hse.yml.
 
 hse.unattended-upgrades:
-  - {then: pass, given: [{package: unattended-upgrades, installed: true}, {unit: apt-daily-upgrade.timer, active: true, enabled: true}, {command: apt-config dump APT::Periodic::Unattended-Upgrade, output: 'APT::Periodic::Unattended-Upgrade "1";'}]}
-  - {then: fail, given: [{package: unattended-upgrades, installed: true}, {unit: apt-daily-upgrade.timer, active: true, enabled: true}, {command: apt-config dump APT::Periodic::Unattended-Upgrade, output: 'APT::Periodic::Unattended-Upgrade "0";'}]}
-  - {then: fail, given: [{package: unattended-upgrades, installed: true}, {unit: apt-daily-upgrade.timer, active: true, enabled: true}, {command: apt-config dump APT::Periodic::Unattended-Upgrade, output: ''}]}
-  - {then: fail, given: [{package: unattended-upgrades, installed: true}, {unit: apt-daily-upgrade.timer, active: false, enabled: false}, {command: apt-config dump APT::Periodic::Unattended-Upgrade, output: 'APT::Periodic::Unattended-Upgrade "1";'}]}
-  - {then: fail, given: [{package: unattended-upgrades, installed: false}, {unit: apt-daily-upgrade.timer, active: true, enabled: true}, {command: apt-config dump APT::Periodic::Unattended-Upgrade, output: 'APT::Periodic::Unattended-Upgrade "1";'}]}
+  - {then: pass, given: [{package: unattended-upgrades, installed: true}, {unit: apt-daily-upgrade.timer, active: true, enabled: true}, {command: apt-config dump APT::Periodic::Unattended-Upgrade, output: 'APT::Periodic::Unattended-Upgrade "1";'}, {command: apt-config dump APT::Periodic::Enable, output: ''}]}
+  - {then: fail, given: [{package: unattended-upgrades, installed: true}, {unit: apt-daily-upgrade.timer, active: true, enabled: true}, {command: apt-config dump APT::Periodic::Unattended-Upgrade, output: 'APT::Periodic::Unattended-Upgrade "1";'}, {command: apt-config dump APT::Periodic::Enable, output: 'APT::Periodic::Enable "0";'}]}
+  - {then: fail, given: [{package: unattended-upgrades, installed: true}, {unit: apt-daily-upgrade.timer, active: true, enabled: true}, {command: apt-config dump APT::Periodic::Unattended-Upgrade, output: 'APT::Periodic::Unattended-Upgrade "0";'}, {command: apt-config dump APT::Periodic::Enable, output: ''}]}
+  - {then: fail, given: [{package: unattended-upgrades, installed: true}, {unit: apt-daily-upgrade.timer, active: true, enabled: true}, {command: apt-config dump APT::Periodic::Unattended-Upgrade, output: ''}, {command: apt-config dump APT::Periodic::Enable, output: ''}]}
+  - {then: fail, given: [{package: unattended-upgrades, installed: true}, {unit: apt-daily-upgrade.timer, active: false, enabled: false}, {command: apt-config dump APT::Periodic::Unattended-Upgrade, output: 'APT::Periodic::Unattended-Upgrade "1";'}, {command: apt-config dump APT::Periodic::Enable, output: ''}]}
+  - {then: fail, given: [{package: unattended-upgrades, installed: false}, {unit: apt-daily-upgrade.timer, active: true, enabled: true}, {command: apt-config dump APT::Periodic::Unattended-Upgrade, output: 'APT::Periodic::Unattended-Upgrade "1";'}, {command: apt-config dump APT::Periodic::Enable, output: ''}]}
 
 hse.local-storage:
   - {then: pass, given: [{mount: /var/lib/vz, options: [rw, nodev, nosuid]}]}

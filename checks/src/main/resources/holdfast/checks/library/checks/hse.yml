@@ -9,6 +9,7 @@
     - {package: unattended-upgrades, installed: true}
     - {unit: apt-daily-upgrade.timer, active: true, enabled: true}
     - {command: apt-config dump APT::Periodic::Unattended-Upgrade, matches: {pattern: '"([1-9]|always)', meaning: an interval other than 0}, failure: apt does not run unattended upgrades periodically}
+    - {command: apt-config dump APT::Periodic::Enable, not_matches: {pattern: '"0+"', meaning: the value 0}, failure: 'APT::Periodic::Enable is "0", so the daily jobs of apt do nothing'}
   advice: install unattended-upgrades, and limit it to Debian's security updates
 
 - id: hse.local-storage
