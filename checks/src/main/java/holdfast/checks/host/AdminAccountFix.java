@@ -24,6 +24,8 @@ final class AdminAccountFix {
     private static final Duration INSTALL = Duration.ofMinutes(5);
     private static final Effect SUDO = Effect.Kind.PACKAGE.of("sudo");
 
+    private static final Change CAN_INSTALL_SUDO = AptLock.usableUnless("command -v sudo >/dev/null");
+
     /** The mark exists only if holdfast installed sudo. It records the rules, so that an undo can detect later ones. */
     private static final String SUDO_STATE = """
             export LC_ALL=C DEBIAN_FRONTEND=noninteractive
@@ -130,7 +132,12 @@ final class AdminAccountFix {
 
     private AdminAccountFix() {}
 
-    static Remedy create(String user, List<PublicKeyLine> keys) {
+    /**
+     * Returns the fix for a missing account.
+     *
+     * @param otherName the advice if the name cannot be used
+     */
+    static Remedy create(String user, List<PublicKeyLine> keys, String otherName) {
         Change account = run(
                         user,
                         "",
@@ -140,7 +147,13 @@ final class AdminAccountFix {
                         LIMIT)
                 .declaring(Effect.Kind.ACCOUNT.of(user))
                 .manual("useradd -m -s /bin/bash -p '*' -K PASS_MAX_DAYS=99999 -f -1 -e '' " + user);
+        Change hasNoGroup = new Change.Precondition(
+                "! getent group %s >/dev/null".formatted(Shell.quote(user)),
+                "a group named %s exists, and an account of that name would get its rights".formatted(user),
+                otherName);
         return steps(List.of(
+                        hasNoGroup,
+                        CAN_INSTALL_SUDO,
                         sudo(user),
                         account,
                         keys(user, keys),
@@ -176,6 +189,7 @@ final class AdminAccountFix {
             changes.add(keys(user, added));
         }
         if (needsRule) {
+            changes.add(CAN_INSTALL_SUDO);
             changes.add(sudo(user));
             changes.add(rule(user));
         }

@@ -67,7 +67,7 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
                     .comparedOn("no-account", user())
                     .expected(expected())
                     .actual("no such account")
-                    .remedy(blocked().orElseGet(() -> AdminAccountFix.create(user(), admin.keys())));
+                    .remedy(blocked().orElseGet(() -> AdminAccountFix.create(user(), admin.keys(), otherName())));
         }
         if (!access().uncertainties().isEmpty()) {
             return unknown("the keys of %s are unknown: %s", user(), String.join("; ", access().uncertainties()));

@@ -12,6 +12,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.AptLock;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
@@ -33,7 +34,7 @@ public final class Microcode extends ExtendedCheck {
     /** The kernel loads no microcode if the CPU has the flag hypervisor. */
     private static final Probe<Cpu> CPU = Probe.command(
             "host.cpu",
-            "awk '/^vendor_id/ { vendor = $3 } /^flags/ { print vendor, (/ hypervisor( |$)/ ? \"virtual\" : \"physical\"); exit }' /proc/cpuinfo",
+            "awk '/^vendor_id/ { vendor = $3 } /^flags/ { print vendor, (/ hypervisor( |$)/ ? \"virtual\" : \"physical\"); exit } /^CPU implementer/ { print \"ARM physical\"; exit }' /proc/cpuinfo",
             Duration.ofSeconds(10),
             output -> parse(output.stdout()));
 
@@ -87,6 +88,8 @@ public final class Microcode extends ExtendedCheck {
             case Reading.Unknown<Cpu>(var why) -> new Verdict.Unknown(why);
             case Reading.Known<Cpu>(var cpu)
             when cpu.isVirtual() -> Verdict.notApplicable("a virtual machine gets its microcode from its host");
+            case Reading.Known<Cpu>(var cpu)
+            when cpu.vendor().equals("ARM") -> Verdict.notApplicable("an ARM processor has no microcode package");
             case Reading.Known<Cpu>(var cpu) -> forVendor(cpu.vendor(), verdict, source, policy);
         };
     }
@@ -127,7 +130,8 @@ public final class Microcode extends ExtendedCheck {
         if (changes.isEmpty()) {
             changes.add(PackageFact.installable(name));
         }
-        changes.addAll(List.of(HAS_SPACE, PackageFact.install(name).keepingVote(), HAS_SPACE_LEFT));
+        changes.addAll(
+                List.of(AptLock.USABLE, HAS_SPACE, PackageFact.install(name).keepingVote(), HAS_SPACE_LEFT));
         return Remedy.steps(changes.toArray(Change[]::new))
                 .noting(
                         "the fix %s, but does not reboot; the microcode update applies at the next boot of the newest kernel",

@@ -8,6 +8,7 @@ import holdfast.model.fact.linux.PackageFact;
 import holdfast.model.policy.LogTransport;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.RemoveFile;
@@ -118,7 +119,9 @@ public final class Rsyslog {
         if (rows.values("module").contains("imjournal")) {
             return Remedy.refused(
                     "rsyslog's configuration already loads imjournal, which can be loaded only once",
-                    "add the forwarding to that configuration; this shows an example: holdfast templates logging/forward.conf");
+                    Advice.holdfast(
+                            "add the forwarding to that configuration; this shows an example",
+                            "templates logging/forward.conf"));
         }
         if (rows.has("own-input")) {
             return Remedy.refused(

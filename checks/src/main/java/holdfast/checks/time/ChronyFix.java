@@ -353,6 +353,7 @@ public final class ChronyFix {
             notes.add(
                     "the policy sets no time.servers, so chrony uses Debian's NTP pool, which requires outbound internet access on UDP port 123");
         }
+        changes.add(AptLock.USABLE);
         changes.add(reportingStep(new Change.Run(
                         INSTALL_COMMAND,
                         replaced.isEmpty()

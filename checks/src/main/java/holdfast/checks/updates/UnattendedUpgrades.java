@@ -215,6 +215,7 @@ public final class UnattendedUpgrades extends ExtendedCheck {
                             Effect.Kind.PACKAGE.of(PACKAGE),
                             Effect.Kind.FILE.of("/etc/apt/apt.conf.d/50unattended-upgrades")));
         }
+        changes.add(AptLock.USABLE);
         changes.add(DRY_RUN);
         for (ServiceUnit timer : timers) {
             if (!timer.isActive() || !timer.unitFile().equals("enabled")) {

@@ -9,14 +9,19 @@ excluded() {
     printf '%s\n' "$found" | sed -n 's/^\([^ :]*\):$/\1/p'
 }
 
+# Prints the lines of a file that the fix could override. It adds to a blacklist, and leaves the settings for mail alone.
+overridable() {
+    sed -E 's,(^|[[:space:]])//.*,,; s/[[:space:]]+//g; /^$/d
+        /^Unattended-Upgrade::Package-Blacklist\{$/I,/^\};/d; /^Unattended-Upgrade::(Package-Blacklist|Mail|Sender)/Id' "$1" 2>/dev/null
+}
+
 survey() { # OWN_FILE
     for file in /etc/apt/apt.conf /etc/apt/apt.conf.d/*; do
         # apt reads only these names.
         printf '%s\n' "${file##*/}" | grep -qE '^([[:alnum:]_-]+|[[:alnum:]_.-]+\.conf)$' || continue
-        if [ "$file" = "$1" ] || cmp -s "$file" "/usr/share/unattended-upgrades/${file##*/}"; then continue; fi
-        # The fix adds to a blacklist, and leaves the settings for mail alone.
-        if grep -siE '^[^/#]*(Unattended-Upgrade|Periodic)' "$file" | grep -qviE '^[[:space:]]*Unattended-Upgrade::(Package-Blacklist|Mail|Sender)'; then
-            echo "settings $file"
+                if [ "$file" = "$1" ] || [ "$(overridable "$file")" = "$(overridable "/usr/share/unattended-upgrades/${file##*/}")" ]; then continue; fi
+        if overridable "$file" | grep -qiE '^[^/#]*(Unattended-Upgrade|Periodic)'; then
+echo "settings $file"
         fi
     done
     for timer in apt-daily.timer apt-daily-upgrade.timer; do

@@ -40,7 +40,7 @@ final class AdminLoginTest {
 
     private static List<String> purposes(Remedy.Steps steps) {
         return steps.changes().stream()
-                .filter(change -> !(change instanceof Change.Description))
+                .filter(change -> !(change instanceof Change.Description) && !(change instanceof Change.Precondition))
                 .map(change -> ((Change.Run) change).purpose())
                 .toList();
     }

@@ -9,7 +9,22 @@ public final class AptLock {
     /** Precedes a command that uses apt, and takes the lock. If the wait expires, the command runs without it. */
     public static final String WAIT = take(120) + "\n";
 
+    /** dpkg's journal outlasts dpkg only after an interruption, and apt then refuses to run. */
+    private static final String IS_DPKG_CLEAN = """
+            ! ls /var/lib/dpkg/updates 2>/dev/null | grep -qx '[0-9]*' || grep -q ":$(stat -c %i /var/lib/dpkg/lock) " /proc/locks""";
+
+    /** Refuses a fix that needs apt while dpkg is interrupted. */
+    public static final Change USABLE = usableUnless("false");
+
     private AptLock() {}
+
+    /** Returns {@link #USABLE} for a step that does not need apt if this command succeeds. */
+    public static Change usableUnless(String test) {
+        return new Change.Precondition(
+                test + " || " + IS_DPKG_CLEAN,
+                "dpkg was interrupted, so apt cannot install packages",
+                "complete the interrupted installation: dpkg --configure -a");
+    }
 
     /** Returns a command that fails if the lock stays taken. Otherwise the script and its children hold it. */
     public static String take(int seconds) {

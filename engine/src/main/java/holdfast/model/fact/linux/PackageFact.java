@@ -244,7 +244,7 @@ public final class PackageFact implements Fact<Rows> {
 
     /** Returns the changes that install a missing package. The undo removes it with the dependencies that it added. */
     public static List<Change> installation(String name) {
-        return List.of(installable(name), install(name));
+        return List.of(AptLock.USABLE, installable(name), install(name));
     }
 
     /** Returns only the command, for a package that an earlier step of the fix makes available. */
