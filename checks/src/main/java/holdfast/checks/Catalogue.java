@@ -56,6 +56,7 @@ import holdfast.checks.certificate.Renewal;
 import holdfast.checks.certificate.Served;
 import holdfast.checks.cluster.Config;
 import holdfast.checks.cluster.Encryption;
+import holdfast.checks.cluster.FileSystem;
 import holdfast.checks.cluster.InventoryMatch;
 import holdfast.checks.cluster.Latency;
 import holdfast.checks.cluster.Links;
@@ -177,6 +178,7 @@ public final class Catalogue {
             new Margin(),
             new MemberLogin(),
             new MigrationEncryption(),
+            new FileSystem(),
             new Partition(),
             new Quorum(),
             new Versions(),

@@ -60,7 +60,12 @@ public final class CheckBench {
             "pveproxy.tls",
             List.of(KeyOutput.PROBE),
             "pveproxy.listening",
-            List.of(KeyOutput.PROBE, "proxmox.certificates", "cluster.corosync-conf", "cluster.members"));
+            List.of(
+                    KeyOutput.PROBE,
+                    "proxmox.certificates",
+                    "proxmox.pmxcfs",
+                    "cluster.corosync-conf",
+                    "cluster.members"));
 
     private final Check<?> check;
     private final List<FakeSource> members;

@@ -1,5 +1,6 @@
 package holdfast.testkit;
 
+import holdfast.model.proxmox.Pmxcfs;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
@@ -126,6 +127,12 @@ public final class FakeSource implements Source {
     @Override
     public Reading<Output> output(ProbeCommand command) {
         Reading<Output> reading = outputs.get(command.name());
+        if (reading == null && command.name().equals(Pmxcfs.PROBE_NAME)) {
+            // Many checks read it only to explain a failure. It works unless a test says otherwise.
+            return new FakeSource()
+                    .outputs(command.name(), SectionOutput.section("state", "works") + SectionOutput.finished())
+                    .output(command);
+        }
         if (reading == null) {
             throw new AssertionError("the fake node has no output for probe " + command.name());
         }

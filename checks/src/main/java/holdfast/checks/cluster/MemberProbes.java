@@ -61,6 +61,7 @@ final class MemberProbes {
                     configured.getKey(),
                     configured.getValue(),
                     Reading.unknown(NOT_QUERIED),
+                    Reading.unknown(NOT_QUERIED),
                     Reading.unknown(NOT_QUERIED)));
 
     private MemberProbes() {}
@@ -70,6 +71,7 @@ final class MemberProbes {
                 membership,
                 count,
                 corosync,
+                Reading.unknown(NOT_QUERIED),
                 Reading.unknown(NOT_QUERIED),
                 Reading.unknown(NOT_QUERIED),
                 Reading.unknown(NOT_QUERIED));

@@ -9,6 +9,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.checks.host.HostSetup.Mount;
 import holdfast.checks.host.HostSetup.NodeName;
+import holdfast.model.proxmox.PmxcfsDiagnosis;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.util.List;
@@ -95,7 +96,8 @@ final class SetupFaults {
                 "holdfast cannot determine which of the node's addresses the cluster should use",
                 "make this the only line for that name in /etc/hosts, with the node's own address: ADDRESS %s.DOMAIN %s"
                         .formatted(name, name),
-                "then verify that the name resolves: getent ahosts " + name);
+                "then verify that the name resolves: getent ahosts " + name,
+                "then, if pve-cluster has failed, start it: " + PmxcfsDiagnosis.RESTART);
     }
 
     static String addresses(NodeName name) {

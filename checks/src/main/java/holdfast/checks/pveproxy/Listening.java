@@ -17,6 +17,7 @@ import holdfast.model.proxmox.ApiDaemon;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeCertificates;
+import holdfast.model.proxmox.Pmxcfs;
 import holdfast.model.proxmox.ServiceState;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -67,13 +68,15 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
      * @param services the units behind it
      * @param disk the certificates, which can explain a failure
      * @param standalone whether the node is known to be in no cluster
+     * @param pmxcfs present if the cluster file system is known to be down
      */
     record Facts(
             ApiEndpoint endpoint,
             Map<String, ServiceState> services,
             Reading<ApiDaemon> daemon,
             Reading<NodeCertificates> disk,
-            boolean standalone) {
+            boolean standalone,
+            Optional<Pmxcfs> pmxcfs) {
 
         /** Returns why pveproxy cannot load its certificate. */
         Optional<String> certificateFault() {
@@ -99,18 +102,34 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 Probe.both(Probe.attempt(NodeCertificates.PROBE), Probe.attempt(Membership.PROBE), Node::new);
         return Probe.both(
                 Probe.both(api, node, Map::entry),
-                Probe.attempt(ApiDaemon.PROBE),
-                (read, daemon) -> facts(read.getKey(), read.getValue(), daemon));
+                Probe.both(Probe.attempt(ApiDaemon.PROBE), Probe.attempt(Pmxcfs.PROBE), Map::entry),
+                (read, behind) -> facts(read.getKey(), read.getValue(), behind.getKey(), behind.getValue()));
     }
 
-    private static Facts facts(Api api, Node node, Reading<ApiDaemon> daemon) {
+    private static Facts facts(Api api, Node node, Reading<ApiDaemon> daemon, Reading<Pmxcfs> pmxcfs) {
         boolean standalone = node.membership().matches(membership -> !membership.clustered());
-        return new Facts(api.endpoint(), api.services(), daemon, node.disk(), standalone);
+        return new Facts(
+                api.endpoint(),
+                api.services(),
+                daemon,
+                node.disk(),
+                standalone,
+                pmxcfs.toOptional().filter(Pmxcfs::isDown));
     }
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         Verdict result = examine(facts, policy);
+        if (facts.pmxcfs().isPresent() && result instanceof Verdict.Fail symptom) {
+            Pmxcfs pmxcfs = facts.pmxcfs().get();
+            return fail("the API does not work: %s", pmxcfs.fault().orElseThrow())
+                    .comparedOn("pmxcfs-down")
+                    .expected(symptom.expected())
+                    .actual(symptom.actual())
+                    .evidence(symptom.evidence())
+                    .remedy(new Remedy.Refused(
+                            "holdfast never restarts pve-cluster", pmxcfs.repair(), Optional.empty()));
+        }
         return result instanceof Verdict.Fail fail ? FaultId.addTo(fail, ids(facts)) : result;
     }
 

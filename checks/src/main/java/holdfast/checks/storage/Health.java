@@ -3,6 +3,7 @@ package holdfast.checks.storage;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.model.policy.Waiver;
+import holdfast.model.proxmox.PmxcfsDiagnosis;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
@@ -31,8 +32,16 @@ final class Health implements Partial {
         faults.add(new Fault(id, severity, text, List.of(advice)));
     }
 
+    /** pmxcfs does not recover from a failed write to its database by itself. */
+    static String[] spaceAdvice(String find, boolean hasClusterDatabase) {
+        String restart =
+                "after you have freed space, restart the cluster file system if it refuses writes (with HA, see cluster.filesystem first): "
+                        + PmxcfsDiagnosis.RESTART;
+        return hasClusterDatabase ? new String[] {find, restart} : new String[] {find};
+    }
+
     /** Records a fault if {@code percent} counts as full. */
-    void usage(FaultId id, String subject, long percent, String advice) {
+    void usage(FaultId id, String subject, long percent, String... advice) {
         if (percent >= FULL) {
             fault(
                     id.qualified(percent >= CRITICALLY_FULL ? Waiver.URGENT : ""),

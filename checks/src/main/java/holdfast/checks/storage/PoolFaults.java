@@ -75,8 +75,10 @@ record PoolFaults(ZfsPool pool, String state) {
                         FaultId.of("pool-full", pool.name()),
                         "ZFS pool " + name(),
                         root.percentUsed(),
-                        "show what uses, reserves or limits the space: zfs list -r -o name,avail,used,usedsnap,usedrefreserv,quota,refquota "
-                                + word()));
+                        Health.spaceAdvice(
+                                "show what uses, reserves or limits the space: zfs list -r -o name,avail,used,usedsnap,usedrefreserv,quota,refquota "
+                                        + word(),
+                                pool.name().equals("rpool"))));
     }
 
     /** ZFS prints no code for every condition, so its own text, without counters, identifies the condition. */

@@ -110,8 +110,10 @@ record StorageState(
                         FaultId.of("file-system-full", row.group(2)),
                         Clean.line(row.group(2), 80),
                         Integer.parseInt(row.group(1)),
-                        "find the largest directories: du -xh --max-depth=2 %s | sort -h | tail"
-                                .formatted(Shell.word(row.group(2))));
+                        Health.spaceAdvice(
+                                "find the largest directories: du -xh --max-depth=2 %s | sort -h | tail"
+                                        .formatted(Shell.word(row.group(2))),
+                                row.group(2).matches("/|/var|/var/lib|/var/lib/pve-cluster")));
             } else if (!line.matches("Filesystem +1024-blocks +Used +Available +Capacity +Mounted on")) {
                 health.unrecognized("df", line);
             }

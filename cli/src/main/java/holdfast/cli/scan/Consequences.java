@@ -2,6 +2,7 @@ package holdfast.cli.scan;
 
 import holdfast.audit.result.Causes;
 import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.DataGap;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Separates the findings that another failure explains, so that they can be listed under it. */
 final class Consequences {
@@ -28,11 +30,13 @@ final class Consequences {
         List<String> unread =
                 run.unread().stream().limit(Overview.MAX_UNREACHABLE).toList();
         List<NodeResult> nodes = run.nodes().stream()
-                .map(node -> node.withFindings(separate(node.findings(), false)))
+                .map(node -> node.withFindings(separate(node.findings(), List.of(), true)))
                 .toList();
         List<ClusterResult> clusters = run.clusters().stream()
-                .map(cluster -> cluster.withFindings(
-                        separate(withoutAbsence(cluster, unread), read.containsAll(cluster.members()))))
+                .map(cluster -> cluster.withFindings(separate(
+                        withoutAbsence(cluster, unread),
+                        fileSystems(run, cluster),
+                        read.containsAll(cluster.members()))))
                 .toList();
         independent = FindingGroup.of(nodes, clusters, false);
     }
@@ -52,6 +56,19 @@ final class Consequences {
         return byAbsentNode.getOrDefault(node, List.of());
     }
 
+    /** A member's cluster file system can explain the unknown results of its cluster. */
+    private static List<Finding> fileSystems(Run run, ClusterResult cluster) {
+        if (cluster.findings().stream()
+                .noneMatch(finding -> finding.gap().concerns().contains(DataGap.CLUSTER_FILES))) {
+            return List.of();
+        }
+        return run.nodes().stream()
+                .filter(node -> cluster.members().contains(node.name()))
+                .flatMap(node -> node.findings().stream())
+                .filter(finding -> finding.check().equals(Causes.FILE_SYSTEM))
+                .toList();
+    }
+
     private List<Finding> withoutAbsence(ClusterResult cluster, List<String> unread) {
         List<Finding> rest = new ArrayList<>();
         for (Finding finding : cluster.findings()) {
@@ -67,13 +84,16 @@ final class Consequences {
     /**
      * Records the consequences and returns the other findings.
      *
+     * @param ofMembers further findings that can be causes
      * @param withUnknown whether unknown results can be consequences; an unreachable member is a cause of its own
      */
-    private List<Finding> separate(List<Finding> findings, boolean withUnknown) {
+    private List<Finding> separate(List<Finding> findings, List<Finding> ofMembers, boolean withUnknown) {
+        List<Finding> candidates =
+                Stream.concat(findings.stream(), ofMembers.stream()).toList();
         List<Finding> rest = new ArrayList<>();
         for (Finding finding : findings) {
             Optional<Finding> cause =
-                    withUnknown || !finding.undetermined() ? Causes.causeOf(finding, findings) : Optional.empty();
+                    withUnknown || !finding.undetermined() ? Causes.causeOf(finding, candidates) : Optional.empty();
             if (cause.isPresent()) {
                 byCause.computeIfAbsent(cause.get().check(), check -> new LinkedHashMap<>())
                         .putIfAbsent(finding.check(), finding);

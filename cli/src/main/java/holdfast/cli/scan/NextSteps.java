@@ -1,6 +1,7 @@
 package holdfast.cli.scan;
 
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.Causes;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
@@ -49,6 +50,12 @@ record NextSteps(TypedCommand typed, boolean verbose) {
         boolean isShard = run.context().shard().isPresent() && typed.line().matches("\\S+ scan\\b.*");
         // Re-running a shard would start a new run that waits for all other shards.
         boolean hasMore = !verbose && !isShard;
+        if (run.findings()
+                .anyMatch(finding ->
+                        finding.check().equals(Causes.FILE_SYSTEM) && finding.status() == Finding.Status.FAIL)) {
+            // Neither init nor most fixes work without it.
+            return List.of("next: repair the cluster file system with the steps above, then scan again");
+        }
         if (crowded) {
             return forManyFailures(run, fixable, isShard);
         }

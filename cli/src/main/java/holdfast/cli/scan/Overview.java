@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
+import holdfast.audit.check.Verdict;
 import holdfast.audit.result.DataGap;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Headlines;
@@ -53,6 +54,7 @@ final class Overview {
 
     private static final int NAMES = 6;
     static final int MAX_UNREACHABLE = 5;
+    private static final int MAX_UNKNOWN_CONSEQUENCES = 8;
 
     /** With more nodes than this, the most affected ones are listed. */
     private static final int MANY = 20;
@@ -365,14 +367,21 @@ final class Overview {
 
     private void consequences(List<Finding> consequences) {
         if (!consequences.isEmpty()) {
-            List<String> checks = consequences.stream()
-                    .map(finding -> "%s (%s)"
-                            .formatted(
-                                    Clean.line(finding.check(), 80),
-                                    finding.undetermined()
-                                            ? "unknown"
-                                            : finding.severity().label()))
-                    .toList();
+            List<Finding> unknown =
+                    consequences.stream().filter(Finding::undetermined).toList();
+            boolean countsUnknown = unknown.size() > MAX_UNKNOWN_CONSEQUENCES;
+            List<String> checks = new ArrayList<>();
+            for (Finding finding : consequences) {
+                if (!countsUnknown || !finding.undetermined()) {
+                    String level = finding.undetermined()
+                            ? "unknown"
+                            : finding.severity().label();
+                    checks.add("%s (%s)".formatted(Clean.line(finding.check(), 80), level));
+                }
+            }
+            if (countsUnknown) {
+                checks.add("unknown results of %d checks (-v lists them)".formatted(unknown.size()));
+            }
             Text.wrap(INDENT + "also causes: ", String.join(", ", checks), terminal.columns())
                     .forEach(out::println);
         }
@@ -463,13 +472,38 @@ final class Overview {
                 .distinct()
                 .limit(MAX_UNKNOWN_CAUSES)
                 .toList();
-        lines = Stream.concat(uncounted(run), lines.stream()).toList();
+        lines = Stream.of(uncounted(run), notesOfPasses(run), lines.stream())
+                .flatMap(part -> part)
+                .toList();
         lines.forEach(
                 line -> Text.wrap("  " + symbols.of(Finding.Status.SKIP) + " ", Clean.line(line), terminal.columns())
                         .forEach(out::println));
         if (!lines.isEmpty()) {
             out.println();
         }
+    }
+
+    private static Stream<String> notesOfPasses(Run run) {
+        String key = Verdict.Pass.NOTE + " ";
+        Map<List<String>, List<String>> nodesByNote = new LinkedHashMap<>();
+        for (NodeResult node : run.nodes()) {
+            for (Finding finding : node.findings()) {
+                finding.basis().details().stream()
+                        .filter(detail -> detail.startsWith(key))
+                        .forEach(note -> nodesByNote
+                                .computeIfAbsent(
+                                        List.of(finding.check(), note.substring(key.length())),
+                                        first -> new ArrayList<>())
+                                .add(node.name()));
+            }
+        }
+        return nodesByNote.entrySet().stream()
+                .limit(MAX_UNKNOWN_CAUSES)
+                .map(note -> "%s on %s: %s"
+                        .formatted(
+                                note.getKey().getFirst(),
+                                Plural.list(note.getValue(), NAMES),
+                                note.getKey().getLast()));
     }
 
     private static Stream<String> uncounted(Run run) {

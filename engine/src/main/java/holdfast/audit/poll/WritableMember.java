@@ -26,8 +26,8 @@ public record WritableMember(AccessFiles files, Membership membership) {
         return AccessFiles.PROBE
                 .read(source)
                 .then(files -> MemberState.PROBE.read(source).then(state -> {
-                    Optional<String> blocked =
-                            state.clustered() ? QuorumAssessment.againstWriting(state) : Optional.empty();
+                    Optional<String> blocked = state.pmxcfsFault()
+                            .or(() -> state.clustered() ? QuorumAssessment.againstWriting(state) : Optional.empty());
                     return blocked.<Reading<WritableMember>>map(Reading.Unknown::new)
                             .orElseGet(() -> Reading.known(new WritableMember(files, state.membership())));
                 }));

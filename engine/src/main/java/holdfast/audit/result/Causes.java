@@ -17,6 +17,7 @@ public final class Causes {
 
     private static final String ROOT_TOKENS = "access.root-tokens";
     private static final String FIREWALL = "firewall.enabled";
+    public static final String FILE_SYSTEM = "cluster.filesystem";
     private static final String QUORUM = "cluster.quorum";
 
     /** For each check, the check that reports its possible cause. */
@@ -29,6 +30,7 @@ public final class Causes {
             Map.entry("access.token-rotation", ROOT_TOKENS),
             Map.entry("firewall.exposure", FIREWALL),
             Map.entry("network.guest-separation", FIREWALL),
+            Map.entry("pveproxy.listening", FILE_SYSTEM),
             Map.entry("ha.fencing", "ha.state"),
             Map.entry("cluster.margin", QUORUM),
             Map.entry("cluster.votes", QUORUM));
@@ -47,6 +49,8 @@ public final class Causes {
 
     private static final Set<String> FIREWALL_OFF =
             Set.of("datacenter-disabled", "node-disabled", "service-inactive", "rules-not-loaded", "table-missing");
+
+    private static final List<String> PMXCFS_DOWN = List.of("pmxcfs-down");
 
     private static final List<String> UNFILTERED = List.of("unfiltered-ports");
 
@@ -69,6 +73,8 @@ public final class Causes {
                                 .allMatch(path -> path.startsWith("UNFILTERED ") || path.startsWith("LINK_LOCAL "))
                         ? UNFILTERED
                         : List.of();
+            case FILE_SYSTEM -> identity.contains("unmounted") || identity.contains("hung") ? PMXCFS_DOWN : List.of();
+            case "pveproxy.listening" -> identity.equals(PMXCFS_DOWN) ? PMXCFS_DOWN : List.of();
             case QUORUM -> members(values(identity, "corosync-stopped"));
             case "cluster.votes" ->
                 values(identity, "no-qdevice-vote").isEmpty() ? members(values(identity, "missing-member")) : List.of();
@@ -93,6 +99,13 @@ public final class Causes {
      * @param others the findings of the same node or cluster
      */
     public static Optional<Finding> causeOf(Finding finding, List<Finding> others) {
+        if (finding.status() == Finding.Status.UNKNOWN
+                && finding.gap().concerns().contains(DataGap.CLUSTER_FILES)) {
+            return others.stream()
+                    .filter(other ->
+                            other.check().equals(FILE_SYSTEM) && !other.causes().isEmpty())
+                    .findFirst();
+        }
         if (finding.status() == Finding.Status.UNKNOWN) {
             return NEED_COROSYNC.contains(finding.check())
                     ? others.stream()

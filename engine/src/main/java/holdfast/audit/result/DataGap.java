@@ -10,16 +10,28 @@ import java.util.stream.Stream;
  * @param timedOut whether a time limit made the result unknown
  * @param membersRead how many members a cluster's pass or skip is based on; 0 if all were read
  * @param membersTotal the size of that cluster; 0 if all members were read
- * @param concerns the members that an unknown or skipped result of a partly read cluster is about
+ * @param concerns the members that an unknown or skipped result of a partly read cluster is about, and {@link
+ *     #CLUSTER_FILES}
  */
 public record DataGap(boolean timedOut, int membersRead, int membersTotal, List<String> concerns) {
 
     public static final DataGap NONE = new DataGap(false, 0, 0, List.of());
 
+    /** Stands among the {@link #concerns} of an unknown result that needs a cluster file system that is down. */
+    public static final String CLUSTER_FILES = "/etc/pve";
+
     private static final Pattern SEPARATOR = Pattern.compile("[^\\w/-]+");
 
     public DataGap {
         concerns = List.copyOf(concerns);
+    }
+
+    public DataGap lackingClusterFiles() {
+        return new DataGap(
+                timedOut,
+                membersRead,
+                membersTotal,
+                Stream.concat(concerns.stream(), Stream.of(CLUSTER_FILES)).toList());
     }
 
     public boolean isPartial() {

@@ -85,6 +85,9 @@ final class Findings {
         Verdict verdict = ChecksVersion.apply(check.definition(), advised, policy);
         boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
         DataGap gap = gap(check, verdict, evaluated);
+        if (verdict instanceof Verdict.Unknown && evaluated.stream().anyMatch(node -> node.lacksClusterFiles(check))) {
+            gap = gap.lackingClusterFiles();
+        }
         String suffix = (isCurrent ? "" : asOf(check, evaluated))
                 .concat(
                         gap.isPartial()

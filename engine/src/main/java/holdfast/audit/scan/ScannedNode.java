@@ -6,12 +6,14 @@ import holdfast.audit.result.NodeResult;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeFacts;
+import holdfast.model.proxmox.Pmxcfs;
 import holdfast.model.service.LoadFault;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
 import holdfast.remote.node.LoginFailure;
 import holdfast.remote.probe.LoginUsed;
+import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import java.time.Instant;
@@ -21,10 +23,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A compact record of one scanned node. Compared by identity, since two nodes may have equal data. */
 final class ScannedNode {
+
+    private static final Pattern READS_PMXCFS = Pattern.compile("/etc/pve|pve-cluster|PVE::|\\bpve(?:sh|um|sm|cm)\\b");
 
     final Assignment assignment;
     final ProbePlan probePlan;
@@ -38,6 +43,7 @@ final class ScannedNode {
 
     final Optional<LoginFailure> loginFailure;
 
+    private final boolean isPmxcfsDown;
     private final Set<String> timedOut;
     private final String address;
     private final NodeResult.State state;
@@ -60,6 +66,7 @@ final class ScannedNode {
         this.loginFailure = reading.loginFailure();
         this.loadFaults = source.map(known -> probePlan.loadFaults(known, collected.flatMap(NodeData::hostKey)))
                 .orElse(List.of());
+        this.isPmxcfsDown = source.then(Pmxcfs.PROBE::read).matches(Pmxcfs::isDown);
         this.timedOut = collected.map(data -> data.readings().timedOut()).orElse(Set.of());
         this.address =
                 collected.map(NodeData::address).orElse(assignment.target().host());
@@ -101,6 +108,12 @@ final class ScannedNode {
     /** Whether one of the check's probes reached a time limit. */
     boolean timedOut(Check<?> check) {
         return !timedOut.isEmpty() && !Collections.disjoint(timedOut, probePlan.names(check));
+    }
+
+    /** Whether the check reads {@code /etc/pve}, and that is not available. */
+    boolean lacksClusterFiles(Check<?> check) {
+        return isPmxcfsDown
+                && probePlan.probe(check).commands().map(ProbeCommand::command).anyMatch(READS_PMXCFS.asPredicate());
     }
 
     boolean wasRead() {

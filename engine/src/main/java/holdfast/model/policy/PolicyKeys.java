@@ -302,7 +302,7 @@ public final class PolicyKeys {
     /** The built-in profiles. */
     public static final List<String> PROFILES = List.of("baseline", "enhanced");
 
-    private static final List<String> CHECKS_VERSIONS = List.of("latest", "1", "2", "3");
+    private static final List<String> CHECKS_VERSIONS = List.of("latest", "1", "2", "3", "4");
 
     static final List<String> WAIVER_KEYS = List.of("check", "nodes", "reason", "owner", "expires");
 

@@ -111,7 +111,7 @@ record DecisionDetails(ClusterState cluster, Set<Integer> without) {
                                 state.settings()
                                         .toOptional()
                                         .map(settings -> settings.conf().configVersion()),
-                                state.filesProblem());
+                                state.pmxcfsFault().or(state::filesProblem));
                 };
         };
     }

@@ -3,6 +3,7 @@ package holdfast.model.quorum;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.CorosyncConf;
 import holdfast.model.proxmox.Membership;
+import holdfast.model.proxmox.Pmxcfs;
 import holdfast.model.proxmox.Quorum;
 import holdfast.model.proxmox.RunningCorosync;
 import holdfast.model.proxmox.SystemState;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * @param files the data from {@code /etc/pve}, or why it could not be read
  * @param clock its clock offset from the controller
  * @param system whether it is up, booting or shutting down
+ * @param pmxcfs whether its cluster file system works
  */
 public record MemberState(
         Membership membership,
@@ -32,17 +34,27 @@ public record MemberState(
         Reading<RunningCorosync> corosync,
         Reading<ClusterFiles> files,
         Reading<ClockOffset> clock,
-        Reading<SystemState> system) {
+        Reading<SystemState> system,
+        Reading<Pmxcfs> pmxcfs) {
 
     /** Reads each part separately, so that a hung {@code /etc/pve} or a stopped corosync does not hide the others. */
     public static final Probe<MemberState> PROBE = Probe.both(
-            Probe.both(Membership.EVEN_IF_INVALID, Probe.attempt(Quorum.PROBE), Map::entry),
+            Probe.both(
+                    Probe.both(Membership.EVEN_IF_INVALID, Probe.attempt(Quorum.PROBE), Map::entry),
+                    Probe.attempt(Pmxcfs.PROBE),
+                    Map::entry),
             Probe.both(
                     Probe.both(Probe.attempt(RunningCorosync.PROBE), Probe.attempt(ClusterFiles.PROBE), Map::entry),
                     Probe.both(Probe.attempt(new Probe.Clock()), Probe.attempt(SystemState.PROBE), Map::entry),
                     (cluster, node) -> new Rest(cluster.getKey(), cluster.getValue(), node.getKey(), node.getValue())),
             (first, rest) -> new MemberState(
-                    first.getKey(), first.getValue(), rest.corosync(), rest.files(), rest.clock(), rest.system()));
+                    first.getKey().getKey(),
+                    first.getKey().getValue(),
+                    rest.corosync(),
+                    rest.files(),
+                    rest.clock(),
+                    rest.system(),
+                    first.getValue()));
 
     private record Rest(
             Reading<RunningCorosync> corosync,
@@ -75,12 +87,17 @@ public record MemberState(
     public Optional<String> filesProblem() {
         return switch (membership.members()) {
             case Reading.Unknown<Membership.Members>(var why) ->
-                Optional.of("/etc/pve is not responding (%s)".formatted(why));
+                pmxcfsFault().or(() -> Optional.of("/etc/pve is not responding (%s)".formatted(why)));
             case Reading.Known<Membership.Members>(var members) ->
                 members.quorate()
                         ? Optional.empty()
                         : Optional.of("/etc/pve is read-only: corosync has quorum, but pmxcfs does not");
         };
+    }
+
+    /** Returns the fault that {@code cluster.filesystem} reports. Unlike {@link #filesProblem}, it includes refused writes. */
+    public Optional<String> pmxcfsFault() {
+        return pmxcfs.toOptional().flatMap(Pmxcfs::fault);
     }
 
     /** The votes as this member's corosync counts them. */

@@ -3,6 +3,7 @@ package holdfast.model.quorum;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.CorosyncConf;
 import holdfast.model.proxmox.HighAvailability;
+import holdfast.model.proxmox.Pmxcfs;
 import holdfast.model.proxmox.RunningCorosync;
 import holdfast.model.proxmox.SystemState;
 import holdfast.model.quorum.QuorumDecision.Decision;
@@ -17,6 +18,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -91,7 +93,7 @@ public final class QuorumAssessment {
         alone.missingReported = true;
         alone.notQuorate();
         alone.loweredManually();
-        alone.files();
+        alone.files(MemberState::filesProblem);
         alone.configurations();
         return alone.against.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", alone.against));
     }
@@ -159,7 +161,7 @@ public final class QuorumAssessment {
             notQuorate();
             partitions();
             loweredManually();
-            files();
+            files(state -> state.pmxcfsFault().or(state::filesProblem));
             configurations();
             enough(reference.get(), votes);
             unresponsive(reference.get());
@@ -340,25 +342,32 @@ public final class QuorumAssessment {
     }
 
     /** A hung pmxcfs blocks writes on all members after the next membership change (dfsm.c). */
-    private void files() {
+    private void files(Function<MemberState, Optional<String>> problemOf) {
         for (ClusterState.RespondingMember responder : cluster.responding()) {
             if (responder.count().quorate()) {
-                responder.state().filesProblem().ifPresent(problem -> {
+                problemOf.apply(responder.state()).ifPresent(problem -> {
                     String sentence = responder.node() + ": " + problem;
                     if (leaves(responder)) {
                         notes.add(sentence);
                     } else {
                         against.add(sentence);
-                        next.add(restartFiles(responder.node()));
+                        next.addAll(repairFiles(responder.node(), responder.state()));
                     }
                 });
             }
         }
     }
 
-    private static String restartFiles(String node) {
-        return "retry in a few seconds; if the problem persists, run on %s (guests keep running): systemctl restart pve-cluster"
-                .formatted(node);
+    private static List<String> repairFiles(String node, MemberState state) {
+        List<String> steps = new ArrayList<>(state.pmxcfs().map(Pmxcfs::repair).orElse(List.of()));
+        if (steps.isEmpty()) {
+            return List.of(
+                    "retry in a few seconds; if the problem persists, run on %s (guests keep running): systemctl restart pve-cluster"
+                            .formatted(node));
+        }
+        steps.addFirst("repair %s with the following steps, and run them there unless they name other members"
+                .formatted(node));
+        return steps;
     }
 
     private void configurations() {
@@ -450,7 +459,7 @@ public final class QuorumAssessment {
                                 .ifPresentOrElse(
                                         problem -> {
                                             against.add(node + ": " + problem);
-                                            next.add(restartFiles(node));
+                                            next.addAll(repairFiles(node, state));
                                         },
                                         () -> unknown.add("%s did not report a vote count: %s".formatted(node, why)));
                     }

@@ -5,6 +5,7 @@ import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Pmxcfs;
 import holdfast.operation.fix.Drafts.Draft;
 import holdfast.operation.fix.Drafts.Proposal;
 import holdfast.operation.fix.PlanException.RefusalReason;
@@ -13,6 +14,7 @@ import holdfast.remote.node.Target;
 import holdfast.remote.probe.LoginTest;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.FixRisk;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.session.RootSession;
@@ -61,6 +63,9 @@ final class Preconditions {
                             .map(need -> needs.computeIfAbsent(need, wanted -> missing(wanted, draft)))
                             .flatMap(Optional::stream)
                             .findFirst());
+            if (problem.isEmpty() && writesClusterFiles(proposal, draft)) {
+                problem = pmxcfsFault(session);
+            }
             PlanQueries.Result result =
                     problem.isPresent() ? PlanQueries.Result.refused(problem.get()) : query(proposal, draft, session);
             tooSmall(proposal.finding().check(), result.steps().orElse(proposal.steps()), draft)
@@ -94,6 +99,21 @@ final class Preconditions {
             });
         }
         return kept;
+    }
+
+    private static boolean writesClusterFiles(Proposal proposal, Draft draft) {
+        return draft.cluster().isPresent()
+                || proposal.steps().changes().stream()
+                        .flatMap(Change::paths)
+                        .anyMatch(path -> path.startsWith("/etc/pve/"));
+    }
+
+    private static Optional<RefusalReason> pmxcfsFault(RootSession session) throws NodeException {
+        return Pmxcfs.PROBE
+                .read(session.read(Pmxcfs.PROBE.commands().toList()))
+                .toOptional()
+                .flatMap(Pmxcfs::asRefusal)
+                .map(RefusalReason::of);
     }
 
     /** The quorum gate would refuse the node's other fixes too, and end the run. */

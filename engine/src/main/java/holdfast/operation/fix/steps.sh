@@ -329,8 +329,9 @@ pve_take() {
     [ -n "$1" ] || return 0
     [ -d /etc/pve/priv/lock ] || with_pve 15 mkdir -p /etc/pve/priv/lock
     n=0
-    until mkdir "/etc/pve/priv/lock/$1" 2>/dev/null; do
+    until printed=$(mkdir "/etc/pve/priv/lock/$1" 2>&1); do
         writable
+        case $printed in *'Input/output error') fail io 'pve-cluster refuses every write to /etc/pve; the check cluster.filesystem shows the repair' ;; esac
         # The cluster file system expires only directories.
         if [ -f "/etc/pve/priv/lock/$1" ]; then
             fail io "the lock $1 is a regular file, which never expires and also blocks Proxmox VE; on the node, run 'rm /etc/pve/priv/lock/$1'"

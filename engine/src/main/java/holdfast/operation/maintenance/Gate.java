@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import holdfast.audit.result.Causes;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.remote.node.NodeException;
@@ -44,8 +45,24 @@ record Gate(Operations operations, MaintenanceRequest request) {
             progress.accept("check that the node can be taken down");
             return plan.refusing(unready(node));
         } catch (NodeException e) {
-            return NodePlan.refused(node, e.why());
+            return NodePlan.refused(node, fileSystemFault(node).orElse(e.why()));
         }
+    }
+
+    /** A faulty cluster file system makes other queries fail or hang, so it is the better explanation. */
+    private Optional<String> fileSystemFault(MaintainedNode node) throws InterruptedException {
+        try {
+            return fileSystemFault(operations.scan(node.withoutPeers(), Causes.FILE_SYSTEM::equals));
+        } catch (NodeException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<String> fileSystemFault(List<OpenFinding> findings) {
+        return findings.stream()
+                .filter(finding -> finding.failed() && finding.check().equals(Causes.FILE_SYSTEM))
+                .map(OpenFinding::withRepair)
+                .findFirst();
     }
 
     /** Returns the reasons against taking the node down that can disappear without the operator. */
@@ -100,6 +117,10 @@ record Gate(Operations operations, MaintenanceRequest request) {
                     false,
                     Map.of(),
                     MountPlan.NONE);
+        }
+        Optional<String> fault = fileSystemFault(findings);
+        if (fault.isPresent()) {
+            return NodePlan.refused(node, fault.get());
         }
         ClusterStatus cluster = operations.cluster(node);
         HighAvailability ha = cluster.ha();
@@ -184,7 +205,8 @@ record Gate(Operations operations, MaintenanceRequest request) {
     List<OpenFinding> readiness(MaintainedNode node) throws NodeException, InterruptedException {
         return operations.scan(
                 node,
-                check -> Set.of(BOOTS, COROSYNC, MEMBER_LOGIN, RUNNING).contains(check)
+                check -> Set.of(Causes.FILE_SYSTEM, BOOTS, COROSYNC, MEMBER_LOGIN, RUNNING)
+                                .contains(check)
                         || (request.upgrade() && check.equals(REPOSITORIES)));
     }
 

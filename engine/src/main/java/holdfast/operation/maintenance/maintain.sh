@@ -14,7 +14,10 @@ die() {
 
 directories() { (umask 077 && mkdir -p "$S") || exit 1; }
 
-mounted() { if [ -d /etc/pve ] && ! timeout 10 test -L /etc/pve/local; then die '/etc/pve is not available'; fi; }
+mounted() {
+    [ ! -d /etc/pve ] || timeout 10 test -L /etc/pve/local ||
+        die '/etc/pve is not available, because pve-cluster is not running or is hung; the check cluster.filesystem shows its error and the repair'
+}
 
 # Exits with 74 if /etc/pve has quorum and still cannot be written. After one failed write to its database, the cluster
 # file system refuses all writes until it is restarted, so waiting is useless.

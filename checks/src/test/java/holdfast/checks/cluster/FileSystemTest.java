@@ -1,0 +1,72 @@
+package holdfast.checks.cluster;
+
+import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
+
+import holdfast.model.proxmox.Pmxcfs;
+import holdfast.testkit.CheckBench;
+import holdfast.testkit.FakeSource;
+import org.junit.jupiter.api.Test;
+
+/** The errors are those of pmxcfs on Proxmox VE 8.4 and 9.2. */
+final class FileSystemTest {
+
+    private static final String RESTART = "systemctl reset-failed pve-cluster; systemctl restart pve-cluster";
+
+    private static CheckBench faulty(String state, String unit, String error, String ha, String obstacles) {
+        String output = section("state", state)
+                + section("unit", unit)
+                + section("log", error)
+                + section("ha", ha)
+                + section("failed", unit.equals("failed") ? "pvestatd pve-guests" : "")
+                + section("obstacles", obstacles)
+                + finished();
+        return bench(
+                new FileSystem(),
+                new FakeSource().outputs(Pmxcfs.PROBE_NAME, output).unavailable("proxmox.services", "not read"));
+    }
+
+    @Test
+    void refusedWritesFailAfterTheDiskWasFreed() {
+        faulty(
+                        "refuses Input/output error",
+                        "active",
+                        "commit transaction failed: database or disk is full",
+                        "none",
+                        "")
+                .fails("refuses every write to /etc/pve (Input/output error); its error: commit transaction failed")
+                .advising(RESTART)
+                .notAdvising("free space")
+                .notAdvising("pve-ha-lrm")
+                .offersNoFix();
+    }
+
+    @Test
+    void failedServiceGetsTheWholeRepair() {
+        faulty("unmounted", "failed", "Unable to resolve node name 'pve1' to a non-loopback IP address", "none", "name")
+                .fails("pve-cluster has failed, so /etc/pve is not mounted; its error: Unable to resolve")
+                .advising("in /etc/hosts")
+                .advising(RESTART)
+                .advising("systemctl start pvestatd")
+                .advising("pvenode startall");
+    }
+
+    @Test
+    void armedWatchdogIsStatedAsRisk() {
+        faulty("hung", "active", "", "armed", "")
+                .fails("pve-cluster is hung")
+                .advising("it can reset the node and its guests")
+                .advising("systemctl stop pve-ha-lrm")
+                .advising("systemctl start pve-ha-crm pve-ha-lrm");
+    }
+
+    @Test
+    void unreadServiceIsUnknown() {
+        FakeSource node = new FakeSource()
+                .outputs(Pmxcfs.PROBE_NAME, section("state", "works") + finished())
+                .unavailable("proxmox.services", "not read");
+
+        bench(new FileSystem(), node).isUnknown("the state of pve-cluster.service is unknown");
+    }
+}
