@@ -72,6 +72,7 @@ final class MicrocodeTest {
     @Test
     void virtualMachineIsSkippedAndAnotherCpuIsUnknown() {
         assertThat(scan("GenuineIntel virtual\n", "bash")).isInstanceOf(Verdict.NotApplicable.class);
+        assertThat(scan("ARM physical\n", "bash")).isInstanceOf(Verdict.NotApplicable.class);
         assertThat(scan("HygonGenuine physical\n", "amd64-microcode")).isInstanceOf(Verdict.Unknown.class);
         assertThat(scan("", "intel-microcode")).isInstanceOf(Verdict.Unknown.class);
     }

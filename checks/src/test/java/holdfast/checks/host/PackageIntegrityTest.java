@@ -70,6 +70,22 @@ final class PackageIntegrityTest {
                 .failsAs(Severity.HIGH, "/usr/bin/tool is changed; /usr/share/ui.js is changed");
     }
 
+        @Test
+    void hookThatPatchesTheInterfaceIsNamed(@TempDir Path root) {
+        String script = root + "/usr/local/bin/patch";
+        ScriptNode node = node(root)
+                .moving("etc")
+                .file("/usr/share/ui.js", "patched")
+                .file("/usr/local/bin/patch", "sed -i /notice/d /usr/share/ui.js\n")
+                .file("/etc/apt/apt.conf.d/90patch", "DPkg::Post-Invoke { \"%s\"; };\n".formatted(script))
+                .file("/etc/cron.d/old", "# sed -i /notice/d /usr/share/ui.js\n");
+
+        check(node)
+                .fails("/etc/apt/apt.conf.d/90patch through ")
+                .advising("first remove the ")
+                .notAdvising("cron.d");
+    }
+
     @Test
     void interruptedUpgradeAndDamagedDatabaseAreUnknown(@TempDir Path root) {
         ScriptNode node = node(root);

@@ -94,6 +94,8 @@ final class UnattendedUpgradesTest {
                 .program("systemctl", "echo active")
                 .file("/usr/share/unattended-upgrades/20auto-upgrades", setting)
                 .file("/etc/apt/apt.conf.d/20auto-upgrades", setting)
+                .file("/usr/share/unattended-upgrades/50stock", setting + "//Unattended-Upgrade::Mail \"\";\n")
+                .file("/etc/apt/apt.conf.d/50stock", setting + "Unattended-Upgrade::Mail \"root\";\n")
                 .file("/etc/apt/apt.conf.d/52own", setting)
                 .file("/etc/apt/apt.conf.d/52own.bak", setting)
                 .file("/etc/apt/apt.conf.d/53comment", "// " + setting + "Unattended-Upgrade::Mail \"root\";\n");
