@@ -149,7 +149,7 @@ final class AdminAccountFix {
                 .manual("useradd -m -s /bin/bash -p '*' -K PASS_MAX_DAYS=99999 -f -1 -e '' " + user);
         Change hasNoGroup = new Change.Precondition(
                 "! getent group %s >/dev/null".formatted(Shell.quote(user)),
-                "a group named %s exists, and an account of that name would get its rights".formatted(user),
+                "a group named %s exists, and an account of that name would get its permissions".formatted(user),
                 otherName);
         return steps(List.of(
                         hasNoGroup,

@@ -20,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Whether the bans of holdfast's two jails block a client.
@@ -82,8 +84,9 @@ record Bans(
             }
         }
         // fail2ban creates its rules at the first ban, so only a banned address shows that they are missing.
-        boolean usesOnlyRules = blocking.stream().allMatch(action -> action.kind() == BanAction.Kind.FILTER);
-        if (faults.isEmpty() && usesOnlyRules) {
+        Set<BanAction.Kind> kinds = blocking.stream().map(BanAction::kind).collect(Collectors.toSet());
+        boolean needsRules = kinds.contains(BanAction.Kind.FILTER) && !kinds.contains(BanAction.Kind.OTHER);
+        if (faults.isEmpty() && needsRules) {
             bannedBy(jail).stream()
                     .filter(address -> access(filter, ports, address).stream()
                             .anyMatch(access -> access.in().contains(address)))
@@ -96,15 +99,22 @@ record Bans(
         return faults;
     }
 
-    /** Returns the actions of a jail if none is recognized, and no banned address shows that one of them blocks. */
+    /** Returns the unrecognized actions of a jail if a port depends on them, and no banned address shows that one of them blocks. */
     List<String> unverified(String jail, List<Integer> ports, Reading<PacketFilter> filter) {
         List<BanAction> blocking = blocking(jail);
-        boolean isRecognized = blocking.stream().anyMatch(action -> action.kind() != BanAction.Kind.UNKNOWN);
+        List<BanAction> recognized = blocking.stream()
+                .filter(action -> action.kind() != BanAction.Kind.UNKNOWN)
+                .toList();
+        boolean isRecognized =
+                ports.stream().allMatch(port -> recognized.stream().anyMatch(action -> action.covers(port)));
         boolean hasEvidence =
                 bannedBy(jail).stream().anyMatch(address -> isBlockedByBan(access(filter, ports, address), address));
         return isRecognized || hasEvidence
                 ? List.of()
-                : blocking.stream().map(BanAction::name).toList();
+                : blocking.stream()
+                        .filter(action -> !recognized.contains(action))
+                        .map(BanAction::name)
+                        .toList();
     }
 
     private List<InetAddress> bannedBy(String jail) {
@@ -162,7 +172,7 @@ record Bans(
             if (blocking(jail).isEmpty() && isUnchanged && actions.stream().anyMatch(BanAction::hasFailed)) {
                 return Optional.of(Remedy.refused(
                         "a restart would hide the failed ban, but not remove its cause",
-                        "find the cause, and correct it: grep ERROR /var/log/fail2ban.log",
+                        "find the cause in the log of fail2ban, and correct it; with the default log: grep ERROR /var/log/fail2ban.log",
                         Advice.onNode("then restart fail2ban", "systemctl restart fail2ban")
                                 .loading(Service.FAIL2BAN.restart())));
             }

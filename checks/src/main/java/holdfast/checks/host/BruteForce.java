@@ -191,7 +191,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
         Verdict.Pass noted = unverified.isEmpty()
                 ? pass
                 : pass.noting(
-                        "whether fail2ban's bans block a client is not verified, because holdfast does not recognize the action "
+                        "it is not verified that bans block clients, because holdfast does not recognize the action "
                                 + Plural.list(unverified, 3));
         return ApiProxies.unprotected(
                         state.apiClients(), policy.host().fail2ban().exempt())

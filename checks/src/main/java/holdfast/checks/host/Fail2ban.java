@@ -47,7 +47,7 @@ public final class Fail2ban {
     private static final Change STARTS = new Change.Precondition(
             TRIAL + "trial -t",
             "fail2ban would not start with your own jails",
-            "correct or disable that jail, then run the fix again. Debian 12 and 13 write no daemon.log, so a jail for it needs 'backend = systemd'");
+            "correct or disable that jail, then run the fix again. If its log file is missing, as daemon.log is on Debian 12 and 13, the jail needs 'backend = systemd'");
 
     private static final Duration LIMIT = Duration.ofSeconds(45);
 

@@ -16,7 +16,7 @@ sub action_row {
     my ($start, $ban) = map { $property->($_) =~ s/<iptables>/iptables/gr } "actionstart", "actionban";
     my $known = join "|", qw(iptables ipset nft ufw firewall-cmd shorewall ip);
     my $begins = qr/(?:^|[;&|{(]|\b(?:then|do|else)\b)\s*/m;
-    my @programs = "$start\n$ban" =~ m{$begins(?:/usr)?(?:/s?bin/)?($known)(?=\s)}g;
+    my @programs = "$start\n$ban" =~ m{$begins(?:/usr)?(?:/s?bin/)?($known)(?=[\s<])}g;
     my ($kind, $problem) = classify($jail, "$start\n$ban", { map { $_ => 1 } @programs });
     my @scripts = $kind eq "unknown" ? $ban =~ m{\A\s*(/[\w./-]+)(?=\s|\z)} : ();
     my ($missing) = ((grep { !installed($_) } @programs), grep { !-x } @scripts);
@@ -81,7 +81,7 @@ sub action_settings {
             $number++;
             if ($line =~ /^\[(.*)\]/) { $section = $1 }
             my ($key, $value) = $applies{$section} ? $line =~ /^(action|banaction|chain|chain_hook)\s*[=:]\s*(.*?)\s*$/ : () or next;
-                        next if $value eq "%(action_)s";
+            next if $value eq "%(action_)s";
             push @found, "$file:$number $key" . ($value =~ /^([\w%()-]+)(?:\[.*)?\z/ ? " = $1" : "");
         }
     }

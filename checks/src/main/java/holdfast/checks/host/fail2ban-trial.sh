@@ -13,7 +13,8 @@ trial() { # OPTION
         printf '%s\n' "$output"
         return "$status"
     fi
-    error=$(printf '%s\n' "$output" | sed -n "s,$copy,/etc/fail2ban,g; s/.* ERROR  *//p" | head -n 1)
+    # An error can quote a setting, which may contain an API key.
+    error=$(printf '%s\n' "$output" | sed -n "s,$copy,/etc/fail2ban,g; s/ Raw value:.*//; s/, found: .*//; s/.* ERROR  *//p" | head -n 1)
     jail=$(printf '%s\n' "$error" | sed -n 's/.* for \([A-Za-z0-9_.-]*\) jail$/\1/p')
     files=$(grep -lsxF "[$jail]" /etc/fail2ban/jail.local /etc/fail2ban/jail.d/* | grep -v holdfast | tr '\n' ' ')
     echo "${error#Failed during configuration: }${files:+ (set in ${files% })}"

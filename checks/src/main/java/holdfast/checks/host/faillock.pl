@@ -10,7 +10,9 @@ for my $arguments (map { module_uses($_, 0) } qw(proxmox-ve-auth other sshd logi
         $locks{$user} = "$user\t$seconds\t$setting{dir}";
     }
 }
-my @locked = sort { ($b eq "root") <=> ($a eq "root") || $a cmp $b } keys %locks;
+# Only the first accounts are examined. An attack also locks system accounts, so those come last.
+my %rank = map { $_ => $_ eq "root" ? 0 : getpwnam($_) >= 1000 ? 1 : 2 } keys %locks;
+my @locked = sort { $rank{$a} <=> $rank{$b} || $a cmp $b } keys %locks;
 section("locked", join "\n", map { $locks{$_} } grep { is_administrator($_) } splice @locked, 0, 10);
 section("finished");
 

@@ -93,8 +93,8 @@ sub grub_menu {
 # its options.
 sub sshd_obstacle {
     return "disabled" if -e "/etc/ssh/sshd_not_to_be_run";
-        my @options = sshd_next_options();
-my ($text, $status);
+    my @options = sshd_next_options();
+    my ($text, $status);
     local $time_limit = 6;
     for my $has_options (0, 1) {
         ($text, $status) = $has_options ? sshd_settings(@options) : output("sshd", "-t");

@@ -19,9 +19,9 @@ survey() { # OWN_FILE
     for file in /etc/apt/apt.conf /etc/apt/apt.conf.d/*; do
         # apt reads only these names.
         printf '%s\n' "${file##*/}" | grep -qE '^([[:alnum:]_-]+|[[:alnum:]_.-]+\.conf)$' || continue
-                if [ "$file" = "$1" ] || [ "$(overridable "$file")" = "$(overridable "/usr/share/unattended-upgrades/${file##*/}")" ]; then continue; fi
+        if [ "$file" = "$1" ] || [ "$(overridable "$file")" = "$(overridable "/usr/share/unattended-upgrades/${file##*/}")" ]; then continue; fi
         if overridable "$file" | grep -qiE '^[^/#]*(Unattended-Upgrade|Periodic)'; then
-echo "settings $file"
+            echo "settings $file"
         fi
     done
     for timer in apt-daily.timer apt-daily-upgrade.timer; do

@@ -253,6 +253,12 @@ final class BruteForceTest {
     }
 
     @Test
+    void unrecognizedActionDoesNotHideAnOpenPort() {
+        withActions("nftables\tfilter\t\t22", "chat\tunknown\t\t0:65535")
+                .passesThoughUnread("does not recognize the action chat");
+    }
+
+    @Test
     void runningJailsAreVerified() {
         node(
                         "",

@@ -33,7 +33,7 @@ public record Pmxcfs(State state, String refusal, Optional<PmxcfsDiagnosis> diag
     public static final Probe<Pmxcfs> PROBE = Probe.command(
             PROBE_NAME,
             Perl.command(SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(Pmxcfs.class, "pmxcfs.pl")),
-            Duration.ofSeconds(20),
+            Duration.ofSeconds(30),
             output -> parse(Sections.parse(output.stdout()).finished()));
 
     private static Pmxcfs parse(Sections sections) {

@@ -90,7 +90,7 @@ public record PmxcfsDiagnosis(String unit, String error, String ha, List<String>
         }
         if (obstacles.contains("not-empty")) {
             steps.add(
-                    "move the files that were written to the mount point, which must be empty: mv /etc/pve /root/etc-pve.\"$(date +%s)\" && install -d /etc/pve");
+                    "move the files that were written to the mount point, which must be empty: test ! -L /etc/pve/local && mv /etc/pve /root/etc-pve.\"$(date +%s)\" && install -d /etc/pve");
         }
         if (unit.equals("masked")) {
             steps.add("allow the service to start: systemctl unmask pve-cluster");

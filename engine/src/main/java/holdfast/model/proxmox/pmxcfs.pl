@@ -1,8 +1,8 @@
 # Tests whether pmxcfs serves /etc/pve and accepts writes. Only after a failure does it look for the cause.
 # Requires sections.pl and units.pl.
 my $state = test();
-if ($state =~ /^refuses/) {
-    # After a change of the membership, writes fail for a moment.
+if ($state =~ /^(?:refuses|hung)/) {
+    # After a change of the membership, or on a busy disk, requests fail or stall for a moment.
     sleep 2;
     $state = test();
 }
@@ -17,7 +17,7 @@ sub test {
     my ($text, $status) = output(sub {
         if (!defined readlink "/etc/pve/local") { print "unmounted"; return }
         if (!((lstat "/etc/pve/local")[2] & oct 200)) { print "no-quorum"; return }
-                my $members = needed("/etc/pve/.members");
+        my $members = needed("/etc/pve/.members");
         if ($members =~ /"cluster":/) { print member_state($members); return }
         opendir(my $nodes, "/etc/pve/nodes") or give_up("/etc/pve/nodes: $!");
         give_up("/etc/pve/nodes: is empty") if !grep { !/^[.]/ } readdir $nodes;
@@ -60,7 +60,8 @@ sub last_error {
     my @journal = ("journalctl", "-q", "-b", "-o", "cat", "-p", "crit", "-t", "pmxcfs", $unit->{MainPID} ? "_PID=$unit->{MainPID}" : ());
     return "" if ($unit->{ActiveState} // "inactive") eq "inactive";
     my ($database) = $unit->{MainPID} ? (output(@journal, "-n", 2, "-g", '^\[database\](?!.*rollback)'))[0] =~ /^(\[.*)/m : ();
-    my @lines = (output(@journal, "-n", 3))[0] =~ /^(\[.*)/mg;
+    # These errors are normal while corosync starts.
+    my @lines = grep { !/_initialize failed|can't initialize service/ } (output(@journal, "-n", 3))[0] =~ /^(\[.*)/mg;
     return ($database // $lines[-1] // "") =~ s/^\[\w+\] crit: |#0\d\d$//gr;
 }
 
@@ -77,7 +78,9 @@ sub obstacles {
     my $name = (slurp("/proc/sys/kernel/hostname") // "") =~ s/[.\n].*//sr;
     push @found, "name" if !grep { !/^(?:127[.]|::1$)/ } (output("getent", "ahosts", $name))[0] =~ /^([0-9a-f.:]+) /mg;
     if ($state eq "unmounted" && opendir(my $mount_point, "/etc/pve")) {
-        push @found, "not-empty" if grep { !/^[.][.]?$/ } readdir $mount_point;
+        # The service may have started since the test.
+        my @entries = grep { !/^[.][.]?$/ } readdir $mount_point;
+        push @found, "not-empty" if @entries && !-l "/etc/pve/local";
     }
     return @found;
 }

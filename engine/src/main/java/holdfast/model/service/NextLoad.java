@@ -32,7 +32,7 @@ public record NextLoad(List<String> changed, List<LoadFault> faults) {
      */
     public record Clients(Policy policy, LoginUsed login, Optional<String> hostKey) {}
 
-    /** Evaluates the value of {@link Service#probe}. */
+    /** Evaluates the value of {@link ServiceProbe#of}. */
     public static Reading<NextLoad> of(Service service, Sections output, Clients clients) {
         try {
             return switch (output.required("state")) {

@@ -31,10 +31,10 @@ finish("examined");
 
 # Returns whether the next start has other options than the running daemon, and those options.
 sub options {
-        my @running = sshd_running_options($pid);
+    my @running = sshd_running_options($pid);
     my @next = sshd_next_options();
     return (0, @next) if "@next" eq "@running";
-# systemd creates this directory when it starts the unit. Without a later edit, the unit itself has the options.
+    # systemd creates this directory when it starts the unit. Without a later edit, the unit itself has the options.
     return (1, @next) if -d "/run/sshd" && found([$defaults], "-newercm", "/run/sshd");
     return (0, @running);
 }

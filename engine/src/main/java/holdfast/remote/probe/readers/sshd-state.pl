@@ -19,7 +19,7 @@ sub sshd_running_options {
     my ($process) = @_;
     my ($options) = process_title($process) =~ m{/sshd (.*)}s or return;
     $options =~ s/ *(?:\[listener\].*)?\z//s;
-    return grep { $_ ne "-D" } map { /^(-\w) (.*)/s ? ($1, $2) : $_ } split / (?=-)/, $options;
+    return grep { $_ ne "-D" } map { /^(-[46Deq]*\w) (.*)/s ? ($1, $2) : $_ } split / (?=-)/, $options;
 }
 
 # Returns the options of the next start. systemd uses the last assignment.
