@@ -14,7 +14,6 @@ import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,11 +30,7 @@ import java.util.stream.Collectors;
  * @param banned some of the addresses that each jail has banned, by jail
  * @param settings the lines of the owner's files that choose the action
  */
-record Bans(
-        List<BanAction> running,
-        List<BanAction> planned,
-        Map<String, List<InetAddress>> banned,
-        List<String> settings) {
+record Bans(List<BanAction> running, List<BanAction> planned, Map<String, List<Cidr>> banned, List<String> settings) {
 
     private static final List<String> JAILS = List.of(Fail2ban.SSH_JAIL, Fail2ban.API_JAIL);
 
@@ -44,10 +39,10 @@ record Bans(
             Map.of("iptables", "iptables", "nft", "nftables", "ipset", "ipset");
 
     static Bans parse(Sections sections) {
-        Map<String, List<InetAddress>> banned = new HashMap<>();
+        Map<String, List<Cidr>> banned = new HashMap<>();
         sections.rows("banned", "\\S+\\t[0-9a-fA-F.:]+")
                 .forEach(row ->
-                        Cidr.address(row[1]).ifPresent(banned.computeIfAbsent(row[0], jail -> new ArrayList<>())::add));
+                        Cidr.parse(row[1]).ifPresent(banned.computeIfAbsent(row[0], jail -> new ArrayList<>())::add));
         return new Bans(
                 BanAction.parse(sections, "actions"),
                 BanAction.parse(sections, "planned-actions"),
@@ -88,13 +83,13 @@ record Bans(
         boolean needsRules = kinds.contains(BanAction.Kind.FILTER) && !kinds.contains(BanAction.Kind.OTHER);
         if (faults.isEmpty() && needsRules) {
             bannedBy(jail).stream()
-                    .filter(address -> access(filter, ports, address).stream()
-                            .anyMatch(access -> access.in().contains(address)))
+                    .filter(address ->
+                            access(filter, ports, address).stream().anyMatch(access -> includes(access.in(), address)))
                     .findFirst()
                     .ifPresent(address -> faults.add(new FaultMessage(
                             FaultId.of("ban-without-rule", jail),
                             "the fail2ban jail %s has banned %s, but the packet filter still admits that address"
-                                    .formatted(jail, Cidr.of(address).shortest()))));
+                                    .formatted(jail, address.shortest()))));
         }
         return faults;
     }
@@ -117,28 +112,31 @@ record Bans(
                         .toList();
     }
 
-    private List<InetAddress> bannedBy(String jail) {
+    private static boolean includes(AddressSet addresses, Cidr address) {
+        return !addresses.and(AddressSet.of(address)).isEmpty();
+    }
+
+    private List<Cidr> bannedBy(String jail) {
         return banned.getOrDefault(jail, List.of());
     }
 
     /** The Proxmox VE firewall may block the address anyway. */
-    private static boolean isBlockedByBan(List<Reachability> bySocket, InetAddress address) {
+    private static boolean isBlockedByBan(List<Reachability> bySocket, Cidr address) {
         return !bySocket.isEmpty()
                 && bySocket.stream()
-                        .allMatch(access -> !access.possible().contains(address)
-                                && access.rule(AddressSet.of(Cidr.of(address)))
+                        .allMatch(access -> !includes(access.possible(), address)
+                                && access.rule(AddressSet.of(address))
                                         .filter(rule -> !rule.matches("-A (PVEFW|GROUP)-.*|.*proxmox-firewall.*"))
                                         .isPresent());
     }
 
-    private static List<Reachability> access(Reading<PacketFilter> filter, List<Integer> ports, InetAddress address) {
+    private static List<Reachability> access(Reading<PacketFilter> filter, List<Integer> ports, Cidr address) {
         return filter.stream()
                 .flatMap(rules -> rules.sockets().stream()
                         .filter(socket -> !socket.isLocal()
                                 && socket.transport() == Transport.TCP
                                 && ports.contains(socket.port()))
-                        .flatMap(
-                                socket -> rules.callers(socket, Cidr.of(address).isIpv6()).stream()))
+                        .flatMap(socket -> rules.callers(socket, address.isIpv6()).stream()))
                 .toList();
     }
 
