@@ -70,7 +70,7 @@ final class PackageIntegrityTest {
                 .failsAs(Severity.HIGH, "/usr/bin/tool is changed; /usr/share/ui.js is changed");
     }
 
-        @Test
+    @Test
     void hookThatPatchesTheInterfaceIsNamed(@TempDir Path root) {
         String script = root + "/usr/local/bin/patch";
         ScriptNode node = node(root)
