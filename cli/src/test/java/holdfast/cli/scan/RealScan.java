@@ -18,9 +18,12 @@ record RealScan(RealCluster cluster, Path directory) {
         return under("", user, more);
     }
 
-    /** Like {@link #as}, with even longer time limits, for nodes on which nothing hangs. */
+    /**
+     * Like {@link #as}, for nodes on which nothing hangs. The stand-in for pmxcfs serves one request at a time, and gets
+     * little CPU time while the probes of three nodes compete with other tests. So the nodes are read one by one.
+     */
     Invocation withoutTimeouts(String user) {
-        return as(user, "-v", "--time-factor", "5");
+        return as(user, "-v", "--forks", "1", "--time-factor", "10");
     }
 
     /** Like {@link #as}, with additional policy rules. */
