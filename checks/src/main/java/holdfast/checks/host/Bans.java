@@ -34,6 +34,9 @@ record Bans(List<BanAction> running, List<BanAction> planned, Map<String, List<C
 
     private static final List<String> JAILS = List.of(Fail2ban.SSH_JAIL, Fail2ban.API_JAIL);
 
+    /** The port of both jails in {@code fail2ban-trial.sh}. A planned action that covers it follows its jail's ports. */
+    private static final int TRIAL_PORT = 64999;
+
     /** The Debian packages of the programs that the fix can install. */
     private static final Map<String, String> PACKAGES =
             Map.of("iptables", "iptables", "nft", "nftables", "ipset", "ipset");
@@ -144,24 +147,17 @@ record Bans(List<BanAction> running, List<BanAction> planned, Map<String, List<C
      * Returns the refusal of a fix after which a jail would still not block. holdfast never replaces the owner's action.
      *
      * @param installed the packages that the fix installs
+     * @param ports the ports that each jail must block
      */
-    Optional<Remedy> obstacle(List<String> installed) {
+    Optional<Remedy> obstacle(List<String> installed, Map<String, List<Integer>> ports) {
         for (String jail : JAILS) {
             List<BanAction> actions = of(jail, planned);
-            boolean wouldWork = actions.stream()
-                    .anyMatch(action -> action.mayBlock()
-                            || action.missingProgram()
-                                    .map(PACKAGES::get)
-                                    .filter(installed::contains)
-                                    .isPresent());
-            if (!actions.isEmpty() && !wouldWork) {
-                return Optional.of(Remedy.refused(
-                        "the jail %s would block no client: %s".formatted(jail, BanAction.describe(actions)),
-                        repair(actions),
-                        "then run the fix again"));
+            Optional<String> why = whyNotBlocking(actions, installed, ports.getOrDefault(jail, List.of()));
+            if (!actions.isEmpty() && why.isPresent()) {
+                return Optional.of(Remedy.refused("the jail %s %s".formatted(jail, why.get()), repair(actions), "then run the fix again"));
             }
         }
-        for (String jail : JAILS) {
+for (String jail : JAILS) {
             List<BanAction> actions = of(jail, running);
             boolean isUnchanged = of(jail, planned).stream()
                     .map(BanAction::name)
@@ -173,6 +169,21 @@ record Bans(List<BanAction> running, List<BanAction> planned, Map<String, List<C
                         "find the cause in the log of fail2ban, and correct it; with the default log: grep ERROR /var/log/fail2ban.log",
                         Advice.onNode("then restart fail2ban", "systemctl restart fail2ban")
                                 .loading(Service.FAIL2BAN.restart())));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> whyNotBlocking(List<BanAction> actions, List<String> installed, List<Integer> ports) {
+        List<BanAction> working = actions.stream()
+                .filter(action -> action.mayBlock() || action.missingProgram().map(PACKAGES::get).filter(installed::contains).isPresent())
+                .toList();
+        if (working.isEmpty()) {
+            return Optional.of("would block no client: " + BanAction.describe(actions));
+        }
+        for (int port : ports) {
+            if (working.stream().noneMatch(action -> action.covers(port) || action.covers(TRIAL_PORT))) {
+                return Optional.of("would not block port %d, because its action %s has ports of its own".formatted(port, working.getFirst().name()));
             }
         }
         return Optional.empty();

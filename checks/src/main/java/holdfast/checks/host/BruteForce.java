@@ -192,7 +192,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                 ? pass
                 : pass.noting(
                         "it is not verified that bans block clients, because holdfast does not recognize the action "
-                                + Plural.list(unverified, 3));
+                                + Plural.list(unverified, 3) + "; a scan verifies that while an address is banned");
         return ApiProxies.unprotected(
                         state.apiClients(), policy.host().fail2ban().exempt())
                 .map(noted::noting)

@@ -1,5 +1,6 @@
 package holdfast.checks.host;
 
+import java.util.Map;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Printable;
 import holdfast.base.text.Shell;
@@ -144,7 +145,7 @@ public final class Fail2ban {
                     "a fail2ban jail name contains unsupported characters",
                     "use only letters, digits, '.', '_' and '-' in jail names");
         }
-        Optional<Remedy> obstacle = state.bans().obstacle(state.missing());
+        Optional<Remedy> obstacle = state.bans().obstacle(state.missing(), Map.of(SSH_JAIL, state.sshPorts(), API_JAIL, List.of(apiPort)));
         if (obstacle.isPresent()) {
             return obstacle.get();
         }

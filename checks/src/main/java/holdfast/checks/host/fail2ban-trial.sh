@@ -5,7 +5,8 @@ trial() { # OPTION
     # A link in the copy would lead the write below to the real directory.
     cp -rL /etc/fail2ban/. "$copy" 2>"$copy/.errors"
     mkdir -p "$copy/jail.d"
-    printf '[%s]\nenabled = true\nbackend = systemd\nfilter = sshd\n' sshd holdfast-proxmox >"$copy/jail.d/zz-holdfast.local"
+    # The port shows whether an action blocks the ports of its jail (Bans.TRIAL_PORT).
+    printf '[%s]\nenabled = true\nbackend = systemd\nfilter = sshd\nport = 64999\n' sshd holdfast-proxmox >"$copy/jail.d/zz-holdfast.local"
     output=$(fail2ban-client -c "$copy" "$1" 2>&1)
     status=$?
     rm -rf "$copy"

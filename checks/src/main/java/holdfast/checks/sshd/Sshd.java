@@ -70,7 +70,7 @@ record Sshd(
     private static final String LIKE = "like ";
 
     /** The sections whose failure is reported by the checks that need them. */
-    private static final List<String> MAY_FAIL = List.of("loaded", "changed", "uptime", "people", "fingerprints");
+    private static final List<String> MAY_FAIL = List.of("unloaded", "people", "fingerprints");
 
     /** Addresses that belong to no host: the documentation networks of RFC 5737 and RFC 3849. */
     private static final List<String> OUTSIDE = List.of("203.0.113.77", "2001:db8:ffff::77");
@@ -286,7 +286,7 @@ record Sshd(
                         String.join("|", KEYWORDS).toLowerCase(Locale.ROOT)),
                 Duration.ofSeconds(25),
                 output -> output.ok()
-                        ? parse(Sections.withClocks(output))
+                        ? parse(Sections.parse(output.stdout()))
                         : Reading.unknown("sshd could not be queried: %s", output.errorMessage()));
     }
 

@@ -55,7 +55,7 @@ public final class SshdFact implements Fact<SshdFact.State> {
     private static final String SCRIPT = "splice @ARGV, 3, @ARGV, join '|', 'usepam', @ARGV[3 .. $#ARGV];\n"
             + SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER, SourceReader.SSHD)
             + ScriptFile.beside(Sshd.class, "effective.pl")
-            + "clocks();\nsection('finished');\n";
+            + "section('finished');\n";
 
     private static final LoginKeys NO_KEYS = new LoginKeys(Map.of(), Map.of(), List.of(), Optional.empty(), false);
 
@@ -106,7 +106,7 @@ public final class SshdFact implements Fact<SshdFact.State> {
                 new ProbeCommand(
                         "fact.sshd", Perl.command(SCRIPT, arguments.toArray(String[]::new)), Duration.ofSeconds(25)),
                 output -> output.ok()
-                        ? Sshd.parse(Sections.withClocks(output), sections -> NO_KEYS)
+                        ? Sshd.parse(Sections.parse(output.stdout()), sections -> NO_KEYS)
                                 .map(State::new)
                         : Reading.unknown("sshd could not be queried: %s", output.errorMessage()));
     }

@@ -10,11 +10,9 @@ my $algorithms = "kexalgorithms|ciphers|macs|hostkeyalgorithms";
 installed("sshd") or give_up("sshd is not installed", 127);
 
 # The command-line options of the running daemon override its files.
-my ($unit, $unit_status) = show_units("MainPID,ActiveState,ExecMainStartTimestampMonotonic,ExecReload", "--timestamp=unix", "ssh.service", "ssh.socket");
-my ($service, $socket) = unit_properties($unit);
-$unit =~ s/\n\n.*/\n/s;
+my ($service, $socket) = sshd_units();
 section("socket", ($socket->{ActiveState} // "") eq "active" ? "yes" : "");
-my ($pid, $load_mark) = sshd_listener(($service->{MainPID} // "") =~ /^(\d+)$/);
+my ($pid) = sshd_listener($service->{MainPID});
 my @options = $pid && -r "/proc/$pid/cmdline" ? sshd_running_options($pid) : sshd_next_options();
 my $main_file = main_file();
 sub main_file {
@@ -105,14 +103,9 @@ sub wild {
     return qr/^$regex\z/s;
 }
 
-# Determine whether the daemon has loaded its files since they last changed. A file that was moved or copied into place
-# may have an old mtime, so its ctime counts too.
-my %files = map { $_->[0] => 1 } @written;
-my $changed = join "", map { file_times($_) } sort keys %files, "/etc/ssh/sshd_config.d";
-sub file_times { my ($file) = @_; return map { "$_ $file\n" } (stat $file)[9, 10] }
-section("changed", $changed);
-section("loaded", $unit, $unit_status);
-section("read", (stat $load_mark)[9]) if $load_mark;
+# The files that the daemon has not loaded. No reload can catch up with a date in the future.
+my $unloaded = sshd_unloaded_files($service, (map { $_->[0] } @written), "/etc/ssh/sshd_config.d");
+section("unloaded", join("\n", map { ((stat)[10] > time + 1 ? "future" : "edited") . " $_" } @{$unloaded // []}), $unloaded ? 0 : 1);
 
 # The source addresses to test: members, this node, admin networks, addresses in Match blocks, and outside addresses.
 my $me = slurp("/proc/sys/kernel/hostname") // "";

@@ -140,5 +140,4 @@ for my $owner (sort keys %{{ %key_report, map { $_ => 1 } @people, "*", "/" }}) 
 }
 login_agents();
 if (my $wrappers = tcp_wrappers()) { section("wrappers", $wrappers) }
-clocks();
 section("finished");

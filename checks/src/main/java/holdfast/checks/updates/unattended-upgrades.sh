@@ -11,16 +11,18 @@ excluded() {
 
 # Prints the lines of a file that the fix could override. It adds to a blacklist, and leaves the settings for mail alone.
 overridable() {
+    [ -f "$1" ] || return 0
     sed -E 's,(^|[[:space:]])//.*,,; s/[[:space:]]+//g; /^$/d
-        /^Unattended-Upgrade::Package-Blacklist\{$/I,/^\};/d; /^Unattended-Upgrade::(Package-Blacklist|Mail|Sender)/Id' "$1" 2>/dev/null
+        /^Unattended-Upgrade::Package-Blacklist\{$/I,/^\};/d; /^Unattended-Upgrade::(Package-Blacklist|Mail|Sender)/Id' "$1"
 }
 
 survey() { # OWN_FILE
     for file in /etc/apt/apt.conf /etc/apt/apt.conf.d/*; do
         # apt reads only these names.
         printf '%s\n' "${file##*/}" | grep -qE '^([[:alnum:]_-]+|[[:alnum:]_.-]+\.conf)$' || continue
-        if [ "$file" = "$1" ] || [ "$(overridable "$file")" = "$(overridable "/usr/share/unattended-upgrades/${file##*/}")" ]; then continue; fi
-        if overridable "$file" | grep -qiE '^[^/#]*(Unattended-Upgrade|Periodic)'; then
+        lines=$(overridable "$file") || exit
+        if [ "$file" = "$1" ] || [ "$lines" = "$(overridable "/usr/share/unattended-upgrades/${file##*/}")" ]; then continue; fi
+        if printf '%s\n' "$lines" | grep -qiE '^[^/#]*(Unattended-Upgrade|Periodic)'; then
             echo "settings $file"
         fi
     done

@@ -1,5 +1,9 @@
 package holdfast.checks.host;
 
+import holdfast.audit.check.PresentFiles;
+import holdfast.model.policy.Policy;
+import java.util.Set;
+import holdfast.model.policy.Policies;
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.finished;
@@ -235,6 +239,34 @@ final class BruteForceTest {
     }
 
     @Test
+    void actionWithPortsOfItsOwnIsRefusedBeforeTheFix() {
+        withActions("iptables-multiport\tfilter\t\t22")
+                .fails("does not block port 2222")
+                .refusesToFix("would not block port 2222, because its action iptables-multiport has ports of its own");
+    }
+
+    @Test
+    void passNamesAProxyWhoseClientsAreNotBanned() {
+        node("", with(SET_UP, Map.of("api-clients", "client 127.0.0.1 3"))).passesThoughUnread("clients of a reverse proxy at 127.0.0.1");
+        assertThat(ApiProxies.unprotected(List.of("client 192.0.2.8 1"), List.of())).isEmpty();
+    }
+
+    @Test
+    void formerAdminNetworkStaysExemptWhileTheFirewallAdmitsIt() {
+        String jail = "holdfast_exempt = 127.0.0.1/8 ::1 %s 203.0.113.0/24".formatted(ADMINS);
+        PresentFiles present = new PresentFiles(Map.of(Fail2ban.JAIL, new PresentFiles.File(jail, PresentFiles.Origin.FIX, Set.of())), "", Set.of());
+        Policy emptied = Policies.builtIn().base();
+        FakeSource source = source("", SET_UP, LogPathOutput.HEALTHY)
+                .outputs("firewall.rules", packetFilter(":INPUT ACCEPT\n:PVEFW-HOST-IN -\n-A INPUT -j PVEFW-HOST-IN\n-A PVEFW-HOST-IN -s %s -j ACCEPT\n-A PVEFW-HOST-IN -j DROP".formatted(ADMINS)));
+        BruteForce check = new BruteForce();
+        BruteForce.Facts facts = check.probe(emptied).read(source).stream().findFirst().orElseThrow();
+
+        assertThat(check.reconcile(facts, emptied, present).orElseThrow().written())
+                .extracting(Change.WriteFile::model)
+                .contains(new Fail2ban.Jail(8006, Cidr.parse(ADMINS).stream().toList(), List.of(22, 2222), List.of()));
+    }
+
+    @Test
     void failedBanIsNotHiddenByRestart() {
         withActions("own\tunknown\tfailed\t0:65535")
                 .fails("has failed to ban an address since the jail started")
@@ -288,9 +320,19 @@ final class BruteForceTest {
 
     @Test
     void bannedSourceOfAListedLoginFails() {
-        String rules = section(
+        String rules = packetFilter(":INPUT ACCEPT\n:f2b-sshd -\n-A INPUT -p tcp --dport 22 -j f2b-sshd\n-A f2b-sshd -s 10.5.0.41/32 -j REJECT\n-A f2b-sshd -j RETURN");
+        CheckBench node = bench(
+                new BruteForce(), source("", SET_UP, LogPathOutput.HEALTHY).outputs("firewall.rules", rules));
+        node.under("sshd: { root_login_from: [10.5.0.0/24] }")
+                .fails("has banned 10.5.0.41,")
+                .advising("unban 10.5.0.41");
+        node.under("sshd: { root_login_from: [10.5.0.40] }").passesThoughUnread("no failed logins");
+    }
+
+    private static String packetFilter(String rules) {
+        return section(
                         "iptables",
-                        "*filter\n:INPUT ACCEPT\n:f2b-sshd -\n-A INPUT -p tcp --dport 22 -j f2b-sshd\n-A f2b-sshd -s 10.5.0.41/32 -j REJECT\n-A f2b-sshd -j RETURN\nCOMMIT")
+                        "*filter\n%s\nCOMMIT".formatted(rules))
                 + absent("proxies")
                 + section("routes", "")
                 + section("sockets", "tcp LISTEN 0 0 0.0.0.0:22 *:* users:((\"sshd\",pid=1,fd=2))")
@@ -299,11 +341,5 @@ final class BruteForceTest {
                 + section("ways6", "")
                 + section("switches", "")
                 + finished();
-        CheckBench node = bench(
-                new BruteForce(), source("", SET_UP, LogPathOutput.HEALTHY).outputs("firewall.rules", rules));
-        node.under("sshd: { root_login_from: [10.5.0.0/24] }")
-                .fails("has banned 10.5.0.41,")
-                .advising("unban 10.5.0.41");
-        node.under("sshd: { root_login_from: [10.5.0.40] }").passesThoughUnread("no failed logins");
     }
 }

@@ -194,7 +194,7 @@ final class AuthorizedKeysTest {
 
     @Test
     void unloadedConfigurationIsUnknown() {
-        on(with().changedSecondsAfterStart(60)).isUnknown("after sshd last loaded its configuration");
+        on(with().changedAfterStart()).isUnknown("after sshd last loaded its configuration");
     }
 
     @Test

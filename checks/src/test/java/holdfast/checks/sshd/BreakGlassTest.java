@@ -136,8 +136,8 @@ final class BreakGlassTest {
 
     @Test
     void unreadConfigurationOrKeysAreUnknown() {
-        ops(openToOps().changedSecondsAfterStart(60).source()).isUnknown("after sshd last loaded its configuration");
-        ops(openToOps().systemdFails("timeout").source()).isUnknown("systemd did not report");
+        ops(openToOps().changedAfterStart().source()).isUnknown("after sshd last loaded its configuration");
+        ops(openToOps().systemdFails().source()).isUnknown("systemd did not report");
         ops(openToOps().keygenFails("Killed").source()).isUnknown("ssh-keygen failed: Killed");
     }
 

@@ -39,7 +39,7 @@ final class PasswordAuthenticationTest {
         on(node().setting("passwordauthentication", "yes"))
                 .under("sshd: { password_authentication: yes }")
                 .passes("the policy allows SSH password authentication");
-        on(node().changedSecondsAfterStart(600))
+        on(node().changedAfterStart())
                 .under("sshd: { password_authentication: yes }")
                 .passes("the policy allows SSH password authentication");
     }
@@ -131,7 +131,7 @@ final class PasswordAuthenticationTest {
 
     @Test
     void unloadedConfigurationIsUnknown() {
-        on(node().changedSecondsAfterStart(60)).isUnknown("run 'systemctl reload ssh' and scan again");
+        on(node().changedAfterStart()).isUnknown("run 'systemctl reload ssh' and scan again");
     }
 
     @Test

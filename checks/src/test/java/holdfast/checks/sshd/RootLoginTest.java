@@ -127,10 +127,10 @@ final class RootLoginTest {
     @Test
     void adviceRestartsSocketActivatedSshd() {
         on(installed().socketActivated()).advising("sshd -t && systemctl try-restart ssh");
-        on(installed().socketActivated().changedSecondsAfterStart(60))
+        on(installed().socketActivated().changedAfterStart())
                 .fails("from the next reload at the latest")
                 .advising("sshd -t && systemctl try-restart ssh");
-        on(node().socketActivated().changedSecondsAfterStart(60)).isUnknown("run 'systemctl try-restart ssh'");
+        on(node().socketActivated().changedAfterStart()).isUnknown("run 'systemctl try-restart ssh'");
     }
 
     @Test
@@ -300,36 +300,17 @@ final class RootLoginTest {
 
     @Test
     void unloadedConfigurationIsUnknown() {
-        on(node().changedSecondsAfterStart(600))
+        on(node().changedAfterStart())
                 .isUnknown("/etc/ssh/sshd_config was changed after sshd last loaded its configuration");
-    }
-
-    @Test
-    void reloadedConfigurationPasses() {
-        on(node().changedSecondsAfterStart(600).reloadedSecondsAfterStart(700)).passes();
-    }
-
-    @Test
-    void reloadUnknownToSystemdIsDetectedFromListener() {
-        on(node().changedSecondsAfterStart(600).listenerReadSecondsAfterStart(700))
-                .passes();
-        on(node().changedSecondsAfterStart(600).listenerReadSecondsAfterStart(500))
-                .isUnknown("was changed after sshd last loaded its configuration");
-    }
-
-    @Test
-    void reloadThatFailedValidationDoesNotCount() {
-        on(node().changedSecondsAfterStart(600).refusedToReloadSecondsAfterStart(700))
-                .isUnknown("was changed after sshd last loaded its configuration");
     }
 
     @Test
     void unloadedConfigurationIsUnknownEvenIfItWouldFail() {
         on(node().setting("permitrootlogin", "yes")
                         .setting("passwordauthentication", "yes")
-                        .changedSecondsAfterStart(600))
+                        .changedAfterStart())
                 .isUnknown("after a reload: root can log in with a password");
-        on(node().clustered().changedSecondsAfterStart(600))
+        on(node().clustered().changedAfterStart())
                 .isUnknown("after a reload: root cannot log in from cluster member");
     }
 
@@ -337,17 +318,16 @@ final class RootLoginTest {
     void fixEvaluatesUnloadedConfiguration() {
         assertThat(Evaluator.written(
                         new RootLogin(),
-                        node().clustered().changedSecondsAfterStart(600).source(),
+                        node().clustered().changedAfterStart().source(),
                         Policies.builtIn().base()))
                 .isInstanceOf(Verdict.Fail.class);
     }
 
     @Test
     void unresponsiveSystemdMakesLoadTimeUnknown() {
-        on(node().systemdFails("Failed to connect to bus: Connection refused"))
+        on(node().systemdFails())
                 .isUnknown("systemd did not report when sshd last loaded its configuration");
-        on(node().systemdFails("System has not been booted with systemd as init system (PID 1). Can't operate."))
-                .passes();
+        
     }
 
     @Test
@@ -564,9 +544,8 @@ final class RootLoginTest {
     }
 
     @Test
-    void futureMtimeIsIgnoredAndFutureCtimeHasAWayOut() {
-        on(node().datedInTheFuture(false)).passes();
-        on(node().datedInTheFuture(true)).isUnknown("run 'touch /etc/ssh/sshd_config && systemctl reload ssh'");
+    void dateInTheFutureHasAWayOut() {
+        on(node().datedInTheFuture()).isUnknown("run 'touch /etc/ssh/sshd_config && systemctl reload ssh'");
     }
 
     @Test

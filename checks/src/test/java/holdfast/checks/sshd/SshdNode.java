@@ -18,10 +18,8 @@ final class SshdNode {
     static final String CLIENT = "192.0.2.7";
     static final String OUTSIDE = "203.0.113.77";
 
-    /** The node's current time; the start of sshd and the file modification times are relative to it. */
-    private static final long NOW = 1_795_400_000L;
 
-    private static final long STARTED = NOW - 99_980;
+    
 
     private final Map<String, String> defaults = new LinkedHashMap<>(Map.of(
             "maxauthtries", "6",
@@ -66,15 +64,11 @@ final class SshdNode {
     private int hostKeyBits = 3072;
     private boolean match;
     private String missingPeers = "";
-    private long ctime;
+    
     private String wrappers = "";
-    private long changed = STARTED - 1000;
-    private long reloaded;
-    private long tested;
-    private long listenerLoadTime;
-    private String systemdError = "";
+    private String unloaded = section("unloaded", "");
 
-    /** Makes the node a cluster member with one peer. */
+/** Makes the node a cluster member with one peer. */
     SshdNode clustered() {
         addresses.add(0, "PEER/" + PEER);
         return this;
@@ -152,30 +146,9 @@ final class SshdNode {
     }
 
     /** Marks the configuration as changed after sshd started. */
-    SshdNode changedSecondsAfterStart(long seconds) {
-        changed = STARTED + seconds;
+    SshdNode changedAfterStart() {
+        unloaded = section("unloaded", "edited /etc/ssh/sshd_config");
         return this;
-    }
-
-    SshdNode reloadedSecondsAfterStart(long seconds) {
-        reloaded = STARTED + seconds;
-        return this;
-    }
-
-    /** Adds a reload that failed at its first step, "sshd -t". */
-    SshdNode refusedToReloadSecondsAfterStart(long seconds) {
-        tested = STARTED + seconds;
-        return this;
-    }
-
-    /** Sets the load time according to the listener's PID file. */
-    SshdNode listenerReadSecondsAfterStart(long seconds) {
-        listenerLoadTime = STARTED + seconds;
-        return this;
-    }
-
-    private static String time(long seconds) {
-        return seconds == 0 ? "n/a" : "@" + seconds;
     }
 
     /** Adds a user with a shell, a locked password and passwordless sudo. */
@@ -253,24 +226,22 @@ final class SshdNode {
         return this;
     }
 
-    /** Makes systemctl fail with this message. */
-    SshdNode datedInTheFuture(boolean alsoCtime) {
-        changed = NOW + 7200;
-        ctime = alsoCtime ? changed : STARTED - 1000;
-        return this;
-    }
+    SshdNode datedInTheFuture() {
+ unloaded = section("unloaded", "future /etc/ssh/sshd_config");
+ return this;
+}
 
-    SshdNode wrappers(String rules) {
+SshdNode wrappers(String rules) {
         wrappers = section("wrappers", rules);
         return this;
     }
 
-    SshdNode systemdFails(String message) {
-        systemdError = message;
-        return this;
-    }
+    SshdNode systemdFails() {
+ unloaded = section("unloaded", "", 1);
+ return this;
+}
 
-    FakeSource source() {
+FakeSource source() {
         List<String> all = new ArrayList<>(addresses);
         all.add("OUTSIDE/" + OUTSIDE);
         all.add("OUTSIDE/2001:db8:ffff::77");
@@ -278,25 +249,7 @@ final class SshdNode {
         text.append(section("socket", socket)).append(wrappers);
         text.append(section("options", "-D"));
         text.append(section("written", String.join("\n", written)));
-        text.append(section(
-                "changed",
-                changed + " /etc/ssh/sshd_config\n" + (ctime == 0 ? changed : ctime) + " /etc/ssh/sshd_config\n"
-                        + (STARTED - 5000) + " /etc/ssh/sshd_config.d"));
-        text.append(
-                systemdError.isEmpty()
-                        ? section(
-                                "loaded",
-                                "ActiveState=active\nExecMainStartTimestampMonotonic=20000000\n"
-                                        + "ExecReload={ path=/usr/sbin/sshd ; argv[]=/usr/sbin/sshd -t ; ignore_errors=no ; start_time=["
-                                        + time(Math.max(reloaded, tested))
-                                        + "] ; stop_time=[n/a] ; pid=0 ; code=(null) ; status=0/0 }\n"
-                                        + "ExecReload={ path=/bin/kill ; argv[]=/bin/kill -HUP $MAINPID ; ignore_errors=no ; start_time=["
-                                        + time(reloaded)
-                                        + "] ; stop_time=[n/a] ; pid=0 ; code=(null) ; status=0/0 }")
-                        : section("loaded", systemdError, 1));
-        text.append(listenerLoadTime == 0 ? "" : section("read", Long.toString(listenerLoadTime)));
-        text.append(section("uptime", "100000.00 190000.00"));
-        text.append(section("now", Long.toString(NOW)));
+        text.append(unloaded);
         text.append(section("missing-peers", missingPeers));
         text.append(section("addresses", String.join(" ", all)));
         text.append(section("match", match ? "yes" : ""));

@@ -37,7 +37,7 @@ final class ReloadAdviceTest {
     @Test
     void unknownResultAdvisesNoReloadAndOtherNodesKeepTheirAdvice() {
         Replay cluster = unloaded(Replay.of(Replay.PVE9, directory))
-                .section("sshd.effective", "changed", "4000000000 /etc/ssh/sshd_config");
+                .section("sshd.effective", "unloaded", "future /etc/ssh/sshd_config");
 
         assertThat(cluster.run("scan", "--checks", "sshd.*").out()).contains("AllowGroups", "systemctl");
         assertThat(cluster.only("pve1").run("scan", "--checks", "sshd.*").out()).doesNotContain("systemctl");

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param unit systemd's state of pve-cluster, or {@code masked}
  * @param error the last error of the running process or of a failed start; empty if the journal has none
- * @param ha {@code armed} if this node's watchdog runs, or else {@code configured}, {@code none} or {@code unknown}
+ * @param ha {@code armed} or {@code armed-standalone} if this node's watchdog runs, or else {@code configured}, {@code none} or {@code unknown}
  * @param failedUnits the services of Proxmox VE that have failed
  * @param obstacles the causes that still exist, as {@code pmxcfs.pl} names them
  */
@@ -50,11 +50,11 @@ public record PmxcfsDiagnosis(String unit, String error, String ha, List<String>
 
     List<String> repair() {
         List<String> steps = new ArrayList<>(causes());
-        if (ha.equals("armed")) {
+        if (ha.startsWith("armed")) {
             steps.add(
                     "do not delay: this node's HA watchdog is armed and cannot be released without /etc/pve, so it can reset the node and its guests until the restart is complete");
         }
-        boolean mayFence = !ha.equals("none");
+        boolean mayFence = !ha.equals("none") && !ha.equals("armed-standalone");
         if (mayFence) {
             steps.add(
                     (ha.equals("unknown") ? "if the cluster uses HA, stop it" : "stop HA")

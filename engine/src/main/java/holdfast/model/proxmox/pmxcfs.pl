@@ -47,7 +47,8 @@ sub diagnose {
     section("unit", ($unit->{LoadState} // "") eq "masked" ? "masked" : $unit->{ActiveState});
     section("log", last_error($unit));
     my $is_member = -e "/etc/corosync/corosync.conf";
-    section("ha", -e "/run/watchdog-mux.active" ? "armed" : $is_member ? ha_resources() : "none");
+    my $is_armed = -e "/run/watchdog-mux.active";
+    section("ha", $is_member ? ($is_armed ? "armed" : ha_resources()) : ($is_armed ? "armed-standalone" : "none"));
     my ($failed) = output("systemctl", "list-units", "--failed", "--plain", "--no-legend", "pve*", "spiceproxy*");
     section("failed", join " ", $failed =~ /^(\S+)[.]service /mg);
     section("obstacles", join " ", obstacles());

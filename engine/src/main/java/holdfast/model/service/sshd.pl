@@ -8,26 +8,31 @@ my $keywords = join "|", qw(port listenaddress addressfamily hostkey hostcertifi
 my $setting = qr/(?:$keywords) .*|(?:force|authorizedkeys)command \S+/i;
 my $defaults = "/etc/default/ssh";
 
-my ($main_process, @since) = running_unit("ssh.service");
-my ($pid, $load_mark) = sshd_listener($main_process);
-# systemd's time also counts a reload that failed. After the clock was set back, any file can be newer.
-@since = (stat $load_mark)[9] > time ? () : ("-newercm", $load_mark) if $load_mark;
+my ($service) = sshd_units();
+give_up("systemd did not report the state of ssh.service") if !$service->{ActiveState};
+my ($pid) = sshd_listener($service->{MainPID});
 finish("stopped") if !$pid || !process_title($pid);
-@since = () if $scope eq "all";
 my ($has_new_options, @options) = options();
 
 # The debug output names each file that sshd reads, and each line that it applies.
 my ($general, $error) = ask();
 my ($main) = $general =~ /load_server_config: filename (.*)/;
 my @files = ($general =~ /load_server_config: filename (.*)/g, $general =~ /^hostkey (.*)/mg);
-my @changed = (found(\@files, "-maxdepth", 0, @since), $has_new_options ? $defaults : ());
+my @changed = (unloaded(@files), $has_new_options ? $defaults : ());
 # Only its directory shows that a file was removed.
 my @directories = map { m{^/} ? $_ : "/etc/ssh/$_" } $general =~ m{: new include (.*)/[^/\n]*[*?]}g;
-@changed = map { "$_/" } found(\@directories, "-maxdepth", 0, @since) if !@changed;
+@changed = map { "$_/" } unloaded(@directories) if !@changed;
 finish("loaded") if !@changed && !defined $error;
 section("changed", join "\n", @changed);
 if (defined $error) { section("rejected", $error) } else { report_logins() }
 finish("examined");
+
+# If the time of the last load is unknown, any file can be newer.
+sub unloaded {
+    my @paths = @_;
+    my $known = $scope eq "all" ? undef : sshd_unloaded_files($service, @paths);
+    return $known ? @$known : grep { -e } @paths;
+}
 
 # Returns whether the next start has other options than the running daemon, and those options.
 sub options {
@@ -141,7 +146,6 @@ sub fingerprint { my ($key) = @_; return (keygen($key, "-lf", "-"))[0] =~ /^(\d+
 # sshd refuses every key if it cannot read the file.
 sub is_revoked {
     my ($key, $file) = @_;
-    
     my $list = slurp($file) // return 1;
     return $list =~ /^SSHKRL/ ? (keygen($key, "-Qf", $file, "/dev/stdin"))[1] : $list =~ /^\s*\Q$key\E/m;
 }

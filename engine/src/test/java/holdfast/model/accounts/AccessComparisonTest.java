@@ -1,5 +1,6 @@
 package holdfast.model.accounts;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.text.Cidr;
@@ -72,6 +73,16 @@ final class AccessComparisonTest {
         assertThat(compared(sshd(TOOL, SourceAddresses.NONE), new SshFilter(TOOL, TOOL, SourceAddresses.NONE))
                         .ends(true))
                 .noneMatch(PlannedLoss::isUrgent);
+    }
+
+    @Test
+    void loginThatTheFirewallAdmitsBeforeAndAfterIsNotCalledBlocked() {
+        AccessEffect login = sshd(SourceAddresses.NONE, TOOL);
+        SshFilter filter = new SshFilter(TOOL, TOOL, SourceAddresses.NONE);
+        AccessEffect admitted = AccessEffect.of(Stream.of(login, firewall(TOOL, TOOL)).flatMap(effect -> effect.rules().stream()).toList());
+
+        assertThat(compared(login, filter).notes(false)).anyMatch(note -> note.contains("does not work yet"));
+        assertThat(compared(login, filter).within(admitted).notes(false)).isEmpty();
     }
 
     @Test

@@ -1,4 +1,14 @@
-# Reads sshd's process, options and settings. Requires sections.pl.
+# Reads sshd's process, options and settings, and whether it has loaded its files. Requires sections.pl.
+
+# Returns the properties of ssh.service and ssh.socket. Both are empty if systemd did not respond, or does not run. Requires units.pl.
+sub sshd_units {
+    my ($text, $status) = show_units("MainPID,ActiveState,ExecMainStartTimestampMonotonic,ExecReload", "--timestamp=unix", "ssh.service", "ssh.socket");
+    my ($service, $socket) = $status ? () : unit_properties($text);
+    return ({ ActiveState => "unmanaged" }, {}) if $status && $text =~ /not been booted with systemd|not found/;
+    # On Debian, a reload starts with "sshd -t". If that fails, no signal is sent and nothing is loaded.
+    $service->{reloads} = [($text =~ s/\n\n.*//sr) =~ m{path=\S*/kill ;[^\}]*start_time=\[\@(\d+)}g] if $service;
+    return ($service // {}, $socket // {});
+}
 
 # Returns the process that listens, given the main process of ssh.service if it has one. The second value is a file that
 # the listener rewrites whenever it loads its configuration; it is missing if another process wrote that file.
@@ -7,6 +17,36 @@ sub sshd_listener {
     my $file = "/run/sshd.pid";
     my ($writer) = (slurp($file) // "") =~ /(\d+)/;
     return $writer && $writer == ($main_process || $writer) ? ($writer, $file) : $main_process || ();
+}
+
+# Returns a list of those files that the running daemon has not loaded, the newest first; undef if that cannot be determined.
+# A file that was moved or copied into place may have an old mtime, so its ctime counts.
+sub sshd_unloaded_files {
+    my ($service, @files) = @_;
+    my ($process, $load_mark) = sshd_listener($service->{MainPID});
+    my %changed = map { $_ => (stat)[10] } grep { -e } @files;
+    my $loaded = $load_mark && process_title($process) ? (stat $load_mark)[9] : undef;
+    # Perl's times have no fractions of a second, so find compares those of the same second.
+    my @unloaded = defined $loaded ? grep { $changed{$_} > $loaded || ($changed{$_} == $loaded && (output("find", "-H", $_, "-maxdepth", 0, "-newercm", $load_mark))[0]) } keys %changed : ();
+    # Without that file, or after the clock was set back, only systemd's times remain.
+    if (!defined $loaded || $loaded > time + 1) {
+        # A socket-activated sshd reads its files when it starts.
+        return [] if !defined $loaded && ($service->{ActiveState} // "") =~ /^(?:unmanaged|inactive|failed|(?:de)?activating)$/;
+        my $since = last_load_by_systemd($service) // return;
+        push @unloaded, grep { $changed{$_} > $since && (!defined $loaded || $changed{$_} <= time + 1) } keys %changed;
+    }
+    # A new file has the same time as its directory.
+    return [sort { $changed{$b} <=> $changed{$a} || $b cmp $a } @unloaded];
+}
+
+# systemd discards the times of reloads at each daemon-reload. The monotonic start time is unaffected by steps of the clock.
+sub last_load_by_systemd {
+    my ($service) = @_;
+    my ($start) = ($service->{ExecMainStartTimestampMonotonic} // "") =~ /^(\d+)$/ or return;
+    my ($uptime) = (slurp("/proc/uptime") // "") =~ /^([\d.]+)/ or return;
+    my @times = sort { $b <=> $a } time - $uptime + $start / 1e6, grep { $_ <= time + 1 } @{$service->{reloads}};
+    # These times are accurate to one second.
+    return $times[0] + 1;
 }
 
 sub process_title {
