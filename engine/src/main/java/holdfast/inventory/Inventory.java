@@ -481,6 +481,18 @@ public final class Inventory {
         return effective.describe(host);
     }
 
+    /** Returns {@link #describePolicy} once for all of these hosts that have the same, below their names. */
+    public List<String> describePolicies(List<Host> selected) {
+        Map<List<String>, List<String>> namesByPolicy = new LinkedHashMap<>();
+        selected.forEach(host -> namesByPolicy.computeIfAbsent(describePolicy(host), first -> new ArrayList<>()).add(host.name()));
+        List<String> lines = new ArrayList<>();
+        namesByPolicy.forEach((policy, names) -> {
+            lines.add(String.join(", ", names));
+            policy.forEach(line -> lines.add("  " + line));
+        });
+        return lines;
+    }
+
     /** Whether a policy file sets a key for a host, or the inventory its profile. Other variables may only refine a file. */
     public boolean hasPolicy(Host host) {
         return effective.hasPolicy(host);

@@ -104,7 +104,7 @@ public final class InventoryCommand implements Runnable {
                 return ExitCode.OK;
             }
             if (showPolicy) {
-                printPolicies(loaded, hosts);
+                loaded.describePolicies(hosts).forEach(terminal.out()::println);
                 return ExitCode.OK;
             }
             if (inventory.limit == null && !inventory.outside().isEmpty()) {
@@ -133,18 +133,6 @@ public final class InventoryCommand implements Runnable {
                                 terminal.out().println("%s  cannot be used: %s".formatted(Text.pad("", width), why)));
             }
             return ExitCode.OK;
-        }
-
-        private void printPolicies(Inventory loaded, List<Host> hosts) {
-            hosts.stream()
-                    .collect(Collectors.groupingBy(
-                            loaded::describePolicy,
-                            LinkedHashMap::new,
-                            Collectors.mapping(Host::name, Collectors.joining(", "))))
-                    .forEach((lines, names) -> {
-                        terminal.out().println(names);
-                        lines.forEach(line -> terminal.out().println("  " + line));
-                    });
         }
 
         private static String address(Host host, Login login) {

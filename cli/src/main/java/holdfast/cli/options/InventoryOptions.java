@@ -230,6 +230,23 @@ public final class InventoryOptions {
      * reported together.
      */
     public Inventory load() {
+        return load(/* withPolicy= */ true);
+    }
+
+    /** Loads the hosts with the built-in policy, so that an invalid policy file can be corrected. */
+    public Inventory loadWithoutPolicy() {
+        return load(/* withPolicy= */ false);
+    }
+
+    /** Whether policy files are given, but no option or setting names an inventory. */
+    public boolean hasOnlyPolicy() {
+        return !policies.isEmpty()
+                && sources.isEmpty()
+                && inventory(Settings.ofProcess()).isEmpty()
+                && ansible.inventoryContext(true).ansible().inventory().isEmpty();
+    }
+
+    private Inventory load(boolean withPolicy) {
         Settings settings = recorded ? Settings.NONE : Settings.ofProcess();
         Optional<Setting> named = inventory(settings);
         Optional<Setting> policy = policies.isEmpty() ? settings.get(SettingKey.POLICY) : Optional.empty();
@@ -264,7 +281,7 @@ public final class InventoryOptions {
                 settings.notices(Stream.of(named, policy, stored)
                         .flatMap(Optional::stream)
                         .toList()));
-        Inventory inventory = Inventory.load(sources, extraVars, policies, context);
+        Inventory inventory = Inventory.load(sources, extraVars, withPolicy ? policies : List.of(), context);
         outside = fleet.map(inventory::outside).orElse(List.of());
         if (named.isEmpty() && stored.isPresent() && sources.size() > 1 && !outside.isEmpty()) {
             notes.add("the limit in %s leaves out %s".formatted(stored.get().source(), Plural.list(outside(), 6)));

@@ -1,5 +1,8 @@
 package holdfast.cli.policy;
 
+import java.util.Set;
+import holdfast.model.policy.ShortRemovals;
+import picocli.CommandLine.Option;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problem;
@@ -42,8 +45,8 @@ abstract class EntryCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "KEY", description = "Policy key, such as firewall.admin_networks")
     private String key = "";
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = "VALUE", description = "Value or list item; a map in YAML")
-    private List<String> values = new ArrayList<>();
+    @Option(names = {"-C", "--check"}, description = "Show the diff, and change nothing")
+    private boolean isDryRun;
 
     @Mixin
     private TargetOptions targets;
@@ -62,15 +65,14 @@ abstract class EntryCommand implements Callable<Integer> {
         this.operation = operation;
     }
 
+    /** The values on the command line. */
+    abstract List<String> values();
+
     @Override
     public Integer call() {
-        PolicyEntry requested = requested();
-        if (inventory.limit != null) {
-            throw new UsageError("policy does not take --limit; name the hosts with --cluster, --group or --host");
-        }
-        Inventory loaded = inventory.load();
-        List<EditedFile> files =
-                inventory.policyFiles().stream().map(EditedFile::read).toList();
+        PolicyProject project = PolicyProject.forEditing(inventory, targets);
+        Inventory loaded = project.inventory();
+        List<EditedFile> files = inventory.policyFiles().stream().map(EditedFile::read).toList();
         if (files.isEmpty()) {
             throw new UsageError(
                     "there is no policy file to edit; run 'holdfast init', or create an empty file and specify it with --policy");
@@ -78,95 +80,121 @@ abstract class EntryCommand implements Callable<Integer> {
         PolicyFiles before = new PolicyFiles(
                 files.stream().map(file -> file.path().toString()).toList(),
                 files.stream().map(EditedFile::text).toList());
-        PolicyEntry entry = requested.on(targets.resolve(loaded, this::latestScans));
-        boolean runsProgram =
-                key.equals("logging.verify_command") && !values.getFirst().isEmpty();
+        PolicyEntry entry = requested(before, targets.resolve(loaded, store, inventory.sources));
+        validate(before, entry);
+        PolicyEditor editor = new PolicyEditor(loaded.hosts().stream().map(EntryNotes::nameAndGroups).toList());
+        PolicyFiles after = editor.apply(before, entry).orElseThrow(() -> manually(PolicyEditor.asManualEdit(before, entry)));
+        Problems earlier = new Problems();
+        Policies old = before.read(earlier);
+        Problems problems = new Problems();
+        Policies policies = after.read(problems);
+        if (project.isValid()) {
+            loaded.validateWith(policies, problems);
+        }
+        requireProgress(earlier, problems);
+        EntryNotes notes = new EntryNotes(entry, loaded, policies);
+        RemovalNotes removals = notes.ofRemovals(old);
+        write(files, after, removals.keepsAccess());
+        Notices notices = new Notices(environment, false);
+        notes.all().forEach(notices);
+        removals.all(loaded.hosts().size()).forEach(removals.keepsAccess() ? notices::error : notices);
+        problems.list().forEach(problem -> notices.accept("the policy has another error: " + Clean.line(problem.message(), 600)));
+        if (editor.hasKeptItemForOtherHosts()) {
+            notices.accept(
+                    "the other hosts keep the item through an override that names them, so a new host will not have it");
+        }
+        if (!after.equals(before) && problems.isEmpty()) {
+            environment.terminal().out().println(isDryRun ? "dry run: the policy is unchanged" : "next: %s fix".formatted(RunOptions.program()));
+        }
+        return removals.keepsAccess() ? ExitCode.NEGATIVE : ExitCode.OK;
+    }
+
+    private void validate(PolicyFiles files, PolicyEntry entry) {
+        boolean runsProgram = key.equals("logging.verify_command") && entry.values().stream().anyMatch(value -> !value.isEmpty());
         if (runsProgram && !inventory.isTrusted()) {
             throw new UsageError(
                     "%s runs a program, which an untrusted project cannot do; first run: holdfast config --trust"
                             .formatted(key));
         }
         Problems problems = new Problems();
-        PolicyEditor.validate(before, entry, problems);
+        PolicyEditor.validate(files, entry, problems);
         refuse(problems);
-        List<List<String>> hosts =
-                loaded.hosts().stream().map(EntryNotes::nameAndGroups).toList();
-        PolicyEditor editor = new PolicyEditor(hosts);
-        PolicyFiles after = editor.apply(before, entry).orElseThrow(() -> manually(entry));
-        Policies policies = after.read(problems);
-        loaded.validateWith(policies, problems);
-        refuse(problems);
-        write(files, after);
-        Notices notices = new Notices(environment, false);
-        EntryNotes notes = new EntryNotes(entry, loaded, policies);
-        notes.all().forEach(notices);
-        if (!after.equals(before)) {
-            environment.terminal().out().println("next: %s fix".formatted(RunOptions.program()));
-        }
-        if (editor.hasKeptItemForOtherHosts()) {
-            notices.accept(
-                    "the other hosts keep the item through an override that names them, so a new host will not have it");
-        }
-        return notes.isStillEffective() ? ExitCode.NEGATIVE : ExitCode.OK;
     }
 
-    private PolicyEntry requested() {
-        boolean isEmptyList = operation == PolicyEntry.Operation.SET && values.equals(List.of("[]"));
-        PolicyEntry entry = new PolicyEntry(operation, key, values, PolicyTarget.ALL);
+    /** An invalid policy can be corrected one error at a time. */
+    private static void requireProgress(Problems before, Problems after) {
+        Set<String> known = before.list().stream().map(Problem::message).collect(Collectors.toSet());
+        boolean hasFewer = after.size() < before.size() && after.list().stream().map(Problem::message).allMatch(known::contains);
+        if (!hasFewer) {
+            refuse(after);
+        }
+    }
+
+    static PolicyKeys.Key definitionOf(String key) {
         List<String> keys = PolicyKeys.all().stream().map(PolicyKeys.Key::path).toList();
-        PolicyKeys.Type type = entry.definition()
-                .orElseThrow(
-                        () -> new UsageError("no policy key is named '%s'%s; see holdfast inventory list --show-policy"
-                                .formatted(Clean.line(key, 80), Problems.hint(key, keys))))
-                .type();
-        if (type instanceof PolicyKeys.Type.Waivers) {
+        return PolicyEntry.set(key, "").definition()
+                .orElseThrow(() -> new UsageError("no policy key is named '%s'%s; see holdfast policy list"
+                                .formatted(Clean.line(key, 80), Problems.hint(key, keys))));
+    }
+
+    private PolicyEntry requested(PolicyFiles files, PolicyTarget target) {
+        // init takes this word for the same question.
+        List<String> values = key.equals("backup.to") && values().equals(List.of("none")) ? List.of("") : values();
+        boolean isEmptyList = operation == PolicyEntry.Operation.SET && values.equals(List.of("[]"));
+        PolicyEntry entry = new PolicyEntry(operation, key, values, target);
+        boolean isUnset = operation == PolicyEntry.Operation.UNSET;
+        boolean isSection = PolicyKeys.all().stream().anyMatch(known -> known.path().startsWith(key + ".")) || key.startsWith(Policies.OVERRIDES);
+        if (isUnset && entry.definition().isEmpty() && !isSection && files.has(entry)) {
+            // The file has a misspelled key.
+            return entry;
+        }
+        PolicyKeys.Type type = definitionOf(key).type();
+if (type instanceof PolicyKeys.Type.Waivers) {
             throw new UsageError(
                     "policy does not edit waivers; delete one in the policy file, and add or renew one with holdfast waive");
         }
         if (key.equals("vars")) {
             throw new UsageError("name one variable, as in: holdfast policy set vars.NAME VALUE");
         }
-        if (!entry.isList() && (operation != PolicyEntry.Operation.SET || values.size() > 1)) {
+        if (!entry.isList() && !isUnset && (operation != PolicyEntry.Operation.SET || values.size() > 1)) {
             throw new UsageError(
-                    "%s takes one value; delete its line to use the profile's, or run: holdfast policy set %1$s VALUE"
+                    "%s takes one value; run 'holdfast policy set %1$s VALUE', or 'holdfast policy unset %1$s' to use the profile's"
                             .formatted(Clean.line(key, 80)));
         }
-        if (type instanceof PolicyKeys.Type.Maps maps
-                && !isEmptyList
-                && !values.stream().allMatch(EntryCommand::isMap)) {
+        if (operation == PolicyEntry.Operation.REMOVE) {
+            entry = ShortRemovals.completed(files, entry);
+        }
+        if (type instanceof PolicyKeys.Type.Maps maps && !isEmptyList && !entry.values().stream().allMatch(EntryCommand::isMap)) {
             String fields = maps.fields().stream()
                     .map(field -> field.name() + ": VALUE")
                     .collect(Collectors.joining(", "));
             throw new UsageError(
-                    "an item of %s is a complete map in one quoted argument, such as '{%s}'; for the present items, see holdfast inventory list --show-policy"
-                            .formatted(key, fields));
+                    "an item of %s is a complete map in one quoted argument, such as '{%s}'; for the present items, see holdfast policy get %1$s".formatted(key, fields));
         }
         entry.placeholder().ifPresent(placeholder -> {
             throw new UsageError("%s is a placeholder; replace it with your own value".formatted(placeholder));
         });
-        return isEmptyList && entry.isList() ? new PolicyEntry(operation, key, List.of(), PolicyTarget.ALL) : entry;
+        return isEmptyList && entry.isList() ? new PolicyEntry(operation, key, List.of(), target) : entry;
+    }
+
+    /** A subcommand that takes values. */
+    abstract static class WithValues extends EntryCommand {
+
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "VALUE", description = "Value or list item; a map in YAML")
+        private List<String> values = new ArrayList<>();
+
+        WithValues(Environment environment, PolicyEntry.Operation operation) {
+            super(environment, operation);
+        }
+
+        @Override
+        List<String> values() {
+            return values;
+        }
     }
 
     private static boolean isMap(String value) {
         return YamlEditor.find(value, List.of()).orElse(null) instanceof Value.Mapping;
-    }
-
-    private Stream<Run> latestScans(int count) {
-        String series = RunOptions.seriesOf(inventory.sources);
-        List<Run> runs = new ArrayList<>();
-        try (Store history = store.existing().orElse(null)) {
-            List<StoredRun> stored = history == null ? List.of() : history.list(RunFilter.ALL.ofCommand("scan"));
-            for (StoredRun run : stored.reversed()) {
-                if (history != null
-                        && runs.size() < count
-                        && RunOptions.fullSeriesOf(run.series()).equals(series)) {
-                    runs.add(history.read(run.id()));
-                }
-            }
-        } catch (StoreException e) {
-            throw new UsageError(e.why());
-        }
-        return runs.stream();
     }
 
     /** The places of these errors are in a text that was never written, so only their messages are shown. */
@@ -185,10 +213,9 @@ abstract class EntryCommand implements Callable<Integer> {
                 "cannot edit the policy safely, as with JSON, anchors, or a list that a later file replaces; it is unchanged, so make the change above manually");
     }
 
-    private void write(List<EditedFile> files, PolicyFiles after) {
-        PrintStream out = environment.terminal().out();
+    private void write(List<EditedFile> files, PolicyFiles after, boolean keepsAccess) { PrintStream out = environment.terminal().out();
         for (int i = 0; i < files.size(); i++) {
-            if (!after.texts().get(i).equals(files.get(i).text())) {
+            if (!isDryRun && !after.texts().get(i).equals(files.get(i).text())) {
                 files.get(i).requireWritable();
             }
         }
@@ -197,12 +224,14 @@ abstract class EntryCommand implements Callable<Integer> {
             EditedFile file = files.get(i);
             String text = after.texts().get(i);
             if (!text.equals(file.text())) {
-                file.write(text);
+                if (!isDryRun) {
+file.write(text);
+}
                 diff.addAll(PlannedFile.diff(file.path().toString(), Optional.of(file.text()), Optional.of(text)));
             }
         }
         diff.forEach(line -> out.println(Clean.line(line)));
-        if (diff.isEmpty()) {
+        if (diff.isEmpty() && !keepsAccess) {
             out.println("nothing to change"
                     + (operation == PolicyEntry.Operation.REMOVE ? ": the policy files have no such item" : ""));
         }

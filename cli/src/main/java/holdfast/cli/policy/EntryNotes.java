@@ -41,20 +41,20 @@ record EntryNotes(PolicyEntry entry, Inventory inventory, Policies after) {
     }
 
     private Optional<String> hidingLayer(Host host) {
-        PolicyKeys.Key key = entry.definition().orElseThrow();
         Optional<SourceLocation> inInventory = inventory.replacesPolicyAt(host, entry.key());
         if (inInventory.isPresent()) {
             return Optional.of("this has no effect, because the inventory replaces %s at %s"
                     .formatted(entry.key(), inInventory.get()));
         }
-        if (entry.operation() != PolicyEntry.Operation.SET) {
-            return Optional.empty();
-        }
         Policies own = after.forHost(host.name(), host.groups());
+        if (entry.operation() == PolicyEntry.Operation.UNSET) {
+            return own.placeOf(entry.key()).map(place -> "%s still sets %s".formatted(place, entry.key()));
+        }
+        if (entry.operation() != PolicyEntry.Operation.SET) { return Optional.empty(); }
         if (PolicyEditor.hasValueOf(own, entry)) {
             return Optional.empty();
         }
-        String places = after.origins(key, host.name(), host.groups())
+        String places = after.origins(entry.definition().orElseThrow(), host.name(), host.groups())
                 .map(Object::toString)
                 .collect(Collectors.joining(", "));
         return Optional.of(
@@ -65,13 +65,19 @@ record EntryNotes(PolicyEntry entry, Inventory inventory, Policies after) {
                                 .formatted(own.placeOf(entry.key()).orElseThrow()));
     }
 
-    /** Whether the inventory still gives a host of the target an item that was to be removed. */
-    boolean isStillEffective() {
-        return entry.operation() == PolicyEntry.Operation.REMOVE
-                && inventory.hosts().stream()
-                        .filter(host -> entry.target().includes(nameAndGroups(host)))
-                        .filter(host ->
-                                inventory.replacesPolicyAt(host, entry.key()).isPresent())
-                        .anyMatch(host -> PolicyEditor.hasItemOf(host.policy(), entry));
+    /** Compares the policy of each host of the target. A list that the inventory replaces does not change. */
+    RemovalNotes ofRemovals(Policies before) {
+        RemovalNotes notes = new RemovalNotes();
+        for (Host host : inventory.hosts()) {
+            if (!entry.target().includes(nameAndGroups(host))) {
+                continue;
+            }
+            if (inventory.replacesPolicyAt(host, entry.key()).isPresent()) {
+                notes.compare(entry, host.name(), host.policy(), host.policy());
+            } else {
+                notes.compare(entry, host.name(), before.forHost(host.name(), host.groups()).base(), after.forHost(host.name(), host.groups()).base());
+            }
+        }
+        return notes;
     }
 }

@@ -1,5 +1,11 @@
 package holdfast.cli.policy;
 
+import holdfast.cli.options.StoreOptions;
+import holdfast.cli.options.RunOptions;
+import holdfast.output.store.RunFilter;
+import holdfast.output.store.StoredRun;
+import holdfast.output.store.StoreException;
+import holdfast.output.store.Store;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
@@ -32,20 +38,24 @@ final class TargetOptions {
     @Option(
             names = "--cluster",
             paramLabel = "NAME",
-            description = "Change it only for the members of this cluster, as the latest scans found them")
+            description = "Only for the members of this cluster, as the latest scans found them")
     @Nullable
     private String cluster;
 
-    @Option(names = "--group", paramLabel = "NAME", description = "Change it only for this inventory group")
+    @Option(names = "--group", paramLabel = "NAME", description = "Only for this inventory group")
     @Nullable
     private String group;
 
-    @Option(names = "--host", paramLabel = "NAME[,NAME...]", description = "Change it only for these inventory hosts")
+    @Option(names = "--host", paramLabel = "NAME[,NAME...]", description = "Only for these inventory hosts")
     @Nullable
     private String hosts;
 
-    /** Takes a function that returns the project's latest scans, the newest first. */
-    PolicyTarget resolve(Inventory inventory, IntFunction<Stream<Run>> scans) {
+    boolean isGiven() {
+ return cluster != null || group != null || hosts != null;
+}
+
+/** Takes the sources of the inventory, whose stored scans show the members of a cluster. */
+PolicyTarget resolve(Inventory inventory, StoreOptions store, List<String> sources) {
         if (Stream.of(cluster != null, group != null, hosts != null)
                         .filter(given -> given)
                         .count()
@@ -53,7 +63,7 @@ final class TargetOptions {
             throw new UsageError("--cluster, --group and --host cannot be combined");
         }
         if (cluster != null) {
-            return PolicyTargets.ofCluster(inventory, cluster, members(inventory, cluster, scans.apply(SCANS)));
+            return PolicyTargets.ofCluster(inventory, cluster, members(inventory, cluster, latestScans(store, sources)));
         }
         if (group != null) {
             require("group", group, inventory.groups().keySet());
@@ -67,7 +77,26 @@ final class TargetOptions {
         return PolicyTarget.hosts(named);
     }
 
-    private static void require(String kind, String name, Collection<String> known) {
+    /** Returns the newest first. */
+    private static Stream<Run> latestScans(StoreOptions store, List<String> sources) {
+        String series = RunOptions.seriesOf(sources);
+        List<Run> runs = new ArrayList<>();
+        try (Store history = store.existing().orElse(null)) {
+            List<StoredRun> stored = history == null ? List.of() : history.list(RunFilter.ALL.ofCommand("scan"));
+            for (StoredRun run : stored.reversed()) {
+                if (history != null
+                        && runs.size() < SCANS
+                        && RunOptions.fullSeriesOf(run.series()).equals(series)) {
+                    runs.add(history.read(run.id()));
+                }
+            }
+        } catch (StoreException e) {
+            throw new UsageError(e.why());
+        }
+        return runs.stream();
+    }
+
+private static void require(String kind, String name, Collection<String> known) {
         if (!known.contains(name)) {
             throw new UsageError("the inventory has no %s named '%s'%s; see holdfast inventory graph"
                     .formatted(kind, Clean.line(name, 80), Problems.hint(name, known)));

@@ -212,7 +212,81 @@ final class PolicyCommandTest {
         policy(text);
         Invocation refused = run("add", "time.servers", "ntp2");
         assertThat(refused.code()).isEqualTo(2);
-        assertThat(refused.out()).isEqualTo("time:\n  servers: [ntp2]\n");
+        assertThat(refused.out()).isEqualTo("time:\n  servers: [ntp2, ntp1]\n");
         assertThat(files.getFirst()).hasContent(text);
+    }
+
+    @Test
+    void oneSourceOfALoginIsRemoved() throws IOException {
+        policy("sshd:\n  password_logins: [{user: veeam, from: [10.0.0.41, 10.0.0.42]}]\n");
+
+        edit("remove", "sshd.password_logins", "{user: veeam, from: [10.0.0.41]}");
+
+        assertThat(run("get", "sshd.password_logins").out()).contains("10.0.0.42").doesNotContain("10.0.0.41");
+    }
+
+    @Test
+    void removalFailsWhileAnotherItemGrantsTheAccess() throws IOException {
+        policy("firewall:\n  admin_networks: [10.0.0.0/24, 10.0.0.0/25, 10.0.0.5]\n");
+
+        Invocation covered = run("remove", NETWORKS, "10.0.0.5");
+        assertThat(covered.code()).isOne();
+        assertThat(covered.err()).contains("10.0.0.0/24", "10.0.0.0/25");
+        assertThat(run("remove", NETWORKS, "10.0.0.0/24").code()).as("a narrowed network").isZero();
+        assertThat(run("remove", NETWORKS, "10.0.0.0/16").code()).as("nothing was removed").isOne();
+        assertThat(run("remove", NETWORKS, "10.9.0.0/16").code()).isZero();
+        assertThat(run("remove", NETWORKS, "10.0.0.0/25").err()).contains("no longer enforced");
+    }
+
+    @Test
+    void administratorIsRemovedByName() throws IOException {
+        policy("host:\n  admins:\n    - name: bob\n      keys: [ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGkjOVmNXS+OUnwm+LnKfEuXAQ4z2BTWxWOcL28H0f8m]\n");
+
+        assertThat(edit("remove", "host.admins", "bob").err()).contains("access offboard bob@pam");
+        assertThat(run("get", "host.admins").out()).isEmpty();
+    }
+
+    @Test
+    void valueIsReadSetAndUnset() throws IOException {
+        policy("# top\nlogging:\n  days: 40\n");
+
+        assertThat(run("set", "logging.days", "50", "--check").out()).contains("+  days: 50");
+        assertThat(run("get", "logging.days").out()).isEqualTo("40\n");
+        edit("set", "logging.days", "60", "--host", "b1");
+        assertThat(run("get", "logging.days").code()).isEqualTo(2);
+        assertThat(run("get", "logging.days", "--group", "b").out()).isEqualTo("60\n");
+        assertThat(run("list", "--host", "b1").out()).contains("logging.days", "60");
+        assertThat(edit("unset", "logging.days").err()).contains("for b1", "still sets logging.days");
+        edit("unset", "logging.days", "--host", "b1");
+        assertThat(Files.readString(files.getFirst()).strip()).isEqualTo("# top");
+    }
+
+    @Test
+    void invalidPolicyIsCorrectedOneErrorAtATime() throws IOException {
+        policy("logging:\n  days: 0\n  dayz: 1\nfirewall:\n  admin_networks:\n    # - 10.0.0.1\n");
+
+        assertThat(run("set", "sshd.max_auth_tries", "4").code()).isEqualTo(2);
+        assertThat(run("set", "logging.days", "31").err()).contains("another error");
+        assertThat(run("unset", "logging.dayz").code()).isZero();
+        edit("add", NETWORKS, "10.0.0.2");
+        assertThat(networks("a1")).containsExactly("10.0.0.2");
+    }
+
+    @Test
+    void printedYamlKeepsTheOtherItems() throws IOException {
+        policy("firewall:\n  admin_networks: &nets\n    - 10.0.0.0/24\nhost:\n  fail2ban_exempt: *nets\n");
+
+        Invocation refused = run("add", NETWORKS, "10.2.0.0/24");
+
+        assertThat(refused.code()).isEqualTo(2);
+        assertThat(refused.out()).contains("10.0.0.0/24", "10.2.0.0/24");
+    }
+
+    @Test
+    void policyFileNeedsNoInventory() throws IOException {
+        policy("backup: {to: /mnt/nas}\n");
+
+        assertThat(Program.in(directory).run(List.of("policy", "set", "backup.to", "none", "--policy", files.getFirst().toString())).code()).isZero();
+        assertThat(run("get", "backup.to").out()).isEqualTo("\n");
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.model.policy;
 
+import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Cidr;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +18,8 @@ public record ApprovedAccess(String key, Object value) {
     public static final String NETWORKS = "firewall.admin_networks";
 
     private static final String ADMINS = "host.admins";
-    private static final String BREAK_GLASS = "sshd.break_glass";
+    private static final String ADMIN_KEYS = "host.admin_keys";
+private static final String BREAK_GLASS = "sshd.break_glass";
     private static final String ROOT_LOGIN = "sshd.root_login";
     private static final String PEERS = "sshd.root_login_from_peers";
     private static final String PASSWORDS = "sshd.password_authentication";
@@ -56,7 +58,8 @@ public record ApprovedAccess(String key, Object value) {
                                 firewall.privateServices().stream().flatMap(ApprovedAccess::split)),
                         each(USERS, host.rootUsers().stream()),
                         each(COMMANDS, host.acceptedSudoCommands().stream()),
-                        each(ADMINS, host.accounts().stream()))
+                        each(ADMIN_KEYS, host.adminKeys().stream()),
+ each(ADMINS, host.accounts().stream()))
                 .flatMap(approvals -> approvals)
                 .distinct()
                 .toList();
@@ -130,8 +133,7 @@ public record ApprovedAccess(String key, Object value) {
                 new Policy.Host(
                         host.rootUsers().isEmpty() ? List.of() : users,
                         extended(host.acceptedSudoCommands(), COMMANDS, String.class),
-                        host.adminUser(),
-                        host.adminKeys(),
+                        host.adminUser(), extended(host.adminKeys(), ADMIN_KEYS, PublicKeyLine.class),
                         host.admins(),
                         host.rootPasswordDays(),
                         host.fail2ban(),
@@ -152,6 +154,7 @@ public record ApprovedAccess(String key, Object value) {
         return key + ": "
                 + switch (value) {
                     case Admin admin -> admin.name();
+case PublicKeyLine line -> line.describe();
                     case Cidr network -> network.shortest();
                     case RootLogin login -> login.label();
                     case PrivateService service ->

@@ -44,15 +44,46 @@ public final class PolicyEditor {
         if (entry.operation() == PolicyEntry.Operation.SET) {
             return set(files, entry);
         }
+        if (entry.operation() == PolicyEntry.Operation.UNSET) {
+            return unset(files, entry);
+        }
+        ListItems list = listOf(files, entry);
+        // One part at a time, because each can be in another item or layer. An administrator has only one item.
+        boolean isDivided = (entry.operation() == PolicyEntry.Operation.REMOVE || entry.key().equals(ListItems.ADMINS))
+                && entry.definition().orElseThrow().type() instanceof PolicyKeys.Type.Maps;
         Optional<PolicyFiles> edited = Optional.of(files);
         for (String value : entry.values()) {
-            PolicyEntry one = new PolicyEntry(entry.operation(), entry.key(), List.of(value), entry.target());
-            Object item = item(files, one, one.yaml());
-            edited = edited.flatMap(present -> entry.operation() == PolicyEntry.Operation.ADD
-                    ? add(present, one, item)
-                    : remove(present, one, item));
+            for (String item : isDivided ? list.divided(entry.yaml(value)) : List.of(value)) {
+                PolicyEntry one = new PolicyEntry(entry.operation(), entry.key(), List.of(item), entry.target());
+                Set<Object> parts = list.partsOf(one.yaml(item));
+                edited = edited.flatMap(present -> entry.operation() == PolicyEntry.Operation.ADD ? add(present, one, parts) : remove(present, one, parts));
+            }
         }
         return edited;
+    }
+
+    /** Returns what to write manually if {@link #apply} fails. A list is complete, so that pasting it loses no item. */
+    public static PolicyEntry asManualEdit(PolicyFiles files, PolicyEntry entry) {
+        if (entry.operation() == PolicyEntry.Operation.SET || entry.operation() == PolicyEntry.Operation.UNSET) {
+            return entry;
+        }
+        int index = candidates(files, entry).getFirst();
+        PolicyEntry placed = inExistingOverride(files, index, entry);
+        PolicyEntry common = entry.on(PolicyTarget.ALL);
+        String items = files.items(index, placed).stream().map(YamlEditor::flow).collect(Collectors.joining(", ", "[", "]"));
+        PolicyFiles alone = new PolicyFiles(List.of("policy.yml"), List.of(YamlEditor.nested(common.path(), items) + "\n"));
+        return new PolicyEditor(List.of())
+                .apply(alone, common)
+                .filter(edited -> !edited.equals(alone))
+                .map(edited -> edited.items(0, common).stream()
+                        .map(item -> item instanceof Value.Scalar scalar ? scalar.text() : YamlEditor.flow(item))
+                        .toList())
+                .map(values -> new PolicyEntry(PolicyEntry.Operation.SET, entry.key(), values, placed.target()))
+                .orElse(entry);
+    }
+
+    private static ListItems listOf(PolicyFiles files, PolicyEntry entry) {
+        return new ListItems(entry, files.names().getLast());
     }
 
     /** Whether a removal wrote an override, so that the hosts which it did not name still have the item. */
@@ -62,6 +93,9 @@ public final class PolicyEditor {
 
     /** Reports a value that the key does not accept. A relative path is resolved like one in the last file. */
     public static void validate(PolicyFiles files, PolicyEntry entry, Problems problems) {
+        if (entry.operation() == PolicyEntry.Operation.UNSET) {
+            return;
+        }
         settingOf(files, entry, entry.yaml(), problems);
         for (String value : entry.values()) {
             List<String> parts = List.of(value.split(",", -1));
@@ -93,44 +127,27 @@ public final class PolicyEditor {
                 .orElse(List.of());
     }
 
-    /** Returns the only item of a list in the form of the policy, in which two spellings of a network are equal. */
-    private static Object item(PolicyFiles files, PolicyEntry entry, String list) {
-        String text = YamlEditor.nested(entry.on(PolicyTarget.ALL).path(), list);
-        Policies alone = new PolicyFiles(List.of(files.names().getLast()), List.of(text)).read(new Problems());
-        return items(alone, entry, List.of(NEW_HOST)).stream().findFirst().orElse(list);
-    }
-
     private static Set<Object> items(Policies policies, PolicyEntry entry, List<String> host) {
-        return items(
-                policies.forHost(host.getFirst(), host.subList(1, host.size())).base(), entry);
+        return new ListItems(entry, "policy").partsOf(policies.forHost(host.getFirst(), host.subList(1, host.size())).base());
     }
 
-    /** Whether a policy has one of an entry's items. */
+    /** Whether a policy has a part of one of an entry's items. */
     public static boolean hasItemOf(Policy policy, PolicyEntry entry) {
-        return !Collections.disjoint(items(policy, entry), itemsOf(entry));
+        ListItems list = new ListItems(entry, "policy");
+        return entry.values().stream().anyMatch(value -> !Collections.disjoint(list.partsOf(policy), list.partsOf(entry.yaml(value))));
     }
 
-    private static Set<Object> itemsOf(PolicyEntry entry) {
-        String text = YamlEditor.nested(entry.on(PolicyTarget.ALL).path(), entry.yaml());
-        return items(new PolicyFiles(List.of("policy"), List.of(text)).read(new Problems()), entry, List.of(NEW_HOST));
-    }
-
-    /** The order of an item's ports or sources has no meaning. */
-    private static Object unordered(Object value) {
-        return switch (value) {
-            case Collection<?> items ->
-                items.stream().map(PolicyEditor::unordered).collect(Collectors.toSet());
-            case Map<?, ?> fields ->
-                fields.entrySet().stream()
-                        .collect(Collectors.toMap(Map.Entry::getKey, field -> unordered(field.getValue())));
-            default -> value;
-        };
-    }
-
-    private static Set<Object> items(Policy policy, PolicyEntry entry) {
-        return entry.definition().orElseThrow().get().apply(policy) instanceof Collection<?> all
-                ? all.stream().map(PolicyEditor::unordered).collect(Collectors.toCollection(LinkedHashSet::new))
-                : new LinkedHashSet<>();
+    private static Optional<PolicyFiles> unset(PolicyFiles files, PolicyEntry entry) {
+        PolicyFiles edited = files;
+        for (int index = 0; index < files.texts().size(); index++) {
+            String text = files.texts().get(index);
+            Optional<String> shorter = YamlEditor.remove(text, inExistingOverride(files, index, entry).path());
+            if (shorter.isEmpty() || !(files.isEditable(index) || shorter.get().equals(text))) {
+                return Optional.empty();
+            }
+            edited = edited.with(index, shorter.get());
+        }
+        return Optional.of(edited);
     }
 
     private Optional<PolicyFiles> set(PolicyFiles files, PolicyEntry entry) {
@@ -139,22 +156,25 @@ public final class PolicyEditor {
         String text = files.texts().get(index);
         Optional<String> present = YamlEditor.find(text, placed.path()).map(YamlEditor::flow);
         Object wanted = settingOf(files, entry, entry.yaml(), new Problems());
-        if (present.filter(yaml -> settingOf(files, entry, yaml, new Problems()).equals(wanted))
-                .isPresent()) {
+        Problems ofPresent = new Problems();
+        if (present.filter(yaml -> settingOf(files, entry, yaml, ofPresent).equals(wanted) && ofPresent.isEmpty()).isPresent()) {
             return Optional.of(files);
         }
+        // An invalid value can be of another type, such as a text in place of a list.
         return YamlEditor.set(text, placed.path(), entry.yaml())
-                .filter(edited -> files.isEditable(index))
+                .filter(edited -> YamlEditor.find(edited, placed.path()).filter(value -> !value.isNull()).isPresent())
+                .or(() -> YamlEditor.remove(text, placed.path()).filter(any -> !ofPresent.isEmpty()).flatMap(rest -> YamlEditor.add(rest, placed.path(), entry.yaml())))
+.filter(edited -> files.isEditable(index))
                 .map(edited -> files.with(index, edited));
     }
 
-    private Optional<PolicyFiles> add(PolicyFiles files, PolicyEntry entry, Object item) {
-        if (hasEffect(files, files, entry, item)) {
+    private Optional<PolicyFiles> add(PolicyFiles files, PolicyEntry entry, Set<Object> parts) {
+        if (hasEffect(files, files, entry, parts)) {
             return Optional.of(files);
         }
         for (int index : candidates(files, entry)) {
             Optional<PolicyFiles> edited =
-                    addTo(files, index, entry).filter(after -> hasEffect(files, after, entry, item));
+                    addTo(files, index, entry).filter(after -> hasEffect(files, after, entry, parts));
             if (edited.isPresent()) {
                 return edited;
             }
@@ -163,21 +183,40 @@ public final class PolicyEditor {
     }
 
     private static Optional<PolicyFiles> addTo(PolicyFiles files, int index, PolicyEntry entry) {
-        return YamlEditor.add(
-                        files.texts().get(index),
-                        inExistingOverride(files, index, entry).path(),
-                        entry.yaml())
+        PolicyEntry placed = inExistingOverride(files, index, entry);
+        String text = files.texts().get(index);
+        return withFurtherKey(text, files.items(index, placed), placed)
+                .or(() -> YamlEditor.add(text, placed.path(), entry.yaml()))
                 .filter(edited -> files.isEditable(index))
                 .map(edited -> files.with(index, edited));
     }
 
+    /** Adds a key to the item of an administrator who is already listed. */
+    private static Optional<String> withFurtherKey(String text, List<Value> listed, PolicyEntry entry) {
+        if (!entry.key().equals(ListItems.ADMINS)) {
+            return Optional.empty();
+        }
+        Value added = YamlEditor.find(entry.values().getFirst(), List.of()).orElseThrow();
+        for (int i = 0; i < listed.size(); i++) {
+            if (ShortRemovals.nameOf(listed.get(i)).equals(ShortRemovals.nameOf(added))) {
+                List<Value> keys = new ArrayList<>(ListItems.valuesOf(listed.get(i), "keys"));
+                keys.addAll(ListItems.valuesOf(added, "keys"));
+                return YamlEditor.replaceItem(text, entry.path(), i, ListItems.with(listed.get(i), "keys", keys));
+            }
+        }
+        return Optional.empty();
+    }
+
     /** An override cannot take an item away, so an item of a wider layer moves to an override for its other hosts. */
-    private Optional<PolicyFiles> remove(PolicyFiles files, PolicyEntry entry, Object item) {
+    private Optional<PolicyFiles> remove(PolicyFiles files, PolicyEntry entry, Set<Object> parts) {
+        if (parts.isEmpty()) {
+            return Optional.empty();
+        }
         PolicyFiles edited = files;
         for (int index = files.texts().size() - 1; index >= 0; index--) {
             for (PolicyTarget layer : files.layers(index).reversed()) {
-                if (isInherited(edited, entry, item, layer)) {
-                    Optional<PolicyFiles> shorter = removeFrom(edited, index, entry.on(layer), item);
+                if (isInherited(edited, entry, parts, layer)) {
+                    Optional<PolicyFiles> shorter = removeFrom(edited, index, entry.on(layer), parts);
                     if (shorter.isEmpty()) {
                         return shorter;
                     }
@@ -185,16 +224,16 @@ public final class PolicyEditor {
                 }
             }
         }
-        List<String> others = hostsThatLost(files, edited, entry, item);
+        List<String> others = hostsThatLost(files, edited, entry, parts);
         hasKeptItemForOtherHosts |= !others.isEmpty();
         PolicyEntry kept =
                 new PolicyEntry(PolicyEntry.Operation.ADD, entry.key(), entry.values(), PolicyTarget.hosts(others));
-        return (others.isEmpty() ? Optional.of(edited) : add(edited, kept, item))
-                .filter(after -> hasEffect(files, after, entry, item));
+        return (others.isEmpty() ? Optional.of(edited) : add(edited, kept, parts))
+                .filter(after -> hasEffect(files, after, entry, parts));
     }
 
     /** Whether a host of the target still has the item, and this layer applies to it. */
-    private boolean isInherited(PolicyFiles files, PolicyEntry entry, Object item, PolicyTarget layer) {
+    private boolean isInherited(PolicyFiles files, PolicyEntry entry, Set<Object> parts, PolicyTarget layer) {
         Policies policies = files.read(new Problems());
         List<List<String>> affected = new ArrayList<>(hostsFor(entry.target()));
         if (entry.target().isAll()) {
@@ -203,49 +242,58 @@ public final class PolicyEditor {
         return affected.stream()
                 .anyMatch(host -> entry.target().includes(host)
                         && layer.includes(host)
-                        && items(policies, entry, host).contains(item));
+                        && items(policies, entry, host).containsAll(parts));
     }
 
-    private static Optional<PolicyFiles> removeFrom(PolicyFiles files, int index, PolicyEntry entry, Object item) {
+    private static Optional<PolicyFiles> removeFrom(PolicyFiles files, int index, PolicyEntry entry, Set<Object> parts) {
         String text = files.texts().get(index);
-        List<Value> listed = YamlEditor.find(text, entry.path()).orElse(null) instanceof Value.Sequence list
-                ? list.items()
-                : List.of();
+        List<Value> listed = files.items(index, entry);
+        ListItems list = listOf(files, entry);
         for (int i = listed.size() - 1; i >= 0; i--) {
-            if (item(files, entry, "[" + YamlEditor.flow(listed.get(i)) + "]").equals(item)) {
-                Optional<String> shorter =
-                        YamlEditor.removeItem(text, entry.path(), i).filter(any -> files.isEditable(index));
+            if (list.partsOf(YamlEditor.flow(listed.get(i))).containsAll(parts)) {
+                Optional<String> shorter = replaced(text, entry.path(), listed.get(i), list.without(listed.get(i), parts.iterator().next()))
+                        .filter(any -> files.isEditable(index));
                 if (shorter.isEmpty()) {
                     return Optional.empty();
                 }
-                // An empty list at the top level can replace that of an earlier file. In an override, it has no effect.
+// An empty list at the top level can replace that of an earlier file. In an override, it has no effect.
                 text = entry.target().isAll() ? shorter.get() : YamlEditor.removeIfEmpty(shorter.get(), entry.path());
             }
         }
         return Optional.of(files.with(index, text));
     }
 
-    private List<String> hostsThatLost(PolicyFiles before, PolicyFiles after, PolicyEntry entry, Object item) {
+    /** Replaces an item with none, one or two. An earlier replacement may have moved it. */
+    private static Optional<String> replaced(String text, List<String> path, Value item, List<Value.Mapping> rest) {
+        int position = YamlEditor.positionOf(text, path, item);
+        if (rest.isEmpty()) {
+            return YamlEditor.removeItem(text, path, position);
+        }
+        Optional<String> edited = YamlEditor.replaceItem(text, path, position, rest.getFirst());
+        return rest.size() == 1 ? edited : edited.flatMap(first -> YamlEditor.add(first, path, "- " + YamlEditor.flow(rest.getLast())));
+    }
+
+    private List<String> hostsThatLost(PolicyFiles before, PolicyFiles after, PolicyEntry entry, Set<Object> parts) {
         Policies old = before.read(new Problems());
         Policies now = after.read(new Problems());
         return inventory.stream()
                 .filter(host -> !entry.target().includes(host))
-                .filter(host -> items(old, entry, host).contains(item)
-                        && !items(now, entry, host).contains(item))
+                .filter(host -> items(old, entry, host).containsAll(parts)
+                        && !items(now, entry, host).containsAll(parts))
                 .map(List::getFirst)
                 .toList();
     }
 
     /** Whether each host of the target has its earlier items with or without this one, and every other host has the same. */
-    private boolean hasEffect(PolicyFiles before, PolicyFiles after, PolicyEntry entry, Object item) {
+    private boolean hasEffect(PolicyFiles before, PolicyFiles after, PolicyEntry entry, Set<Object> parts) {
         Policies old = before.read(new Problems());
         Policies now = after.read(new Problems());
         for (List<String> host : hostsFor(entry.target())) {
             Set<Object> expected = items(old, entry, host);
             if (entry.target().includes(host) && entry.operation() == PolicyEntry.Operation.ADD) {
-                expected.add(item);
+                expected.addAll(parts);
             } else if (entry.target().includes(host)) {
-                expected.remove(item);
+                expected.removeAll(parts);
             }
             if (!expected.equals(items(now, entry, host))) {
                 return false;

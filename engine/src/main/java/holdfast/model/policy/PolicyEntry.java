@@ -26,7 +26,8 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
     public enum Operation {
         SET,
         ADD,
-        REMOVE;
+        REMOVE,
+UNSET;
 
         public String word() {
             return name().toLowerCase(Locale.ROOT);
@@ -205,8 +206,9 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
             if (entry.operation == Operation.REMOVE) {
                 String where = entry.target.isAll() ? "" : " for " + entry.target.key();
                 comments.add("# remove %s from %s%s".formatted(String.join(", ", entry.values), entry.key, where));
-            } else {
-                byPath.merge(entry.path(), entry, PolicyEntry::withValuesOf);
+            } else if (entry.operation == Operation.UNSET) {
+                comments.add("# delete %s%s".formatted(entry.key, entry.target.isAll() ? "" : " for " + entry.target.key()));
+            } else { byPath.merge(entry.path(), entry, PolicyEntry::withValuesOf);
             }
         }
         String text = "";

@@ -44,6 +44,27 @@ public record PolicyFiles(List<String> names, List<String> texts) {
         return layers;
     }
 
+    /** Returns the items that one file has at the place of an entry. */
+    List<Value> items(int index, PolicyEntry entry) {
+        return YamlEditor.find(texts.get(index), entry.path()).orElse(null) instanceof Value.Sequence list ? list.items() : List.of();
+    }
+
+    /** Returns the items that any file or override has for the key of an entry. */
+    List<Value> items(PolicyEntry entry) {
+        List<Value> all = new ArrayList<>();
+        for (int index = 0; index < texts.size(); index++) {
+            for (PolicyTarget layer : layers(index)) {
+                all.addAll(items(index, entry.on(layer)));
+            }
+        }
+        return all;
+    }
+
+    /** Whether any file has a value at the place of an entry, even for an unknown key. */
+    public boolean has(PolicyEntry entry) {
+        return texts.stream().anyMatch(text -> YamlEditor.find(text, entry.path()).isPresent());
+    }
+
     /** The editor writes YAML, which would make a JSON file invalid. */
     boolean isEditable(int index) {
         return !texts.get(index).stripLeading().startsWith("{")

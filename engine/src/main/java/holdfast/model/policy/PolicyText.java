@@ -63,6 +63,22 @@ public final class PolicyText {
         return values;
     }
 
+    /** Returns the value of a key or of one variable, with one line for each item of a list. */
+    public static List<String> lines(String key, PolicyKeys.Key definition, Policy policy) {
+        Object value = value(definition.path(), definition.get().apply(policy));
+        if (value instanceof Map<?, ?> variables && !key.equals(definition.path())) {
+            Object variable = variables.get(key.substring(definition.path().length() + 1));
+            value = variable == null ? List.of() : variable;
+        }
+        List<?> items = value instanceof List<?> list ? list : List.of(value);
+        return items.stream().map(PolicyText::line).toList();
+    }
+
+    /** Returns a value as {@code holdfast policy} takes it. */
+    static String line(Object value) {
+        return value instanceof Map<?, ?> ? YamlWriter.line(plain(value)) : value.toString();
+    }
+
     private static List<String> settings(Policy policy) {
         return PolicyKeys.all().stream()
                 .map(key -> setting(key.path(), key.get().apply(policy)))

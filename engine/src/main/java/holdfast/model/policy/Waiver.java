@@ -21,6 +21,9 @@ import java.util.stream.Collectors;
 public record Waiver(
         String check, List<String> nodes, String reason, String owner, LocalDate expires, List<String> subjects) {
 
+    /** The key of a fault that only a waiver with its subject covers: an ended access that is back. */
+    public static final String RETURNED_ACCESS = "returned-access";
+
     /** The subject of an unknown result. */
     public static final String UNKNOWN = "unknown-result";
 
@@ -45,7 +48,7 @@ public record Waiver(
     }
 
     public boolean covers(String fault) {
-        return isEntire()
+ return (isEntire() && !fault.startsWith(RETURNED_ACCESS + " "))
                 || subjects.contains(fault)
                 || subjects.stream().anyMatch(subject -> includes(subject, fault));
     }

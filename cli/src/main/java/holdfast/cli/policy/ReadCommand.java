@@ -1,0 +1,108 @@
+package holdfast.cli.policy;
+
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Command;
+import java.util.concurrent.Callable;
+import holdfast.cli.options.InventoryOptions;
+import holdfast.model.policy.PolicyTarget;
+import holdfast.cli.options.StoreOptions;
+import holdfast.inventory.Host;
+import holdfast.cli.console.Terminal;
+import java.util.List;
+import java.util.ArrayList;
+import holdfast.inventory.Inventory;
+import java.util.LinkedHashMap;
+import holdfast.base.problem.ExitCode;
+import holdfast.model.policy.PolicyText;
+import java.util.Map;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Clean;
+import holdfast.cli.console.UsageError;
+import holdfast.model.policy.PolicyKeys;
+import holdfast.cli.console.Environment;
+/** Prints from the effective policy. Its subclasses are subcommands of {@code policy}. */
+abstract class ReadCommand implements Callable<Integer> {
+
+    @Mixin
+    private TargetOptions targets;
+
+    @Mixin
+    private InventoryOptions inventory;
+
+    @Mixin
+    private StoreOptions store;
+
+    final Terminal terminal;
+
+    ReadCommand(Environment environment) {
+        this.terminal = environment.terminal();
+    }
+
+    @Override
+    public Integer call() {
+        Inventory loaded = PolicyProject.load(inventory, targets);
+        PolicyTarget target = targets.resolve(loaded, store, inventory.sources);
+        print(loaded, loaded.hosts().stream().filter(host -> target.includes(EntryNotes.nameAndGroups(host))).toList());
+        return ExitCode.OK;
+    }
+
+    abstract void print(Inventory loaded, List<Host> hosts);
+
+    /** Prints one value. */
+    @Command(
+            name = "get",
+            sortOptions = false,
+            description = "Print the effective value of a policy key.",
+            exitCodeList = {"0:the value was printed", "2:usage, inventory or policy error, or the hosts have different values"},
+            footer = {
+                "",
+                "Prints a list with one item on each line, in the form that 'policy add' and 'policy remove' take.",
+                "",
+                "Examples:",
+                "  holdfast policy get logging.days",
+                "  holdfast policy get firewall.admin_networks --host pve3"
+            })
+    static final class GetCommand extends ReadCommand {
+
+        @Parameters(paramLabel = "KEY", description = "Policy key, such as firewall.admin_networks")
+        private String key = "";
+
+        GetCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        void print(Inventory loaded, List<Host> hosts) {
+            PolicyKeys.Key definition = EntryCommand.definitionOf(key);
+            Map<List<String>, List<String>> hostsByValue = new LinkedHashMap<>();
+            for (Host host : hosts) {
+                hostsByValue.computeIfAbsent(PolicyText.lines(key, definition, host.policy()), first -> new ArrayList<>()).add(host.name());
+            }
+            if (hostsByValue.size() > 1) {
+                List<String> values = new ArrayList<>();
+                hostsByValue.forEach((value, names) -> values.add("%s on %s".formatted(value.isEmpty() ? "nothing" : String.join(", ", value), Plural.list(names, 3))));
+                throw new UsageError("the hosts have different values for %s: %s; choose one with --host NAME, --group or --cluster"
+                        .formatted(key, Clean.line(String.join("; ", values), 1000)));
+            }
+            hostsByValue.keySet().forEach(value -> value.forEach(line -> terminal.out().println(Clean.line(line))));
+        }
+    }
+
+    /** Prints the keys that are set. */
+    @Command(
+            name = "list",
+            sortOptions = false,
+            description = "List the effective policy, and where its keys are set.",
+            footer = {"", "Examples:", "  holdfast policy list", "  holdfast policy list --cluster prod"})
+    static final class ListCommand extends ReadCommand {
+        ListCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        void print(Inventory loaded, List<Host> hosts) {
+            loaded.describePolicies(hosts).forEach(terminal.out()::println);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package holdfast.cli.policy;
+
+import holdfast.model.policy.PolicyKeys;
+import java.util.Collection;
+import holdfast.model.policy.Policy;
+import holdfast.cli.options.RunOptions;
+import java.util.List;
+import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.RemainingAccess;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import holdfast.model.policy.PolicyEditor;
+import java.util.Map;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Clean;
+import holdfast.model.policy.Admin;
+/** Says what an edit that takes items away leaves in effect on the nodes. */
+final class RemovalNotes {
+
+    private static final int SHOWN = 5;
+
+    /** What an empty list means, where that is less strict than a list with one item. */
+    private static final Map<String, String> IF_EMPTY = Map.of(
+            "sshd.authorized_keys", "a fix removes no unlisted key, not even the one that was listed last",
+            "firewall.admin_networks", "the firewall keeps admitting the former networks",
+            "host.root_users", "a fix ends no account's root access",
+            "access.administrators", "the administrators are no longer compared with a list",
+            "access.lists", "users and permissions are no longer compared with a list",
+            "access.tenants", "permissions are no longer compared with tenants",
+            "access.enforced_realms", "no realm has to enforce two-factor authentication",
+            "pveproxy.addresses", "pveproxy may listen on any address",
+            "backup.recipients", "the configuration backups are not encrypted",
+            "time.servers", "the nodes keep their present time servers");
+
+    private final Map<String, List<String>> hostsByNote = new LinkedHashMap<>();
+    private boolean keepsAccess;
+
+    /** Compares the policy of one host of the entry's target. */
+    void compare(PolicyEntry entry, String host, Policy before, Policy after) {
+        List<String> notes = new ArrayList<>();
+        if (entry.operation() == PolicyEntry.Operation.REMOVE) {
+            boolean wasListed = PolicyEditor.hasItemOf(before, entry);
+            for (RemainingAccess.Grant grant : RemainingAccess.of(entry, after)) {
+                // Replacing a network with a smaller one leaves a part on purpose.
+                keepsAccess |= grant.isComplete() || !wasListed;
+                notes.add("%s stays, because %s still has %s".formatted(grant.isComplete() ? "the access" : "a part of the access", grant.key(), grant.item()));
+            }
+        }
+        for (PolicyKeys.Key key : PolicyKeys.all()) {
+            if (IF_EMPTY.containsKey(key.path()) && !isEmpty(key, before) && isEmpty(key, after)) {
+                notes.add("%s is now empty and no longer enforced: %s".formatted(key.path(), IF_EMPTY.get(key.path())));
+            }
+        }
+        for (Admin admin : before.host().accounts()) {
+            if (after.host().accounts().stream().noneMatch(other -> other.name().equals(admin.name()))) {
+                notes.add("the account %1$s stays until you run: %2$s access offboard %1$s@pam".formatted(admin.name(), RunOptions.program()));
+            }
+        }
+        notes.forEach(note -> hostsByNote.computeIfAbsent(note, first -> new ArrayList<>()).add(host));
+    }
+
+    private static boolean isEmpty(PolicyKeys.Key key, Policy policy) {
+        return key.get().apply(policy) instanceof Collection<?> items && items.isEmpty();
+    }
+
+    /** A note that applies to fewer than all hosts of the inventory names them. */
+    List<String> all(int hosts) {
+        List<String> notes = new ArrayList<>();
+        hostsByNote.forEach((note, names) -> notes.add(Clean.line(names.size() == hosts ? note : "for %s, %s".formatted(Plural.list(names, SHOWN), note), 2000)));
+        return notes;
+    }
+
+    /** Whether the policy still grants an access that was to be removed. */
+    boolean keepsAccess() {
+        return keepsAccess;
+    }
+}

@@ -1,0 +1,103 @@
+package holdfast.model.policy;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import holdfast.base.text.Cidr;
+import java.util.Objects;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+/** Finds the items of a policy that still grant what a removal was to end, such as a wider network. */
+public final class RemainingAccess {
+
+    /**
+     * One such item.
+     *
+     * @param item in YAML
+     * @param isComplete false if it grants only a part of the removed access
+     */
+    public record Grant(String key, String item, boolean isComplete) {}
+
+    /** The fields that name an item which can be removed only as a whole. */
+    private static final Map<String, String> NAMED_BY = Map.of("access.tenants", "name", "access.lists", "cluster");
+
+    private final PolicyEntry removal;
+    private final Policy policy;
+    private final Set<Grant> grants = new LinkedHashSet<>();
+
+    private RemainingAccess(PolicyEntry removal, Policy policy) {
+        this.removal = removal;
+        this.policy = policy;
+    }
+
+    /** Takes the policy of one host after the removal. */
+    public static List<Grant> of(PolicyEntry removal, Policy policy) {
+        RemainingAccess remaining = new RemainingAccess(removal, policy);
+        ListItems list = new ListItems(removal, "policy");
+        for (String value : removal.values()) {
+            for (Object part : list.partsOf(removal.yaml(value))) {
+                remaining.find(removal.key(), part);
+                remaining.findInOtherLists(part);
+            }
+        }
+        return List.copyOf(remaining.grants);
+    }
+
+    private void findInOtherLists(Object part) {
+        Map<?, ?> fields = part instanceof Map<?, ?> map ? map : Map.of();
+        switch (removal.key()) {
+            case ListItems.ADMIN_KEYS -> find(ApprovedAccess.KEYS, part);
+            case ApprovedAccess.KEYS -> {
+                find(ListItems.ADMIN_KEYS, part);
+                find(ListItems.ADMINS, Map.of("keys", part));
+            }
+            case "host.root_users" -> find(ListItems.ADMINS, Map.of("name", part));
+            case LoginExceptions.ROOT_KEY -> find(LoginExceptions.PASSWORD_KEY, Map.of("user", "root", "from", part));
+            case PrivateService.KEY -> find("firewall.public_ports", String.valueOf(fields.get("ports")));
+            default -> {}
+        }
+    }
+
+    private void find(String key, Object removed) {
+        ListItems list = new ListItems(new PolicyEntry(removal.operation(), key, List.of(), PolicyTarget.ALL), "policy");
+        for (Object item : list.itemsOf(policy)) {
+            List<Object> parts = list.partsOfItem(item);
+            if (parts.stream().anyMatch(part -> includes(part, removed) || hasSameName(key, part, removed))) {
+                grants.add(new Grant(key, PolicyText.line(item), /* isComplete= */ true));
+            } else if (key.equals(removal.key()) && parts.stream().anyMatch(part -> includes(removed, part))) {
+                grants.add(new Grant(key, PolicyText.line(item), /* isComplete= */ false));
+            }
+        }
+    }
+
+    /** Two such items that share a member or a permission. */
+    private static boolean hasSameName(String key, Object listed, Object removed) {
+        String name = NAMED_BY.get(key);
+        return name != null
+                && listed instanceof Map<?, ?> fields
+                && removed instanceof Map<?, ?> wanted
+                && Objects.equals(fields.get(name), wanted.get(name))
+                && wanted.entrySet().stream().anyMatch(field -> field.getValue() instanceof Set<?> values
+                        && fields.get(field.getKey()) instanceof Set<?> others
+                        && !Collections.disjoint(values, others));
+    }
+
+    private static boolean includes(Object wider, Object narrower) {
+        if (wider instanceof Map<?, ?> fields && narrower instanceof Map<?, ?> wanted) {
+            return wanted.entrySet().stream().allMatch(field -> {
+                Object value = fields.get(field.getKey());
+                return value != null && includes(value, field.getValue());
+            });
+        }
+        String first = wider.toString();
+        String second = narrower.toString();
+        if (isPorts(first) && isPorts(second)) {
+            return PrivateService.first(first) <= PrivateService.first(second) && PrivateService.last(second) <= PrivateService.last(first);
+        }
+        return wider.equals(narrower) || Cidr.parse(first).flatMap(network -> Cidr.parse(second).filter(network::covers)).isPresent();
+    }
+
+    private static boolean isPorts(String text) {
+        return text.matches("\\d{1,5}(?::\\d{1,5})?");
+    }
+}

@@ -1,0 +1,69 @@
+package holdfast.model.policy;
+
+import holdfast.base.yaml.YamlEditor;
+import java.util.List;
+import java.util.ArrayList;
+import holdfast.base.yaml.YamlWriter;
+import java.util.Map;
+import holdfast.base.text.PublicKeyLine;
+import holdfast.base.yaml.Value;
+import java.util.Set;
+import java.util.stream.Stream;
+/** Lets a removal name an administrator or a tenant by its name, and a key by its fingerprint. */
+public final class ShortRemovals {
+
+    private static final List<String> NAMED = List.of(ListItems.ADMINS, "access.tenants");
+
+    private ShortRemovals() {}
+
+    /** Returns the entry with complete items from the files. A name or fingerprint that they lack is left out. */
+    public static PolicyEntry completed(PolicyFiles files, PolicyEntry entry) {
+        List<Value> listed = files.items(entry);
+        List<String> values = new ArrayList<>();
+        for (String value : entry.values()) {
+            Value given = YamlEditor.find(entry.yaml(value), List.of()).orElse(null);
+            if (entry.key().equals(ListItems.ADMIN_KEYS) && isFingerprint(value)) {
+                keysWith(value, listed).forEach(values::add);
+            } else if (given != null && NAMED.contains(entry.key())) {
+                values.addAll(ofNamed(given, listed));
+            } else {
+                values.add(value);
+            }
+        }
+        return new PolicyEntry(entry.operation(), entry.key(), values, entry.target());
+    }
+
+    private static List<String> ofNamed(Value given, List<Value> listed) {
+        String name = given instanceof Value.Scalar scalar ? scalar.text() : nameOf(given);
+        List<Value> same = listed.stream().filter(item -> nameOf(item).equals(name)).toList();
+        boolean isOnlyName = given instanceof Value.Scalar || (given instanceof Value.Mapping map && map.entries().keySet().equals(Set.of("name")));
+        if (isOnlyName) {
+            return same.stream().map(YamlEditor::flow).toList();
+        }
+        List<String> keys = texts(ListItems.valuesOf(given, "keys"));
+        if (keys.stream().noneMatch(ShortRemovals::isFingerprint)) {
+            return List.of(YamlEditor.flow(given));
+        }
+        List<Value> present = same.stream().flatMap(admin -> ListItems.valuesOf(admin, "keys").stream()).toList();
+        return keys.stream()
+                .flatMap(key -> isFingerprint(key) ? keysWith(key, present) : Stream.of(key))
+                .map(key -> YamlWriter.line(Map.of("name", name, "keys", List.of(key))))
+                .toList();
+    }
+
+    private static boolean isFingerprint(String text) {
+        return text.matches("SHA256:[A-Za-z0-9+/]{43}");
+    }
+
+    private static Stream<String> keysWith(String fingerprint, List<Value> keys) {
+        return texts(keys).stream().filter(line -> PublicKeyLine.parse(line).filter(key -> key.fingerprint().equals(fingerprint)).isPresent());
+    }
+
+    static String nameOf(Value item) {
+        return YamlEditor.find(item, List.of("name")).orElse(null) instanceof Value.Scalar name ? name.text() : "";
+    }
+
+    private static List<String> texts(List<Value> values) {
+        return values.stream().map(value -> value instanceof Value.Scalar scalar ? scalar.text() : "").toList();
+    }
+}
