@@ -1,5 +1,6 @@
 package holdfast.cli.fix;
 
+import holdfast.operation.fix.SinceRun;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.poll.RecordsPoll;
 import holdfast.audit.result.NodeResult;
@@ -203,7 +204,7 @@ public final class UndoCommand implements Callable<Integer> {
                 () -> removals.describe(
                         in.recorded().isEmpty()
                                 ? planFromNodes(fleet, in.nodes(), unread, omitted::add)
-                                : new Undoer(fleet.sessions(), editor, this::journals, omitted::add)
+                                : new Undoer(fleet.sessions(), editor, this::journals, since(in.recorded().get(), archive), omitted::add)
                                         .plan(
                                                 in.recorded().get(),
                                                 in.superseded(),
@@ -337,6 +338,17 @@ public final class UndoCommand implements Callable<Integer> {
         } catch (JournalException e) {
             return "";
         }
+    }
+
+    /** Another project's hosts can have the same names. */
+    private SinceRun since(RecordedRun run, Archive archive) {
+        String series = RunOptions.fullSeriesOf(archive.runs().seriesOf(run.started()));
+        List<RecordedRun> later = journals().stream()
+                .dropWhile(other -> !other.id().equals(run.id()))
+                .skip(1)
+                .filter(other -> RunOptions.fullSeriesOf(archive.runs().seriesOf(other.started())).equals(series))
+                .toList();
+        return new SinceRun(later, archive.runs().releasesIn(run.id()));
     }
 
     private List<RecordedRun> journals() {

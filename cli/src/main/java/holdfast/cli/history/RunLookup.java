@@ -1,5 +1,7 @@
 package holdfast.cli.history;
 
+import java.util.Map;
+import java.util.HashMap;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
@@ -151,6 +153,19 @@ public final class RunLookup {
             notices.error(e.why());
             return RunOptions.seriesOf(started.inventory());
         }
+    }
+
+    /** Returns the major release of Proxmox VE that each node had in a run; none if the history lacks the run. */
+    public Map<String, String> releasesIn(String run) {
+        Map<String, String> releases = new HashMap<>();
+        try {
+            if (store.isPresent() && !store.get().findByPrefix(run).isEmpty()) {
+                store.get().read(run).nodes().forEach(node -> node.facts().ifPresent(facts -> releases.put(node.name(), facts.majorRelease())));
+            }
+        } catch (StoreException e) {
+            notices.error(e.why());
+        }
+        return releases;
     }
 
     /** Returns the approval of a series, or else that of the complete scans of the same inventory. */

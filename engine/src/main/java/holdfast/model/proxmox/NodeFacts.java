@@ -47,6 +47,11 @@ public record NodeFacts(String hostname, String os, String kernel, Map<String, S
         packages = Map.copyOf(packages);
     }
 
+    /** Returns the major release of Proxmox VE, such as 9; empty without one. */
+    public String majorRelease() {
+        return packages.getOrDefault("pve-manager", "").replaceFirst("\\D.*", "");
+    }
+
     static NodeFacts parse(Sections sections) {
         Map<String, String> packages = new HashMap<>();
         Sections.Section listed = sections.section("packages")

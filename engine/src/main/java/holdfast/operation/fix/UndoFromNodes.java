@@ -99,7 +99,7 @@ public final class UndoFromNodes {
                         .<Entry>flatMap(Collection::stream)
                         .toList(),
                 false);
-        Plan plan = new Undoer(sessions, InventoryLogins.READ_ONLY, List::of, omitted)
+        Plan plan = new Undoer(sessions, InventoryLogins.READ_ONLY, List::of, SinceRun.UNKNOWN, omitted)
                 .plan(recorded, Set.of(), nodes, Optional.empty());
         refusals.addAll(plan.refusals());
         return new Plan(

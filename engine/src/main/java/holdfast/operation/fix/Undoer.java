@@ -53,7 +53,8 @@ public final class Undoer {
     private final InventoryLogins inventory;
 
     private final Supplier<List<RecordedRun>> journals;
-    private final Consumer<String> omitted;
+    private final SinceRun since;
+private final Consumer<String> omitted;
 
     /**
      * Creates a planner.
@@ -64,8 +65,8 @@ public final class Undoer {
     public Undoer(
             Sessions sessions,
             InventoryLogins inventory,
-            Supplier<List<RecordedRun>> journals,
-            Consumer<String> omitted) {
+            Supplier<List<RecordedRun>> journals, SinceRun since, Consumer<String> omitted) {
+this.since = since;
         this.journals = journals;
         this.omitted = omitted;
         this.inventory = inventory;
@@ -303,6 +304,7 @@ public final class Undoer {
             return Optional.empty();
         }
         AccessSummary access = guard.access(withheldKeys);
+since.requireNotRewritten(run.id(), entry);
         List<PlannedCommand> commands = new ArrayList<>(commands(run, entry));
         commands.addAll(LegacyFail2ban.commands(entry, stateDirectory(run, entry), session));
         return Optional.of(new Steps(files, commands, reloads(entry), Optional.empty(), access));
@@ -518,7 +520,8 @@ public final class Undoer {
         kept.addAll(backups.values());
         Map<String, RemoteFiles.RemoteFile> looks = RemoteFiles.inspect(session, shown, kept);
         List<PlannedFile> files = new ArrayList<>();
-        for (Entry.FileChange file : entry.files()) {
+UndoConflicts conflicts = new UndoConflicts(run.id());
+for (Entry.FileChange file : entry.files()) {
             RemoteFiles.RemoteFile look = looks.get(file.path());
             if (look == null) {
                 throw new PlanException("%s could not be read".formatted(file.path()), "try again");
@@ -572,21 +575,10 @@ public final class Undoer {
                 }
             }
             String former = file.beforeDigest().orElse(PlannedFile.ABSENT);
-            if (!look.digest().equals(expected) && !look.digest().equals(former)) {
-                List<String> steps = new ArrayList<>(
-                        PlannedFile.diff(file.path(), file.after().map(Undoer::text), look.text()));
-                // An older list of root's sources may omit a present member.
-                steps.add(
-                        look.text().filter(UndoGuard::closesRoot).isPresent()
-                                ? "undo the later change first, or, " + UndoMembers.LEAVE
-                                : "resolve the conflict manually, or restore the file to the content that run %s wrote"
-                                        .formatted(run.id()));
-                throw new PlanException(
-                        "%s has been modified since run %s and will not be overwritten"
-                                .formatted(file.path(), run.id()),
-                        steps.toArray(String[]::new));
+            if (!look.digest().equals(former)) {
+                conflicts.compare(file, look.text(), /* isAsWritten= */ look.digest().equals(expected));
             }
-            files.add(new PlannedFile(
+files.add(new PlannedFile(
                     look.real(),
                     file.path(),
                     look.text(),
@@ -598,8 +590,9 @@ public final class Undoer {
                             .flatMap(RemoteFiles.RemoteFile::mode)
                             .orElse("0644"),
                     false));
-        }
-        return files;
+}
+conflicts.requireNone(ReleaseChange.since(entry, since, session));
+return files;
     }
 
     /** The directory on the node with the backup of one file. */

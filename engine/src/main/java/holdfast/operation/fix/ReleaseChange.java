@@ -1,0 +1,81 @@
+package holdfast.operation.fix;
+
+import java.util.regex.Pattern;
+import java.util.Optional;
+import holdfast.model.proxmox.NodeFacts;
+import java.util.regex.Matcher;
+import holdfast.remote.session.RootSession;
+import java.util.List;
+import holdfast.remote.node.NodeException;
+import java.util.stream.Stream;
+import java.util.ArrayList;
+import holdfast.operation.journal.Entry;
+/**
+ * A node has had a major upgrade since a run. The versions of files from before it belong to the former release.
+ *
+ * @param former the earlier release of Proxmox VE, or its Debian code name
+ */
+record ReleaseChange(String node, String former, String present) {
+
+    private static final Pattern SUITE = Pattern.compile("(?m)^[^#\\n]*?\\b(buster|bullseye|bookworm|trixie|forky|duke)\\b");
+    private static final Pattern CODE_NAME = Pattern.compile("\\((\\w+)\\)");
+
+    /** Queries the node only if the run has changed a file that can belong to a release. */
+    static Optional<ReleaseChange> since(Entry.Planned entry, SinceRun since, RootSession session) throws NodeException {
+        if (entry.files().stream().noneMatch(file -> isOfRelease(file) || isOfApt(file))) {
+            return Optional.empty();
+        }
+        return NodeFacts.PROBE
+                .read(session.read(NodeFacts.PROBE.commands().toList()))
+                .toOptional()
+                .flatMap(facts -> of(entry, since.releases().getOrDefault(entry.node(), ""), facts));
+    }
+
+    /** Without the run in the history, only the suites of its apt sources show the release. */
+    static Optional<ReleaseChange> of(Entry.Planned entry, String former, NodeFacts facts) {
+        String present = facts.majorRelease();
+        if (!former.isEmpty() && !present.isEmpty()) {
+            return Optional.of(new ReleaseChange(entry.node(), "Proxmox VE " + former, "Proxmox VE " + present)).filter(change -> !former.equals(present));
+        }
+        Matcher codeName = CODE_NAME.matcher(facts.os());
+        List<String> suites = entry.files().stream()
+                .filter(ReleaseChange::isOfApt)
+                .flatMap(file -> Stream.concat(file.after().stream(), file.before().stream()))
+                .flatMap(base64 -> SUITE.matcher(Undoer.text(base64)).results().map(found -> found.group(1)))
+                .toList();
+        return codeName.find() && !suites.isEmpty() && !suites.contains(codeName.group(1))
+                ? Optional.of(new ReleaseChange(entry.node(), suites.getFirst(), codeName.group(1)))
+                : Optional.empty();
+    }
+
+    private static boolean isOfApt(Entry.FileChange file) {
+        return file.path().startsWith("/etc/apt/");
+    }
+
+    /** Whether restoring a file brings back what a release shipped. Removing a file that the run created does not. */
+    static boolean isOfRelease(Entry.FileChange file) {
+        return file.existed()
+                && !file.path().startsWith("/etc/pve/")
+                && !file.path().contains("/.ssh/")
+                && !file.path().contains("holdfast");
+    }
+
+    /**
+     * Returns the refusal.
+     *
+     * @param outdated the files that the undo would return to the former release
+     * @param modified those that have changed since the run
+     */
+    PlanException refusal(String run, List<String> outdated, List<String> modified) {
+        List<String> reasons = new ArrayList<>(List.of("run %s predates the upgrade of %s from %s to %s".formatted(run, node, former, present)));
+        if (!outdated.isEmpty()) {
+            reasons.add("the undo would restore files of the former release: " + String.join(", ", outdated));
+        }
+        if (!modified.isEmpty()) {
+            reasons.add("these files have changed since: " + String.join(", ", modified));
+        }
+        return new PlanException(
+                String.join("; ", reasons),
+                "keep these files; to remove holdfast's changes from the present release, follow docs/guides/remove.md");
+    }
+}
