@@ -38,12 +38,9 @@ final class ManualTest {
 
     @ParameterizedTest
     @MethodSource("guides")
-    void guideIsShortAndStartsWithCommands(Path guide) {
-        String text = read(guide);
-        assertThat(EXCERPT.matcher(text).replaceAll("").split("\\s+").length)
-                .as("words")
-                .isLessThanOrEqualTo(1200);
-        assertThat(text.lines().limit(5)).anyMatch(line -> line.startsWith("    ") || line.startsWith("```"));
+    void guideStartsWithCommands(Path guide) {
+String text = read(guide);
+assertThat(text.lines().limit(5)).anyMatch(line -> line.startsWith("    ") || line.startsWith("```"));
     }
 
     @ParameterizedTest

@@ -16,7 +16,7 @@ public final class AddressOption {
     @Option(
             names = "--address",
             paramLabel = "NODE=ADDRESS",
-            description = "Contact a member at this address instead of its cluster address (repeatable)")
+            description = "Contact a node at this address instead of its known or cluster address (repeatable)")
     private Map<String, String> addresses = new LinkedHashMap<>();
 
     /** Returns the validated addresses by node name. */

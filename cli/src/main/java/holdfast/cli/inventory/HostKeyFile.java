@@ -1,5 +1,6 @@
 package holdfast.cli.inventory;
 
+import java.util.stream.Stream;
 import holdfast.base.text.Reasons;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
@@ -41,6 +42,16 @@ record HostKeyFile(OutputFile output) {
             }
         }
         return added.size();
+    }
+
+    /** Returns the names that are not hashed. */
+    List<String> hosts() {
+        try {
+            List<String> lines = output.exists() ? Files.readAllLines(output.file(), StandardCharsets.ISO_8859_1) : List.of();
+            return lines.stream().filter(line -> line.matches("[\\w\\[:].*")).flatMap(line -> Stream.of(host(line).split(",", -1))).distinct().toList();
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
     }
 
     List<HostKey> keysOf(String host) {

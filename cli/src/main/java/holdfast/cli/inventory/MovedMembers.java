@@ -152,7 +152,7 @@ final class MovedMembers {
                         .formatted(host.name(), member.host(), member.name(), why));
     }
 
-    private List<HostKey> known(Target target) throws NodeException {
+    List<HostKey> known(Target target) throws NodeException {
         String name = scanner.endpoint(target, OptionalInt.empty()).knownAs();
         return Stream.concat(
                         Stream.of(keys),
@@ -169,7 +169,7 @@ final class MovedMembers {
     }
 
     /** Returns the keys that a host presents, of the types of the known ones. */
-    private List<HostKey> shown(Target target, List<HostKey> known) throws NodeException {
+    List<HostKey> shown(Target target, List<HostKey> known) throws NodeException {
         List<String> types = known.stream().map(HostKey::type).distinct().toList();
         return types.isEmpty()
                 ? List.of()

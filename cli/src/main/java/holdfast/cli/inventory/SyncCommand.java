@@ -1,5 +1,9 @@
 package holdfast.cli.inventory;
 
+import holdfast.base.text.Clean;
+import holdfast.cli.console.UsageError;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.audit.check.InventoryGap;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.scan.Discovery;
@@ -60,7 +64,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "It changes nothing on the nodes, and does not log in to a new member. A member is added only if its host key matches the cluster's record.",
-            "A member is followed to a new address if it presents its known host key there.",
+            "A member is followed to a new address if it presents its known host key there. For a standalone node, give the address with --address.",
             "An override in the policy that misses a member, or names no host, is corrected after a prompt.",
             "The changed host key of a reinstalled node is replaced only after a prompt, even with --yes.",
             "",
@@ -82,6 +86,12 @@ final class SyncCommand implements Callable<Integer> {
             description =
                     "Add the verified host keys to FILE (default: the known_hosts setting, or ~/.ssh/known_hosts)")
     private @Nullable Path knownHosts;
+
+    @Option(
+            names = "--restored",
+            paramLabel = "HOST",
+            description = "Log in as root until the next fix, if this restored host lacks your account (repeatable)")
+    private List<String> restored = new ArrayList<>();
 
     @Mixin
     private InventoryOptions inventory;
@@ -117,7 +127,7 @@ final class SyncCommand implements Callable<Integer> {
     }
 
     /** The result of reading the clusters. */
-    private record Found(List<SyncPlan> plans, ChangedHostKeys changed, List<Host> withoutAccount, Scan.Result scan) {}
+    private record Found(List<SyncPlan> plans, ChangedHostKeys changed, List<Host> withoutAccount, List<MovedStandalone.Move> moved, Scan.Result scan) {}
 
     /**
      * Compares and edits. After a host key was replaced, it starts again, because that node can now be read.
@@ -130,6 +140,11 @@ final class SyncCommand implements Callable<Integer> {
         List<Host> hosts = inventory.select(loaded).stream()
                 .filter(host -> !host.access().foreign())
                 .toList();
+        for (String name : restored) {
+            if (hosts.stream().noneMatch(host -> host.name().equals(name))) {
+                throw new UsageError("--restored: no selected host is named '%s'; see holdfast inventory list".formatted(Clean.line(name, 80)));
+            }
+        }
         inventory.chosen().forEach(notices);
         confirm.confirmation().requireTerminal(terminal, "change the inventory");
         HostKeyFile keys = new HostKeyFile(new OutputFile(
@@ -148,11 +163,10 @@ final class SyncCommand implements Callable<Integer> {
             progress.close();
             ChangedHostKeys changed = new ChangedHostKeys(sessions, loaded, keys, scan);
             List<Host> withoutAccount = withoutAccount(scan, loaded, replaced);
-            return new Found(
-                    plans(sessions, loaded, scan, keys, changed, withoutAccount, notices),
-                    changed,
-                    withoutAccount,
-                    scan);
+            List<SyncPlan> plans = plans(sessions, loaded, scan, keys, changed, notices);
+            List<MovedStandalone.Move> moved = movedStandalone(new MovedStandalone(sessions.connector().scanner().orElseThrow(), keys), loaded, scan, notices);
+            reportUnread(scan, loaded, changed, Stream.concat(withoutAccount.stream(), moved.stream().map(MovedStandalone.Move::host)).toList(), notices);
+            return new Found(plans, changed, withoutAccount, moved, scan);
         });
         SyncView view = new SyncView(terminal);
         if (replaced.isEmpty()) {
@@ -171,7 +185,9 @@ final class SyncCommand implements Callable<Integer> {
                 || !found.changed().refusals().isEmpty()
                 || !found.changed().replacements().isEmpty();
         for (Host host : found.withoutAccount()) {
-            differs |= !logInAsRoot(host, view);
+            differs |= !logInAsRoot(host, view); }
+        for (MovedStandalone.Move move : found.moved()) {
+            differs |= !follow(move, keys, view);
         }
         if (plans.stream().anyMatch(SyncPlan::hasChanges)) {
             boolean isConfirmed = confirm.confirmation().confirmsAction(terminal, "change the inventory");
@@ -226,17 +242,73 @@ final class SyncCommand implements Callable<Integer> {
         return true;
     }
 
-    /** Returns the hosts with a replaced key that refuse the login. A colleague may already have fixed the others. */
-    private static List<Host> withoutAccount(
+    /** Returns the restored hosts, and those with a replaced key, that refuse the login. A colleague may already have fixed the others. */
+private List<Host> withoutAccount(
             Scan.Result scan, Inventory loaded, List<ChangedHostKeys.Replacement> replaced) {
         return scan.seen().stream()
                 .filter(ChangedHostKeys::refusesLogin)
                 .flatMap(node -> loaded.host(node.assignment().target().name()).stream())
-                .filter(host -> replaced.stream().anyMatch(change -> change.isOf(host.name())))
+                .filter(host -> restored.contains(host.name()) || replaced.stream().anyMatch(change -> change.isOf(host.name())))
                 .toList();
     }
 
+    /** The members of a cluster that was read are left to its plan. */
+    private List<MovedStandalone.Move> movedStandalone(MovedStandalone finder, Inventory loaded, Scan.Result scan, Notices notices) {
+        InventoryGaps gaps = new InventoryGaps(loaded.hosts(), scan);
+        Map<String, String> given = new LinkedHashMap<>(addresses.byNode());
+        List<MovedStandalone.Move> moves = new ArrayList<>();
+        for (Scan.Seen node : scan.seen()) {
+            Target target = node.assignment().target();
+            Host host = loaded.host(target.name()).orElseThrow();
+            if (!host.ringAddresses().isEmpty() || gaps.isInGroupOfCluster(host.name()) || node.membership().matches(Membership::clustered)) {
+                continue;
+            }
+            String address = Objects.requireNonNullElse(given.remove(host.name()), target.host());
+            try {
+                if (!address.equals(target.host())) {
+                    moves.add(finder.to(host, target, address));
+                } else if (!node.membership().isKnown()) {
+                    finder.edited(host, target, loaded.hosts().stream().map(other -> other.target(ssh.login())).toList()).ifPresent(moves::add);
+                }
+            } catch (NodeException e) {
+                isIncomplete = true;
+                if (!address.equals(target.host())) {
+                    notices.accept("%s is not moved to %s: %s".formatted(host.name(), address, e.why()));
+                }
+            }
+        }
+        if (scan.clusters().isEmpty()) {
+            given.keySet().forEach(name -> notices.accept("--address is ignored for %s, which is neither a selected standalone node nor a member of a cluster that was read".formatted(name)));
+        }
+        return moves;
+    }
+
+    private boolean follow(MovedStandalone.Move move, HostKeyFile keys, SyncView view) {
+        String name = move.host().name();
+        view.line("%s presents the host key of %s at %s".formatted(name, move.former(), move.address()));
+        if (!confirm.confirmation().confirmsAction(terminal, "use that address for " + name)) {
+            view.line("the inventory was not changed");
+            return false;
+        }
+        view.line("added %s of %s to %s".formatted(Plural.count(keys.add(move.keyLines()), "host key"), name, keys.output().file()));
+        try {
+            if (!move.host().target(ssh.login()).host().equals(move.address())) {
+                new MemberEditor(inventory::load).move(move.host(), move.address(), Map.of("ansible_host", move.address()));
+            }
+            view.line("the inventory now has %s at %s".formatted(name, move.address()));
+            isEdited = true;
+            return true;
+        } catch (EditException e) {
+            view.line("%s was not changed: %s. Set ansible_host: %s at %s".formatted(name, e.why(), move.address(), new MemberEditor(inventory::load).place(move.host())));
+            return false;
+        }
+    }
+
     private boolean logInAsRoot(Host host, SyncView view) {
+        if (confirm.confirmation().isDryRun()) {
+            view.line("%s refuses your login, so its entry would get ansible_user: root until the fix".formatted(host.name()));
+            return false;
+        }
         try {
             new MemberEditor(inventory::load).logInAsRoot(host);
             view.line(
@@ -292,10 +364,7 @@ final class SyncCommand implements Callable<Integer> {
             Inventory loaded,
             Scan.Result scan,
             HostKeyFile keys,
-            ChangedHostKeys changed,
-            List<Host> withoutAccount,
-            Notices notices)
-            throws InterruptedException {
+            ChangedHostKeys changed, Notices notices) throws InterruptedException {
         InventoryGaps gaps = new InventoryGaps(loaded.hosts(), scan);
         Map<String, Scan.Seen> seen = new HashMap<>();
         scan.seen().forEach(node -> seen.put(node.assignment().target().name(), node));
@@ -365,7 +434,7 @@ final class SyncCommand implements Callable<Integer> {
             }
         }
         changed.compareStandalone();
-        reportUnread(scan, gaps, changed, withoutAccount, notices);
+        
         return plans;
     }
 
@@ -389,19 +458,24 @@ final class SyncCommand implements Callable<Integer> {
 
     /** An unread host leaves the result open only if it may belong to a cluster that was not read at all. */
     private void reportUnread(
-            Scan.Result scan, InventoryGaps gaps, ChangedHostKeys changed, List<Host> withoutAccount, Notices notices) {
+            Scan.Result scan, Inventory loaded, ChangedHostKeys changed, List<Host> explained, Notices notices) {
+InventoryGaps gaps = new InventoryGaps(loaded.hosts(), scan);
         for (Scan.Seen node : scan.seen()) {
             String name = node.assignment().target().name();
             if (node.membership() instanceof Reading.Unknown<Membership>(var why)
-                    && withoutAccount.stream().noneMatch(host -> host.name().equals(name))) {
+                    && explained.stream().noneMatch(host -> host.name().equals(name))) {
                 // The error's advice would compete with the prompt that replaces the key.
                 if (changed.replacements().stream().noneMatch(change -> change.isOf(name))) {
                     notices.accept("%s could not be read: %s".formatted(name, why));
-                }
+}
+// For the user setting, the error itself has this advice.
+if (ChangedHostKeys.refusesLogin(node) && loaded.host(name).flatMap(host -> host.access().user()).isPresent()) {
+    notices.accept("if %s was restored and lacks your account, add: --restored %s".formatted(name, Shell.word(name)));
+}
                 isIncomplete |= !gaps.isInGroupOfCluster(name);
             }
         }
-        if (scan.clusters().isEmpty() && !isIncomplete) {
+        if (scan.clusters().isEmpty() && !isIncomplete && explained.isEmpty()) {
             terminal.out().println("no selected host is a cluster member");
         }
     }

@@ -1,5 +1,6 @@
 package holdfast.cli.options;
 
+import holdfast.base.text.Clean;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.checks.sshd.RootLogin;
@@ -91,9 +92,7 @@ final class RootLoginHint implements Connector {
                     ? new NodeException(
                             refused,
                             e.phase(),
-                            "%s: %s is your user setting. If the node is new and lacks that account, set ansible_user to root on its inventory entry and run the fix; otherwise %s",
-                            refused.problem(),
-                            refused.user(),
+                            "%s: %s is your user setting. If the node is new or restored and lacks that account, run 'holdfast inventory sync --restored %s'; otherwise %s", refused.problem(), refused.user(), Clean.line(target.name(), 100),
                             refused.advice())
                     : e;
         }

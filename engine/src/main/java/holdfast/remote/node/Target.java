@@ -98,6 +98,11 @@ public record Target(
                 true);
     }
 
+    /** Returns the same login at another address. */
+    public Target at(String other) {
+        return new Target(name, other, port, user, privateKey, become, local, sshArguments, secretArguments, unusable, sudoPassword, keysOnly);
+    }
+
     public Target onPort(int other) {
         return new Target(
                 name,
