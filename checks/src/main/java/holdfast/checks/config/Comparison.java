@@ -248,6 +248,10 @@ final class Comparison {
         lostBaseline.ifPresent(all::add);
         all.sort(Comparator.comparing(Difference::rank));
         all.addAll(reportedRoutine());
+        // An upgrade is no drift by itself, but it explains most of the other differences.
+        if (!all.isEmpty()) {
+            all.addAll(0, MajorUpgrade.between(approved.items(), now));
+        }
         return all;
     }
 

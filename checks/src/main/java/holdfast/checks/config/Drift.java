@@ -39,22 +39,23 @@ public final class Drift implements Check.OfConfig<Drift.Facts> {
             ConfigFiles files,
             List<ApiChange> calls,
             List<NodeRecord> runs,
-            Optional<ConfigSnapshot.Approved> approved) {}
+            Optional<ConfigSnapshot.Approved> approved, NodeAccess access) {}
 
     private static final int SHOWN = 4;
 
     /** A finding keeps 40 lines of evidence. */
     private static final int LISTED = 38;
 
-    private static final Probe<Facts> PROBE = Probe.both(
-            Probe.both(ConfigFiles.PROBE, ApiChange.PROBE, Map::entry),
-            Probe.both(OwnRuns.PROBE, new Probe.Several<>(List.of(), Source::approvedConfig), Map::entry),
-            (read, more) ->
-                    new Facts(read.getKey(), read.getValue(), more.getKey().orElse(List.of()), more.getValue()));
+    private static final Probe<Map.Entry<ConfigFiles, List<ApiChange>>> CONFIG = Probe.both(ConfigFiles.PROBE, ApiChange.PROBE, Map::entry);
+
+    private static final Probe<Optional<ConfigSnapshot.Approved>> APPROVED = new Probe.Several<>(List.of(), Source::approvedConfig);
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return PROBE;
+        return Probe.both(
+                Probe.both(CONFIG, OwnRuns.PROBE, Map::entry),
+                Probe.both(APPROVED, NodeAccess.probe(policy), Map::entry),
+                (read, more) -> new Facts(read.getKey().getKey(), read.getKey().getValue(), read.getValue().orElse(List.of()), more.getKey(), more.getValue()));
     }
 
     @Override
@@ -68,6 +69,12 @@ public final class Drift implements Check.OfConfig<Drift.Facts> {
         if (read.isEmpty()) {
             return Member.unread(members).orElseThrow();
         }
+        ReturnedAccess returned = new ReturnedAccess(read);
+        return returned.addTo(compareWithApproved(members, policy, returned.count()));
+    }
+
+    private static Verdict compareWithApproved(List<Member<Facts>> members, Policy policy, int preceding) {
+        List<Facts> read = List.copyOf(Member.known(members).values());
         Optional<ConfigSnapshot.Approved> found = approved(read);
         if (found.isEmpty()) {
             return Verdict.skip(
@@ -77,7 +84,7 @@ public final class Drift implements Check.OfConfig<Drift.Facts> {
         ConfigSnapshot.Approved approved = found.get();
         Comparison comparison = compare(read, approved, policy);
         if (!comparison.open().isEmpty()) {
-            return new DriftFailure(comparison, ownRuns(read), callsSince(approved, read)).verdict();
+            return new DriftFailure(comparison, ownRuns(read), callsSince(approved, read)).verdict(preceding);
         }
         List<String> unapproved =
                 unapproved(read, approved).stream().map(ConfigFiles::node).toList();

@@ -39,7 +39,8 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
     /** The time that a diff takes grows with the square of the lines. */
     private static final int MAX_DIFF_LINES = 20_000;
 
-    Verdict.Fail verdict() {
+    /** Takes the number of changes that the finding lists first. */
+Verdict.Fail verdict(int preceding) {
         List<Difference> open = comparison.open();
         Map<ConfigItem, List<Difference>> byItem = grouped(open, Difference::item);
         List<Change> changes = grouped(open, Difference::changeKey).values().stream()
@@ -64,7 +65,7 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
                         Advice.holdfast("show the diff", "scan --checks config.drift -v"),
                         Advice.holdfast("revert the changes; or, to accept them, first repeat your usual scan", "scan"),
                         Advice.holdfast("then approve that scan", "approve last --why 'changes reviewed'"));
-        for (FaultId detail : new ConfigNotes(comparison.listedChanges(), comparison.lacking(), changes).details()) {
+        for (FaultId detail : new ConfigNotes(comparison.listedChanges(), comparison.lacking(), changes).details(preceding)) {
             fail = detail.recordIn(fail);
         }
         return fail;
@@ -77,7 +78,7 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
     private Change change(List<Difference> same) {
         Difference first = same.getFirst();
         return new Change(
-                Change.id(heading(first.item()), first.changeKey() + states(same)), first.text(), author(first));
+                Change.id(heading(first.item()), first.changeKey() + states(same)), first.text(), first.subject() instanceof Difference.Release ? "a major upgrade" : author(first));
     }
 
     private String heading(ConfigItem item) {
@@ -109,7 +110,10 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
             return evidence;
         }
         byItem.forEach((item, open) -> {
-            List<String> details = new ArrayList<>(callsFor(item).stream()
+if (open.getFirst().subject() instanceof Difference.Release) {
+return;
+}
+List<String> details = new ArrayList<>(callsFor(item).stream()
                     .limit(SHOWN_CALLS)
                     .map(ApiChange::describe)
                     .toList());

@@ -1,5 +1,7 @@
 package holdfast.checks.host;
 
+import holdfast.operation.access.AccessEvents;
+import holdfast.model.access.AccessEvent;
 import static holdfast.audit.check.Verdict.notConfigured;
 
 import holdfast.audit.check.Check;
@@ -38,8 +40,9 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
      * What is known about the accounts.
      *
      * @param access by user
+ * @param recorded shows the keys that fixes have installed for {@code host.admin_user}
      */
-    record Facts(Accounts accounts, Map<String, KeyAccess> access, ManagedAccounts managed, LoginUsed login) {}
+    record Facts(Accounts accounts, Map<String, KeyAccess> access, ManagedAccounts managed, LoginUsed login, List<AccessEvent> recorded) {}
 
     private final BiFunction<Policy, String, Probe<KeyAccess>> keyAccess;
 
@@ -69,9 +72,8 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
                 Probe.both(Accounts.probe(policy), access, Map::entry),
                 Probe.both(
                         policy.host().admins().isEmpty() ? Probe.constant(ManagedAccounts.NONE) : ManagedAccounts.PROBE,
-                        new Probe.Login(),
-                        Map::entry),
-                (read, more) -> Optional.of(new Facts(read.getKey(), read.getValue(), more.getKey(), more.getValue())));
+                        Probe.both(new Probe.Login(), AccessEvents.ofAdminUser(policy), Map::entry), Map::entry),
+ (read, more) -> Optional.of(new Facts(read.getKey(), read.getValue(), more.getKey(), more.getValue().getKey(), more.getValue().getValue())));
     }
 
     @Override

@@ -211,7 +211,7 @@ final class AdminAccountFix {
         if (changes.isEmpty()) {
             return Remedy.refused(
                     "holdfast never removes the key of this run",
-                    "run the fix with a key that host.admins lists: --private-key FILE");
+                    "run the fix with a key that the policy lists for this account: --private-key FILE");
         }
         // sudo is installed once, for the first account.
         Optional<Change> install =

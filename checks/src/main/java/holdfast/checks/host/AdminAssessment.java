@@ -1,5 +1,6 @@
 package holdfast.checks.host;
 
+import holdfast.operation.access.AccessEvents;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -25,7 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Evaluates one administrator account. Only an account in {@code host.admins} loses the keys that are not listed. */
+/** Evaluates one administrator account. An account in {@code host.admins} loses all keys that are not listed, and {@code host.admin_user} only those that a fix has installed. */
 record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
 
     private String user() {
@@ -85,7 +86,8 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
     /** An account that holdfast did not create also keeps the keys that the policy approves. */
     private List<KeyAccess.Key> unlisted() {
         return access().keys().stream()
-                .filter(key -> isPersonal() && !admin.fingerprints().contains(key.fingerprint()))
+                .filter(key -> !admin.fingerprints().contains(key.fingerprint()))
+.filter(key -> isPersonal() || AccessEvents.hasInstalled(facts.recorded(), user(), key.fingerprint()))
                 .filter(key -> isCreated() || !policy.sshd().authorizedKeys().contains(key.fingerprint()))
                 .toList();
     }
@@ -121,7 +123,7 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
             faults.add("does not accept %s of %s".formatted(Plural.count(missing.size(), "key"), list()));
         }
         if (!unlisted.isEmpty()) {
-            faults.add("has %s that host.admins does not list".formatted(Plural.count(unlisted.size(), "key")));
+            faults.add("has %s that %s does not list".formatted(Plural.count(unlisted.size(), "key"), list()));
         }
         if (!hasSudo) {
             faults.add("cannot become root with passwordless sudo");
@@ -251,7 +253,7 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
                 .map(
                         file -> refused(
                                 "other accounts may use the key file %s of %s".formatted(file, user()),
-                                "remove the unlisted keys manually once a new login with a listed key works, or add them to host.admins"));
+                                "remove the unlisted keys manually once a new login with a listed key works, or add them to " + list()));
     }
 
     private Optional<Remedy> blocked() {

@@ -1,5 +1,7 @@
 package holdfast.checks.sshd;
 
+import holdfast.model.access.AccessEvent;
+import holdfast.operation.access.AccessEvents;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.remote.remedy.Remedy.refused;
@@ -62,7 +64,7 @@ import java.util.stream.Stream;
         })
 public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> {
 
-    record Facts(Sshd sshd, Accounts accounts, Reading<Membership> membership) {}
+    record Facts(Sshd sshd, Accounts accounts, Reading<Membership> membership, List<AccessEvent> recorded) {}
 
     /** The comment that Proxmox VE gives to the key of a member's root. */
     private static final Pattern MEMBER = Pattern.compile("root@([A-Za-z0-9-]{1,63})(?:\\..*)?");
@@ -100,8 +102,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 Probe.both(Sshd.probe(policy), Accounts.probe(policy), Map::entry),
-                Probe.attempt(Membership.PROBE),
-                (both, membership) -> new Facts(both.getKey(), both.getValue(), membership));
+                Probe.both(Probe.attempt(Membership.PROBE), AccessEvents.ofAdminUser(policy), Map::entry),
+ (both, more) -> new Facts(both.getKey(), both.getValue(), more.getKey(), more.getValue()));
     }
 
     @Override
@@ -149,6 +151,14 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .filter(admin -> keysOf(facts.sshd(), admin.name()).noneMatch(admin.fingerprints()::contains))
                 .forEach(admin -> users.add(admin.name()));
         return users;
+    }
+
+    /** Without a list, this check removes no key. host.admin-account removes this one, so it must not be offered for approval. */
+    private static boolean wasInstalled(FailingKey failing, Facts facts, Policy policy) {
+        return !failing.isRemovable()
+                && policy.host().adminUser().equals(Optional.of(failing.user()))
+                && policy.host().adminKeys().stream().noneMatch(key -> key.fingerprint().equals(failing.key().fingerprint()))
+                && AccessEvents.hasInstalled(facts.recorded(), failing.user(), failing.key().fingerprint());
     }
 
     private static Stream<String> keysOf(Sshd sshd, String user) {
@@ -214,18 +224,21 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
             if (decided.isEmpty()) {
                 return failure.advice("run the fix on all members; do not list these keys in the policy");
             }
-            Set<String> left = leftToOthers(facts, policy);
-            List<FailingKey> rest = decided.stream()
+            List<FailingKey> others = decided.stream().filter(failing -> !wasInstalled(failing, facts, policy)).toList();
+            if (others.isEmpty()) {
+                return failure.advice(Advice.holdfast("remove the keys that host.admin_keys no longer lists", "fix --checks host.admin-account"));
+            }
+            Set<String> left = leftToOthers(facts, policy); List<FailingKey> rest = others.stream()
                     .filter(failing -> !left.contains(failing.user()))
                     .toList();
             return rest.isEmpty()
                             && policy.loginUsers()
-                                    .containsAll(decided.stream()
+                                    .containsAll(others.stream()
                                             .map(FailingKey::user)
                                             .toList())
                     ? failure.advice(Advice.holdfast(
                             "replace these keys with those in host.admins", "fix --checks host.admin-account"))
-                    : failure.remedy(remedy(facts.sshd(), membership, rest.isEmpty() ? decided : rest, policy));
+                    : failure.remedy(remedy(facts.sshd(), membership, rest.isEmpty() ? others : rest, policy));
         }
         facts.accounts().withUnknownRules().stream()
                 .filter(user -> !keys.of(user).isEmpty() || !keys.commands(user).isEmpty())

@@ -1,5 +1,7 @@
 package holdfast.checks.config;
 
+import holdfast.remote.cached.AccessLedger;
+import holdfast.model.access.AccessEvent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Member;
@@ -28,6 +30,9 @@ final class DriftBench {
     final Map<String, String> approved;
     final Map<String, String> now;
     String mode = "accept";
+Set<AccessEvent.Access> keys = Set.of();
+List<AccessEvent> recorded = List.of();
+AccessLedger ledger = AccessLedger.EMPTY;
     Optional<ConfigIdentity> changedIdentity = Optional.empty();
 
     private final List<ConfigChange> changes = new ArrayList<>();
@@ -51,7 +56,7 @@ final class DriftBench {
                 new ConfigFiles("pve1", true, Map.of(), now, guests, guests),
                 List.of(),
                 List.of(),
-                Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, approved, changes, changedIdentity)));
+                Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, approved, changes, changedIdentity)), new NodeAccess(keys, recorded, ledger, policy(mode)));
         return List.of(new Member<>("pve1", Reading.known(facts)));
     }
 

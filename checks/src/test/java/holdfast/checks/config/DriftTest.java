@@ -1,5 +1,6 @@
 package holdfast.checks.config;
 
+import holdfast.remote.cached.AccessLedger;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,7 +47,7 @@ final class DriftTest {
                 .evaluate(
                         Stream.of(members)
                                 .map(files -> new Member<>(
-                                        files.node(), Reading.known(new Drift.Facts(files, calls, runs, approved))))
+                                        files.node(), Reading.known(new Drift.Facts(files, calls, runs, approved, new NodeAccess(Set.of(), List.of(), AccessLedger.EMPTY, Policies.builtIn().base())))))
                                 .toList(),
                         Policies.builtIn().base());
     }

@@ -78,7 +78,10 @@ public final class ApproveCommand implements Callable<Integer> {
     @Mixin
     private StoreOptions options;
 
-    private final Environment environment;
+    /** Another command approves the run, and the operator has not reviewed its findings. */
+private boolean isAutomatic;
+
+private final Environment environment;
     private final Terminal terminal;
 
     ApproveCommand(Environment environment) {
@@ -92,6 +95,7 @@ public final class ApproveCommand implements Callable<Integer> {
         approve.options = store;
         approve.wanted = run.id();
         approve.why = why;
+approve.isAutomatic = true;
         return approve;
     }
 
@@ -116,8 +120,10 @@ public final class ApproveCommand implements Callable<Integer> {
             Optional<Instant> until = Optional.ofNullable(valid).map(environment.now()::plus);
             Optional<Approval> replaced = archive.store().approved(run.context().series());
             archive.store().approve(run.id(), name, why, environment.now(), until);
-            show(run, name, until);
-            if (replaced.isPresent()
+            if (!isAutomatic) {
+                archive.store().configurations().settle(run.id(), returnedAccess(run));
+            }
+            show(run, name, until); if (replaced.isPresent()
                     && archive.store().read(replaced.get().run()).startedAt().isAfter(run.startedAt())) {
                 warnOfLaterRun(replaced.get().run());
             }
@@ -125,6 +131,17 @@ public final class ApproveCommand implements Callable<Integer> {
         } catch (StoreException e) {
             throw new UsageError(e.why());
         }
+    }
+
+    /** A waived one stays open, so that it fails again when the waiver expires. */
+    private static List<String> returnedAccess(Run run) {
+        return ConfigFindings.of(run).stream()
+                .map(ConfigFindings.Placed::finding)
+                .filter(finding -> finding.status() == Finding.Status.FAIL)
+                .flatMap(finding -> ConfigFindings.notes(finding).open().stream())
+                .filter(ConfigNotes.Change::isReturnedAccess)
+                .map(ConfigNotes.Change::id)
+                .toList();
     }
 
     private Run lastScan(Archive archive) throws StoreException {
@@ -187,8 +204,15 @@ public final class ApproveCommand implements Callable<Integer> {
         Finding finding = drift.finding();
         ConfigNotes notes = ConfigFindings.notes(finding);
         List<String> changes = new ArrayList<>();
-        notes.open().forEach(change -> changes.add(change.withAuthor()));
-        if (changes.isEmpty() && finding.failing()) {
+        boolean settles = !isAutomatic && finding.status() == Finding.Status.FAIL;
+        for (ConfigNotes.Change change : notes.open()) {
+            if (change.isReturnedAccess() && !settles) {
+                Text.wrap("  not accepted: ", Clean.line(change.withAuthor(), 1000), terminal.columns()).forEach(terminal.out()::println);
+            } else {
+                changes.add(change.withAuthor());
+            }
+        }
+        if (notes.open().isEmpty() && finding.failing()) {
             // An older version has stored only the message.
             changes.add(finding.message());
         }

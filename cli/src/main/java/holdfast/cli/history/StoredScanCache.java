@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.remote.cached.AccessLedger;
 import holdfast.audit.scan.ScanCache;
 import holdfast.cli.console.Notices;
 import holdfast.cli.options.RunOptions;
@@ -118,6 +119,16 @@ public final class StoredScanCache implements ScanCache {
         } catch (StoreException e) {
             notices.error("cannot read the configuration of the approved run: " + e.why());
             return Optional.empty();
+        }
+    }
+
+    @Override
+    public synchronized AccessLedger accessLedger(Optional<String> cluster, List<String> hosts) {
+        try {
+            return store.isEmpty() || hosts.isEmpty() ? AccessLedger.EMPTY : store.get().configurations().accessLedger(key(cluster, hosts));
+        } catch (StoreException e) {
+            notices.error("cannot read which access earlier runs have ended: " + e.why());
+            return AccessLedger.EMPTY;
         }
     }
 

@@ -227,4 +227,20 @@ final class AdminAccountFixTest {
                 .contains("fix --checks host.admin-account,sshd.root-login")
                 .doesNotContain("ssh-copy-id");
     }
+
+    @Test
+    @Tag("exhaustive")
+    void installedKeyEndsWhenItLeavesThePolicyAndAnotherOneStays() throws IOException {
+        String installed = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGkjOVmNXS+OUnwm+LnKfEuXAQ4z2BTWxWOcL28H0f8m carl";
+        String manual = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIIQ3dZcxvB/DhBk1YjoUXXtwDCDR3pIeE1cuiXIKqP6K own";
+        String file = "/home/admin/.ssh/authorized_keys";
+        key = loginKey(cluster) + "', '" + installed;
+        assertExits(0, fix());
+        node.file(file, node.read(file) + manual + "\n");
+        key = loginKey(cluster);
+
+        assertExits(0, fix());
+
+        assertThat(node.read(file)).contains(key, manual).doesNotContain(installed);
+    }
 }

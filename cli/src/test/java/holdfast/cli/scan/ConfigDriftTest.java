@@ -484,4 +484,26 @@ final class ConfigDriftTest {
         assertThat(scan.with("pass")).isEmpty();
         assertThat(scan.with("skip")).isEmpty();
     }
+
+    @Test
+    void restoredTokenFailsUntilAnOperatorApprovesIt() {
+        String users = "user:ci@pve:1:0::::::\ntoken:ci@pve!deploy:0:0::\n";
+        cluster.share("/etc/pve/user.cfg", users);
+        cluster.share("/etc/pve/priv/token.cfg", "ci@pve!deploy 00000000-0000-4000-8000-000000000001\n");
+        List<String> revoke = new ArrayList<>(List.of("token", "revoke", "ci@pve!deploy", "--yes", "--watch", "0"));
+        revoke.addAll(TokenNodes.with(cluster));
+        assertThat(Program.in(directory).run(revoke).code()).isZero();
+        assertThat(scan("config.drift").with("fail")).isEmpty();
+
+        cluster.share("/etc/pve/user.cfg", users);
+        Invocation ofOtherController = scan("config.drift", "--store", directory.resolve("other.db").toString());
+        assertThat(ofOtherController.with("fail")).as("from the records of the nodes").hasSize(1);
+        String revocation = drift().path("message").asString().replaceFirst(".* run (\\w+-\\w+).*", "$1");
+        cluster.nodes().forEach(node -> node.without("/var/lib/holdfast/other/%s/access".formatted(revocation)));
+        assertThat(scan("config.drift", "--store", directory.resolve("other.db").toString()).with("fail")).isEmpty();
+assertThat(drift().path("subjects").toString()).as("from the history").contains("returned-access ci@pve!deploy");
+
+        assertThat(run("approve", "last", "--why", "test").out()).contains("ci@pve!deploy");
+        assertThat(scan("config.drift").with("pass")).hasSize(1);
+    }
 }

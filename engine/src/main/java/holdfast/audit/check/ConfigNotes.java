@@ -58,7 +58,11 @@ public record ConfigNotes(List<String> accepted, Lacking lacking, List<Change> o
             return digest(heading) + digest(heading + state);
         }
 
-        public boolean hasHeading(String line) {
+        public boolean isReturnedAccess() {
+ return hasHeading(RETURNED);
+}
+
+public boolean hasHeading(String line) {
             return id.startsWith(digest(line));
         }
 
@@ -72,6 +76,9 @@ public record ConfigNotes(List<String> accepted, Lacking lacking, List<Change> o
     }
 
     public static final int KEPT = 2000;
+
+/** The heading in the ID of an ended access that is back. The history stores such IDs. */
+public static final String RETURNED = "returned access:";
 
     private static final String ACCEPTED = "routine-change";
     private static final String PARTIAL = "not-compared";
@@ -141,6 +148,11 @@ public record ConfigNotes(List<String> accepted, Lacking lacking, List<Change> o
     }
 
     public List<FaultId> details() {
+ return details(0);
+}
+
+/** Takes the number of open changes that precede these in the same finding. */
+public List<FaultId> details(int preceding) {
         List<FaultId> details = new ArrayList<>();
         accepted.stream().limit(KEPT).forEach(change -> details.add(new FaultId(ACCEPTED, change)));
         if (accepted.size() > KEPT) {
@@ -153,7 +165,7 @@ public record ConfigNotes(List<String> accepted, Lacking lacking, List<Change> o
             Change change = open.get(i);
             String author = Clean.line(change.author().replace(']', ')'), AUTHOR_LENGTH);
             details.add(new FaultId(
-                    OPEN, "%04d %s [%s] %s".formatted(i, change.id(), author, Clean.line(change.text(), TEXT_LENGTH))));
+                    OPEN, "%04d %s [%s] %s".formatted(preceding + i, change.id(), author, Clean.line(change.text(), TEXT_LENGTH))));
         }
         return details;
     }

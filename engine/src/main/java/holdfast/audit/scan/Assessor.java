@@ -1,5 +1,6 @@
 package holdfast.audit.scan;
 
+import holdfast.remote.cached.AccessLedger;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.InventoryGap;
@@ -135,11 +136,11 @@ final class Assessor {
             Datacenter datacenter,
             ApiUsageHistory memory,
             Optional<ConfigSnapshot.Approved> approved,
-            Optional<Review> review) {
+            Optional<Review> review, AccessLedger ledger) {
         List<ScannedNode> members = ScannedNode.machines(datacenter.nodes());
         List<Evaluator.Read> read = members.stream()
                 .map(member -> new Evaluator.Read(
-                        member.name(), member.source(memory, approved, review), member.assignment.policy()))
+                        member.name(), member.source(memory, approved, review, ledger), member.assignment.policy()))
                 .toList();
         List<String> names = datacenter.hosts();
         List<Policy> policies = datacenter.policies();

@@ -1,5 +1,6 @@
 package holdfast.audit.scan;
 
+import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
@@ -22,7 +23,7 @@ record CachingSource(
         Source source,
         ApiUsageHistory memory,
         Optional<ConfigSnapshot.Approved> approvedConfig,
-        Optional<Review> review)
+        Optional<Review> review, AccessLedger accessLedger)
         implements Source {
 
     @Override

@@ -248,7 +248,7 @@ public final class Scan {
                 assessed.put(
                         datacenter,
                         evaluators.submit(() -> assessor.assessDatacenter(
-                                datacenter, memory(datacenter), approvedConfig(datacenter), past.review())));
+                                datacenter, memory(datacenter), approvedConfig(datacenter), past.review(), past.accessLedger(datacenter.key(), datacenter.hosts()))));
             }
         }
 

@@ -1,5 +1,6 @@
 package holdfast.audit.scan;
 
+import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.CachedProbeResult;
 import holdfast.remote.cached.ConfigSnapshot;
@@ -46,6 +47,11 @@ public interface ScanCache {
      */
     default Optional<ConfigSnapshot.Approved> approvedConfig(Optional<String> cluster, List<String> hosts) {
         return Optional.empty();
+    }
+
+    /** Returns the access that runs have ended and granted there. */
+    default AccessLedger accessLedger(Optional<String> cluster, List<String> hosts) {
+        return AccessLedger.EMPTY;
     }
 
     /** Stores its configuration, and the routine work that this scan has accepted. */

@@ -1,5 +1,6 @@
 package holdfast.audit.scan;
 
+import holdfast.remote.cached.AccessLedger;
 import holdfast.audit.check.Check;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
@@ -122,20 +123,20 @@ final class ScannedNode {
 
     /** Unpacks the node's outputs and combines them with the stored history of its cluster. */
     Reading<Source> source(ApiUsageHistory memory) {
-        return source(memory, Optional.empty(), Optional.empty());
+        return source(memory, Optional.empty(), Optional.empty(), AccessLedger.EMPTY);
     }
 
     /** As {@link #source(ApiUsageHistory)}, with the data of the cluster's members. */
     Reading<Source> source(ApiUsageHistory memory, List<Source> members) {
         return outputs.then(SpooledOutputs::readings)
                 .map(readings ->
-                        new CachingSource(readings.among(members), memory, Optional.empty(), Optional.empty()));
+                        new CachingSource(readings.among(members), memory, Optional.empty(), Optional.empty(), AccessLedger.EMPTY));
     }
 
     Reading<Source> source(
-            ApiUsageHistory memory, Optional<ConfigSnapshot.Approved> approved, Optional<Review> review) {
+            ApiUsageHistory memory, Optional<ConfigSnapshot.Approved> approved, Optional<Review> review, AccessLedger ledger) {
         return outputs.then(SpooledOutputs::readings)
-                .map(readings -> new CachingSource(readings, memory, approved, review));
+                .map(readings -> new CachingSource(readings, memory, approved, review, ledger));
     }
 
     /** Caches the node's outputs for the next scan. */

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  */
 public record UserEntry(Kind kind, String subject, String part, String path) {
 
-    public static final String NAME = "name";
+    public static final String ENABLE = "enable";
+ public static final String NAME = "name";
     public static final String COMMENT = "comment";
     public static final String EXPIRY = "expiry";
 
@@ -62,8 +63,7 @@ public record UserEntry(Kind kind, String subject, String part, String path) {
                     all,
                     Kind.USER,
                     id,
-                    Map.of(
-                            "enable",
+                    Map.of(ENABLE,
                             user.enabled() ? "1" : "0",
                             EXPIRY,
                             Long.toString(user.expires()),

@@ -1,5 +1,6 @@
 package holdfast.model.proxmox;
 
+import holdfast.model.access.AccessEvent;
 import holdfast.base.text.Clean;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.probe.CacheMode;
@@ -58,6 +59,17 @@ public record ConfigFiles(
             Probe.both(FILES, GuestSettings.PROBE, Map::entry),
             (cluster, read) ->
                     of(cluster.getKey(), cluster.getValue().guests().orThrow(), read.getKey(), read.getValue()));
+
+    /** The keys in each account's {@code ~/.ssh}. */
+    public static final Probe<Set<AccessEvent.Access>> KEYS = FILES.map(ConfigFiles::keys);
+
+    private static Set<AccessEvent.Access> keys(Sections sections) {
+        return sections.section("keys").isEmpty()
+                ? Set.of()
+                : sections.rows("keys", "[^\\t]+\\tSHA256:\\S+")
+                        .map(row -> new AccessEvent.Access(AccessEvent.Type.KEY, row[0], row[1]))
+                        .collect(Collectors.toSet());
+    }
 
     private static ConfigFiles of(
             Membership membership, List<Guest> guests, Sections sections, List<GuestSettings> settings) {

@@ -1,5 +1,6 @@
 package holdfast.model.record;
 
+import java.util.function.Function;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.remote.probe.Perl;
@@ -59,14 +60,18 @@ public record NodeRecord(
     /** The latest 2,000 records, without files. */
     public static final Probe<List<NodeRecord>> PROBE = probe("holdfast.runs", 2000, List.of());
 
-    /** The latest 100 records, with the configuration files that each of these runs changed last. */
-    public static final Probe<List<NodeRecord>> RECENT = probe(
-            "config.runs",
-            100,
-            List.of(
-                    ("/etc/pve/user.cfg /etc/pve/storage.cfg /etc/pve/firewall /etc/pve/local/host.fw /etc/network/interfaces /etc/network/interfaces.d"
+    private static final List<String> WATCHED = List.of(
+            ("/etc/pve/user.cfg /etc/pve/storage.cfg /etc/pve/firewall /etc/pve/local/host.fw /etc/network/interfaces /etc/network/interfaces.d"
                                     + " /etc/sudoers /etc/sudoers.d /etc/crontab /etc/cron.d /etc/cron.hourly /etc/cron.daily /etc/cron.weekly /etc/cron.monthly")
-                            .split(" ")));
+                            .split(" "));
+
+    /** The latest 100 records, with the configuration files that each of these runs changed last. */
+    public static final Probe<List<NodeRecord>> RECENT = recent(NodeRecord::records);
+
+    /** Reads the output of {@link #RECENT}, which also has the logins that the latest 500 runs changed. */
+    public static <T> Probe<T> recent(Function<Sections, T> parser) {
+        return probe("config.runs", 100, WATCHED, parser);
+    }
 
     public boolean changesLogins() {
         return changes.contains("logins") || part.equals("-account");
@@ -114,6 +119,14 @@ public record NodeRecord(
      * @param watched the files and directories for {@link #lastChanged}
      */
     public static Probe<List<NodeRecord>> probe(String name, int most, List<String> watched) {
+        return probe(name, most, watched, NodeRecord::records);
+    }
+
+    private static List<NodeRecord> records(Sections sections) {
+        return sections.required("runs").lines().flatMap(line -> parse(line).stream()).toList();
+    }
+
+    private static <T> Probe<T> probe(String name, int most, List<String> watched, Function<Sections, T> parser) {
         return Probe.command(
                 name,
                 Perl.command(
@@ -121,14 +134,10 @@ public record NodeRecord(
                         Stream.concat(Stream.of(String.valueOf(most)), watched.stream())
                                 .toArray(String[]::new)),
                 Duration.ofSeconds(10),
-                output -> Sections.parse(output.stdout())
-                        .required("runs")
-                        .lines()
-                        .flatMap(line -> parse(line).stream())
-                        .toList());
-    }
+                output -> parser.apply(Sections.parse(output.stdout())));
+}
 
-    /** Returns empty for a line that is not the record of a run. */
+/** Returns empty for a line that is not the record of a run. */
     static Optional<NodeRecord> parse(String line) {
         // The last line of a section has lost its empty fields.
         String[] fields = (line + "\t".repeat(10)).split("\t", -1);

@@ -12,7 +12,20 @@ sub entries {
 
 sub first_line { my ($file) = @_; return (slurp($file) // "") =~ s/\n.*//sr }
 
+# The lines of a run's record that start or end a login (AccessEvents.java), without the comments of keys and tokens.
+sub access_rows {
+    my ($run) = @_;
+    my ($text) = (slurp("$run/access") // "") =~ /\Aversion 1\n(.*)/s or return;
+    my ($id) = $run =~ m{/(\w+-[0-9a-f]{6})[^/]*$} or return;
+    my ($command) = (slurp("$run/holder") // "") =~ /^command=([\w ]*)/m;
+    my @lines = map { /^(.\t(?:(?:account|user) [^\t]+\tactive\t\w+|account [^\t]+\tkey \S+|token [^\t]+\texpiry date))/ } split /\n/, $text;
+    my %count;
+    $count{ substr $_, 1 }++ for @lines;
+    return join "", map { join("\t", $id, $command // "", $_) . "\n" } grep { $count{ substr $_, 1 } == 1 } @lines;
+}
+
 my @runs = sort { $b =~ s{.*/}{}r cmp $a =~ s{.*/}{}r } grep { m{/\d{8}T[^/]+$} && -f "$_/holder" } map { entries($_) } $base, "$base/other";
+section("access", join "", reverse map { access_rows($_) } @runs[0 .. ($#runs < 500 ? $#runs : 500)]) if @watched;
 splice @runs, $most if @runs > $most;
 my %changed = map { $_ => (stat)[10] // 0 } map { -d ? entries($_) : $_ } @runs ? @watched : ();
 my $rows = "";

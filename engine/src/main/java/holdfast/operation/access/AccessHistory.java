@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * What a node's records say about the runs that changed access. Root on the node can write anything there, so a record
- * may refuse a change, but must never cause one.
+ * may refuse a change, but must never grant an access or change another node.
  *
  * @param runs newest first
  */

@@ -49,25 +49,28 @@ public record AccountChanges(AccessState before, AccessState after, boolean isMe
                     AccessState.read(session, policy, withUsers).toOptional());
         }
 
-        /** Stores what has changed since the start in the run's directory on the node. */
-        public void finish(RootSession session, String directory) {
-            try {
+        /** Returns what has changed since the start, and stores it in the run's directory on the node. */
+public Optional<AccountChanges> finish(RootSession session, String directory) {
+Optional<AccountChanges> changes = Optional.empty();
+try {
                 if (before.isPresent()
                         && AccessState.read(session, policy, withUsers) instanceof Reading.Known<AccessState>(var after)
                         && before.get().of(AccessState.UNREAD).equals(after.of(AccessState.UNREAD))) {
-                    session.run(
+changes = Optional.of(between(before.get(), after));
+session.run(
                             "umask 077; cd %s && printf %%s %s >.access && sync .access && mv -T .access access"
                                     .formatted(
                                             Shell.quote(directory),
                                             Shell.quote(
-                                                    between(before.get(), after).text())),
+                                                    changes.get().text())),
                             LIMIT,
                             1000);
                 }
             } catch (NodeException e) {
                 // The change itself is already confirmed.
-                return;
-            }
+return changes;
+}
+return changes;
         }
     }
 

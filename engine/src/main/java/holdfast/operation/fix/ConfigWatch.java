@@ -1,5 +1,8 @@
 package holdfast.operation.fix;
 
+import holdfast.operation.access.AccessEvents;
+import holdfast.model.access.AccessEvent;
+import holdfast.operation.access.AccountChanges;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.ClusterFiles;
@@ -154,6 +157,14 @@ public final class ConfigWatch {
             changes.addAll(ofItems(now, session));
         });
         return changes;
+    }
+
+    /** Returns the Linux accounts and keys that the run has ended or granted. {@link #finish} has the users and tokens. */
+    List<ConfigChange> ofLogins(AccountChanges changes) {
+        return AccessEvents.of(run, kind, changes).stream()
+                .filter(event -> event.access().type() == AccessEvent.Type.ACCOUNT || event.access().type() == AccessEvent.Type.KEY)
+                .map(event -> event.on(node).asChange(cluster))
+                .toList();
     }
 
     private List<ConfigChange> ofUsers(@Nullable String old, @Nullable String now) {

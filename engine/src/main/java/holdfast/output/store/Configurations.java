@@ -1,5 +1,7 @@
 package holdfast.output.store;
 
+import holdfast.model.access.AccessEvent;
+import holdfast.remote.cached.AccessLedger;
 import holdfast.output.report.json.JsonParts;
 import holdfast.output.report.json.JsonReader;
 import holdfast.remote.cached.ConfigChange;
@@ -30,6 +32,12 @@ public final class Configurations {
 
     /** Precedes a series in the rows that have the cluster's key of each host. */
     private static final String HOSTS = "hosts ";
+
+    /** Precedes the cluster's key in the rows of ended and granted access. They are never pruned, because a backup can be of any age. */
+    private static final String ACCESS = "access ";
+
+    /** The key of the rows with the returned accesses that an operator has approved. */
+    private static final String SETTLED = "settled";
 
     private static final String UPSERT =
             "INSERT INTO configuration VALUES (?, ?, ?, ?, ?) ON CONFLICT (cluster, item, since) "
@@ -218,20 +226,64 @@ public final class Configurations {
             long next = nextSeq();
             for (int i = 0; i < changes.size(); i++) {
                 ConfigChange change = changes.get(i);
-                Sql.update(
-                        connection,
-                        "INSERT INTO configuration VALUES (?, ?, ?, ?, ?)",
-                        CHANGES + prefix(group(change)) + change.cluster(),
-                        "%s %09d %s %s %s"
-                                .formatted(
-                                        change.run(),
-                                        i,
-                                        change.kind().name().toLowerCase(Locale.ROOT),
-                                        change.before(),
-                                        change.item()),
-                        next,
-                        change.after().isPresent() ? 1 : 0,
-                        change.after().orElse(""));
+                if (!AccessEvent.isOnlyEvent(change)) {
+                    insert(CHANGES + prefix(group(change)), change, i, next);
+                }
+                if (AccessEvent.of(change).isPresent()) {
+                    insert(ACCESS, change, i, next);
+                }
+            }
+            return next;
+        });
+    }
+
+    private void insert(String prefix, ConfigChange change, int position, long since) throws SQLException, StoreException {
+        Sql.update(
+                connection,
+                "INSERT INTO configuration VALUES (?, ?, ?, ?, ?)",
+                prefix + change.cluster(),
+                "%s %09d %s %s %s".formatted(change.run(), position, change.kind().name().toLowerCase(Locale.ROOT), change.before(), change.item()),
+                since,
+                change.after().isPresent() ? 1 : 0,
+                change.after().orElse(""));
+    }
+
+    /**
+     * Returns the access that runs have ended and granted in a cluster. Older versions have stored it only among their
+     * changes, and only for users and tokens.
+     *
+     * @throws StoreException if the database cannot be read
+     */
+    public AccessLedger accessLedger(String cluster) throws StoreException {
+        return transactions.reading("read", () -> {
+            if (!transactions.has("configuration")) {
+                return AccessLedger.EMPTY;
+            }
+            List<Object> parameters = new ArrayList<>(keys(CHANGES, cluster));
+            parameters.addAll(List.of("%" + ConfigSnapshot.USERS + "\t%", ACCESS + cluster));
+            List<ConfigChange> changes = new ArrayList<>();
+            Sql.query(
+                    connection,
+                    "SELECT item, present, content FROM configuration WHERE (cluster IN (%s) AND item LIKE ?) OR cluster = ? ORDER BY since, item"
+                            .formatted(placeholders(parameters.size() - 2)),
+                    parameters,
+                    row -> changes.add(ofRun(cluster, row.getString(1), row.getInt(2) == 1 ? Optional.of(row.getString(3)) : Optional.empty())));
+            return new AccessLedger(cluster, changes, items(List.of(SETTLED), Long.MAX_VALUE).keySet());
+        });
+    }
+
+    /**
+     * Records that the approval of a run has accepted these returned accesses.
+     *
+     * @throws StoreException if the database cannot be written
+     */
+    public void settle(String run, List<String> ids) throws StoreException {
+        transactions.writing("written", () -> {
+            long next = nextSeq();
+            try (PreparedStatement insert = connection.prepareStatement(UPSERT)) {
+                for (String id : ids) {
+                    put(insert, SETTLED, id, next, Optional.of(run));
+                }
             }
             return next;
         });

@@ -355,6 +355,11 @@ public sealed interface Probe<T> {
         return new Attempt<>(probe);
     }
 
+    /** Derives another value from the same output. */
+    default <U> Probe<U> map(Function<T, U> derive) {
+        return both(this, constant(""), (value, unused) -> derive.apply(value));
+    }
+
     /** Returns a probe that runs nothing on the node. */
     static <T> Probe<T> constant(T value) {
         return both(new Login(), new Login(), (one, other) -> value);

@@ -1,5 +1,6 @@
 package holdfast.remote.probe;
 
+import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
@@ -47,6 +48,11 @@ public interface Source {
     /** Returns the configuration of the node's cluster at the approved run; empty if there is no such run. */
     default Optional<ConfigSnapshot.Approved> approvedConfig() {
         return Optional.empty();
+    }
+
+    /** Returns what the history has about the access that runs have ended in the node's cluster. */
+    default AccessLedger accessLedger() {
+        return AccessLedger.EMPTY;
     }
 
     /**

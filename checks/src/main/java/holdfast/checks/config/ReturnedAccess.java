@@ -1,0 +1,196 @@
+package holdfast.checks.config;
+
+import holdfast.base.text.Shell;
+import holdfast.audit.check.Faults;
+import java.util.Comparator;
+import java.util.Optional;
+import holdfast.audit.check.ConfigNotes;
+import holdfast.model.access.UserEntry;
+import holdfast.remote.remedy.Advice;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+import holdfast.remote.cached.ConfigSnapshot;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.regex.Pattern;
+import java.util.Map;
+import holdfast.base.text.Plural;
+import holdfast.model.access.AccessEvent;
+import holdfast.base.text.Clean;
+import holdfast.audit.check.Severity;
+import holdfast.model.policy.Waiver;
+import holdfast.audit.check.FaultId;
+import java.util.Collection;
+import holdfast.remote.cached.AccessLedger;
+import holdfast.remote.cached.ConfigChange;
+import java.util.HashSet;
+import java.util.Set;
+import holdfast.model.proxmox.ConfigFiles;
+import holdfast.audit.check.Verdict;
+import holdfast.model.access.AccessEvent.Type;
+import holdfast.model.access.AccessEvent.Access;
+/**
+ * Finds the tokens, users, Linux accounts and SSH keys that a run has ended and that are back, as after the restore of an
+ * older backup. The approved run plays no part, so an automatic approval cannot hide them.
+ */
+final class ReturnedAccess {
+
+    /** An offboarding and a fix let a Linux account expire on one of these days. */
+    private static final Pattern EXPIRED = Pattern.compile("(?m)^expires [01]$");
+
+    /** An access that is back, with the members that have it; none for a user or a token. */
+    private record Returned(AccessEvent ending, List<String> nodes) {}
+
+    private final List<Drift.Facts> members;
+    private final AccessLedger ledger;
+    private final List<AccessEvent> events;
+    private final List<Returned> returned = new ArrayList<>();
+
+    /** Takes at least one member. */
+    ReturnedAccess(List<Drift.Facts> members) {
+        this.members = members;
+        this.ledger = members.getFirst().access().ledger();
+        this.events = events();
+        Collection<AccessEvent> endings = endings();
+        if (endings.isEmpty()) {
+            return;
+        }
+        Map<String, String> items = ConfigFiles.snapshot(members.stream().map(Drift.Facts::files).toList()).items();
+        Map<UserEntry, String> users = UserEntry.all(items.getOrDefault(ConfigSnapshot.USERS, ""));
+        for (AccessEvent ending : endings) {
+            String name = ending.access().name();
+            List<String> nodes = ending.access().type() == Type.KEY ? accepting(ending.access()) : List.of(ending.node());
+            boolean isBack = switch (ending.access().type()) {
+                case TOKEN -> users.containsKey(new UserEntry(UserEntry.Kind.TOKEN, name, ""));
+                case USER -> "1".equals(users.get(new UserEntry(UserEntry.Kind.USER, name, UserEntry.ENABLE)));
+                case ACCOUNT -> isActive(items.get(ending.node() + ":" + ConfigSnapshot.ACCOUNT + name));
+                case KEY -> !nodes.isEmpty();
+            };
+            if (isBack && !ledger.settled().contains(id(ending))) {
+                returned.add(new Returned(ending, nodes));
+            }
+        }
+    }
+
+    private static boolean isActive(@Nullable String account) {
+        return account != null && !EXPIRED.matcher(account).find();
+    }
+
+    /** The nodes add the runs of other controllers. A run ID starts with its time. */
+    private List<AccessEvent> events() {
+        List<AccessEvent> all = new ArrayList<>();
+        ledger.changes().forEach(change -> AccessEvent.of(change).ifPresent(all::add));
+        Set<List<Object>> known = new HashSet<>();
+        all.forEach(event -> known.add(List.of(event.run(), event.access())));
+        for (Drift.Facts member : members) {
+            for (AccessEvent event : member.access().recorded()) {
+                if (!known.contains(List.of(event.run(), event.access()))) {
+                    all.add(event.on(member.files().node()));
+                }
+            }
+        }
+        all.sort(Comparator.comparing(event -> event.run().split("-", 2)[0]));
+        return all;
+    }
+
+    /** Returns the last event of each access, if that has ended it. */
+    private Collection<AccessEvent> endings() {
+        Map<List<Object>, AccessEvent> endings = new LinkedHashMap<>();
+        Set<List<Object>> everEnded = new HashSet<>();
+        for (AccessEvent event : events) {
+            // Each node has its own Linux accounts. Anything else counts for the entire cluster.
+            List<Object> key = List.of(event.access(), event.access().type() == Type.ACCOUNT ? event.node() : "");
+            // The undo of a fix only returns to the state before holdfast, but a deleted token's secret must stay dead.
+            boolean isDeliberate = event.cause() != ConfigChange.Kind.UNDO || event.access().type() == Type.TOKEN || everEnded.contains(key);
+            if (event.hasEnded() && isDeliberate) {
+                endings.put(key, event);
+                everEnded.add(key);
+            } else {
+                endings.remove(key);
+            }
+        }
+        return endings.values();
+    }
+
+    /** A member on which no run removed the key keeps it if its own policy lists it. */
+    private List<String> accepting(Access key) {
+        List<String> nodes = new ArrayList<>();
+        for (Drift.Facts member : members) {
+            String node = member.files().node();
+            boolean wasRemoved = events.stream().anyMatch(event -> event.hasEnded() && event.access().equals(key) && event.node().equals(node));
+            if (member.access().keys().contains(key) && (wasRemoved || !member.access().lists(key))) {
+                nodes.add(node);
+            }
+        }
+        return nodes;
+    }
+
+    int count() {
+        return returned.size();
+    }
+
+    /** Returns the failure, followed by that of the comparison with the approved run. */
+    Verdict addTo(Verdict drift) {
+        if (returned.isEmpty()) {
+            return drift;
+        }
+        List<ConfigNotes.Change> changes = returned.stream()
+                .map(one -> new ConfigNotes.Change(id(one.ending()), describe(one), "ended by holdfast run " + one.ending().run()))
+                .toList();
+        List<CharSequence> advice = new ArrayList<>(returned.stream().map(one -> endAgain(one.ending())).distinct().toList());
+        if (drift instanceof Verdict.Fail) {
+            advice.add("do that before you approve a scan, because an approval also accepts this access");
+        } else {
+            advice.add(Advice.or(Advice.holdfast("if the access was restored on purpose, approve your usual scan", "approve last --why 'restored on purpose'")));
+        }
+        Verdict.Fail fail = FaultId.addTo(Verdict.fail("%s", ConfigNotes.sentence(changes)), returned.stream().map(one -> fault(one.ending())))
+                .expected("no access that holdfast has ended")
+                .actual(Plural.count(changes.size(), "returned login"))
+                .evidence(changes.stream().map(ConfigNotes.Change::withAuthor).toList())
+                .advice(advice);
+        for (FaultId detail : new ConfigNotes(List.of(), ConfigNotes.Lacking.NOTHING, changes).details()) {
+            fail = detail.recordIn(fail);
+        }
+        return (drift instanceof Verdict.Fail other ? Faults.merged(List.of(fail, other)) : fail).severity(Severity.HIGH);
+    }
+
+    private static FaultId fault(AccessEvent ending) {
+        Access access = ending.access();
+        String detail = access.type() == Type.ACCOUNT ? ending.node() : access.fingerprint();
+        return FaultId.of(Waiver.RETURNED_ACCESS, (access.name() + " " + detail).strip(), ending.run());
+    }
+
+    private String id(AccessEvent ending) {
+        return ConfigNotes.Change.id(ConfigNotes.RETURNED, ledger.cluster() + " " + fault(ending).value());
+    }
+
+    private static String describe(Returned one) {
+        Access access = one.ending().access();
+        String nodes = Plural.list(one.nodes(), 3);
+        return Clean.line(switch (access.type()) {
+            case TOKEN -> "the revoked token %s is back".formatted(access.name());
+            case USER -> "the disabled user %s is enabled again".formatted(access.name());
+            case ACCOUNT -> "the expired Linux account %s is active again on %s".formatted(access.name(), nodes);
+            case KEY -> "%s accepts the removed SSH key %s on %s".formatted(access.name(), access.fingerprint(), nodes);
+        });
+    }
+
+    private Advice endAgain(AccessEvent ending) {
+        String name = Shell.word(ending.access().name());
+        Optional<String> offboarding = events.stream()
+                .filter(event -> event.run().equals(ending.run()) && event.cause() == ConfigChange.Kind.ACCESS)
+                .filter(event -> event.hasEnded() && event.access().type() == Type.USER)
+                .map(event -> "access offboard " + Shell.word(event.access().name()))
+                .findFirst();
+        return switch (ending.access().type()) {
+            case TOKEN -> Advice.holdfast("revoke the token again", "token revoke " + name);
+            case USER -> offboarding.map(command -> Advice.holdfast("offboard the user again", command))
+                    .orElseGet(() -> Advice.onNode("disable the user again", "pveum user modify %s --enable 0".formatted(name)));
+            case ACCOUNT -> Advice.holdfast("let the account expire again",
+                    offboarding.orElse("access offboard " + Shell.word(ending.access().name() + "@pam")) + " --linux-user " + name);
+            case KEY -> Advice.holdfast("remove the key again",
+                    offboarding.map(command -> command + " --ssh-key " + Shell.word(ending.access().fingerprint()))
+                            .orElse("fix --checks host.admin-account,sshd.authorized-keys"));
+        };
+    }
+}

@@ -1,0 +1,17 @@
+package holdfast.remote.cached;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What the controller's history has about the access that runs have ended and granted in one cluster. It does not depend
+ * on an approved run, and it survives the loss of a node.
+ *
+ * @param cluster the cluster's key in the history
+ * @param changes oldest first
+ * @param settled the IDs of the returned accesses that an operator has approved
+ */
+public record AccessLedger(String cluster, List<ConfigChange> changes, Set<String> settled) {
+
+    public static final AccessLedger EMPTY = new AccessLedger("", List.of(), Set.of());
+}
