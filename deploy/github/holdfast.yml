@@ -33,6 +33,8 @@ jobs:
           KNOWN_HOSTS: ${{ secrets.KNOWN_HOSTS }}
           PGPASS: ${{ secrets.PGPASS }}
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
+          # Findings go into the report and do not fail this job.
+          HOLDFAST_FINDINGS_EXIT_CODE: "0"
         run: |
           umask 077
           cd "$RUNNER_TEMP"
@@ -47,8 +49,6 @@ jobs:
             --private-key "$RUNNER_TEMP/key" --shard "$SHARD" --round "$GITHUB_RUN_ID" \
             --report "json=shard-${SHARD%/*}.json" || code=$?
           rm "$RUNNER_TEMP/key" "$RUNNER_TEMP/pgpass"
-          # Findings go into the report and do not fail this job.
-          [ "$code" != 1 ] || code=0
           exit "$code"
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}

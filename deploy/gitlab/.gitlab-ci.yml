@@ -17,15 +17,18 @@ variables:
 scan:
   stage: test
   parallel: 8
+  variables:
+    # A failed preparation, or a Java that cannot start, also exits with 1.
+    HOLDFAST_FINDINGS_EXIT_CODE: "10"
   script:
-    - umask 077 && mkdir -p ~/.ssh && cp "$KNOWN_HOSTS" ~/.ssh/known_hosts && cp "$PGPASS" ~/.pgpass && cp "$SSH_KEY" ~/.ssh/key
+    - umask 077 && mkdir -p ~/.ssh && cp "$KNOWN_HOSTS" ~/.ssh/known_hosts && cp "$PGPASS" ~/.pgpass && cp "$SSH_KEY" ~/.ssh/key || exit
     # CI_NODE_INDEX and shards both start at 1. --series is needed because the checkout path can vary between jobs.
     - >-
       holdfast scan -i fleet.yml --policy policy.yml --series fleet --private-key ~/.ssh/key
       --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --round "$CI_PIPELINE_ID" --report "json=shard-$CI_NODE_INDEX.json"
   # Treat findings and unreachable nodes as warnings.
   allow_failure:
-    exit_codes: [1, 3]
+    exit_codes: [10, 3]
   artifacts:
     when: always
     # The reports reveal each node's weaknesses, so restrict access.

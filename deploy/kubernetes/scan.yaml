@@ -1,9 +1,10 @@
 # Eight pods scan a fleet in parallel. The run is stored in PostgreSQL when the last pod finishes.
-# Build the image from the Containerfile (none is published), then create the configuration and secrets:
-#   kubectl create configmap holdfast-fleet --from-file=fleet.yml --from-file=policy.yml --from-file=db-ca.crt
+# Build the image from the Containerfile (none is published), then create the Secrets. An inventory can hold passwords.
+#   kubectl create secret generic holdfast-fleet --from-file=fleet.yml --from-file=policy.yml --from-file=db-ca.crt
 #   kubectl create secret generic holdfast-keys --from-file=ssh-key=id_ed25519 --from-file=pgpass="$HOME/.pgpass"
 #   kubectl create secret generic holdfast-ssh --from-file=known_hosts="$HOME/.ssh/known_hosts"
-# db-ca.crt is the CA certificate of the database server. For a nightly scan, put "spec" under a CronJob's jobTemplate.
+# db-ca.crt is the CA certificate of the database server. Add the CA files that the policy names to holdfast-fleet.
+# The inventory must name no key of its own. For a nightly scan, put "spec" under a CronJob's jobTemplate.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -49,14 +50,13 @@ spec:
           args:
             - |
               # JOB_COMPLETION_INDEX starts at 0, but shards start at 1.
-              holdfast scan -i /etc/holdfast/config/fleet.yml --policy /etc/holdfast/config/policy.yml \
+              exec holdfast scan -i /etc/holdfast/config/fleet.yml --policy /etc/holdfast/config/policy.yml \
                 --private-key /etc/holdfast/keys/ssh-key --quiet \
                 --shard "$((JOB_COMPLETION_INDEX + 1))/8" --round "$ROUND"
-              code=$?
-              # Findings go into the history and do not fail this job.
-              [ "$code" != 1 ] || code=0
-              exit "$code"
           env:
+            # Findings go into the history and do not fail this job.
+            - name: HOLDFAST_FINDINGS_EXIT_CODE
+              value: "0"
             - name: ROUND
               valueFrom:
                 fieldRef:
@@ -96,8 +96,9 @@ spec:
               mountPath: /tmp
       volumes:
         - name: fleet
-          configMap:
-            name: holdfast-fleet
+          secret:
+            secretName: holdfast-fleet
+            defaultMode: 0440
         - name: keys
           secret:
             secretName: holdfast-keys

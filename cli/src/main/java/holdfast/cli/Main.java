@@ -29,6 +29,7 @@ import holdfast.cli.schedule.ScheduleCommand;
 import holdfast.cli.status.StatusCommand;
 import holdfast.cli.token.TokenCommand;
 import holdfast.cli.vulnerabilities.VulnerabilitiesCommand;
+import holdfast.output.schedule.Schedule;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -41,6 +42,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -110,10 +112,18 @@ public final class Main implements Runnable {
         } else {
             HeapTrimmer.start();
             code = runCatchingOutOfMemory(environment, args);
+            if (code == ExitCode.NEGATIVE && args.length > 0 && args[0].equals("scan")) {
+                code = findingsCode(System.getenv(Schedule.FINDINGS_VARIABLE));
+            }
         }
         terminal.out().flush();
         terminal.err().flush();
         System.exit(code);
+    }
+
+    /** Java and a shell also exit with 1 when they fail, so a schedule chooses another code for a finished scan. */
+    private static int findingsCode(@Nullable String chosen) {
+        return chosen != null && chosen.matches("\\d{1,2}") ? Integer.parseInt(chosen) : ExitCode.NEGATIVE;
     }
 
     /** Maps running out of memory to its own exit code, so that a pipeline does not treat it as a finding. */

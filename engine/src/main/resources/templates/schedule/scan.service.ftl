@@ -11,9 +11,10 @@ After=network-online.target time-sync.target
 # Only one scan runs at a time: starting the service again waits for the running scan.
 Type=oneshot
 ExecStart=${program} scan<#list arguments as argument> ${argument}</#list>
-# Exit code 1 means findings; see the reports and notifications. Higher codes fail the unit: 2 is invalid arguments or
-# files, 3 an unreachable node or unknown result (an unchecked node must not look healthy).
-SuccessExitStatus=1
+# A finished scan with findings exits with 10; see the reports and notifications. Other codes fail the unit: 1 means that
+# Java did not start, 2 invalid arguments or files, and 3 an unreachable node or unknown result.
+Environment=HOLDFAST_FINDINGS_EXIT_CODE=10
+SuccessExitStatus=10
 TimeoutStartSec=${deadlineSeconds}
 Nice=5
 <#if java>

@@ -1,6 +1,7 @@
 package holdfast.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.lab.container.ExecOutcome;
 import holdfast.lab.container.RealCluster;
@@ -51,8 +52,10 @@ final class PackageTest {
     private List<Path> made(String directory) throws IOException, InterruptedException {
         List<Path> made = new ArrayList<>();
         Path to = Files.createDirectories(packages.resolve(directory));
-        for (String name :
-                run(List.of("sh", "-c", "./package && ./package nojre")).lines().toList()) {
+        for (String name : run(List.of("sh", "-c", "./package && ./package nojre"))
+                .lines()
+                .filter(line -> line.startsWith("dist/"))
+                .toList()) {
             made.add(Files.copy(ROOT.resolve(name), to.resolve(Path.of(name).getFileName())));
         }
         return made;
@@ -206,9 +209,8 @@ final class PackageTest {
         return node.exec("su - jo -c 'holdfast " + words + "'");
     }
 
-    @Test
-    void containerImageRunsDemoWithoutNetwork() throws IOException, InterruptedException {
-        // The base image of the simulated nodes is already available locally.
+    /** The base image of the simulated nodes is already available locally. */
+    private static String buildImage() throws IOException, InterruptedException {
         String tag = "holdfast-package-test";
         run(List.of(
                 "docker",
@@ -223,6 +225,84 @@ final class PackageTest {
                 "-t",
                 tag,
                 "."));
+        return tag;
+    }
+
+    @Test
+    void packageReportsTheVersionOfItsRuntime(@TempDir Path tree) throws IOException, InterruptedException {
+        assertThat(run(List.of("./package", "tree", tree.toString()))).containsPattern("Java runtime is \\d+");
+    }
+
+    /** Prints the CronJob of a node whose key has a passphrase, and whose sudo needs a password. */
+    private static String printCronJob(RealCluster lab, String image, Path home)
+            throws IOException, InterruptedException {
+        RealNode node = lab.nodes().getFirst();
+        node.sh("echo ops:sudo-secret | chpasswd; echo 'ops ALL=(ALL) PASSWD: ALL' >/etc/sudoers.d/zz-password");
+        assertThat(node.exec("su ops -c 'sudo -n true'").exit()).isNotZero();
+        Files.copy(lab.knownHosts(), Files.createDirectory(home.resolve(".ssh")).resolve("known_hosts"));
+        Files.copy(lab.keys().privateKey(), home.resolve("key"));
+        Files.writeString(
+                home.resolve("fleet.yml"),
+                "all: {hosts: {pve1: {ansible_host: %s, ansible_user: ops, ansible_become: true, ansible_ssh_private_key_file: %s/key}}}\n"
+                        .formatted(node.address(), home));
+        String script = """
+                cd "$1" && chmod 600 key && ssh-keygen -qp -N key-secret -f key >/dev/null && echo key-secret >passphrase && echo sudo-secret >sudo
+                tar -xzf "$2" --strip-components 1
+                JAVA_TOOL_OPTIONS=-Duser.home=$1 HOLDFAST_CACHE=none bin/holdfast schedule print --format kubernetes --image "$3" --randomized-delay 0 \\
+                    --credential holdfast.passphrase=passphrase --credential holdfast.sudo-password=sudo \\
+                    -- -i fleet.yml -t sshd --time-factor 5 --report json=fleet.json >holdfast.yaml
+                """;
+        run(List.of(
+                "sh",
+                "-ec",
+                script,
+                "sh",
+                home.toString(),
+                packages.resolve("holdfast.tar.gz").toString(),
+                image));
+        return Files.readString(home.resolve("holdfast.yaml"));
+    }
+
+    @Test
+    void podScansInTheImageAndFailsVisibly(@TempDir Path home, @TempDir Path volumes)
+            throws IOException, InterruptedException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give the volumes the pod's group");
+        String image = buildImage();
+        try (RealCluster lab = RealCluster.standalone(1, Release.BOOKWORM)) {
+            String manifest = printCronJob(lab, image, home);
+            assertThat(manifest).doesNotContain("key-secret", "sudo-secret");
+            Pod pod = new Pod(manifest, volumes);
+
+            ExecOutcome scan = pod.scan();
+            assertThat(scan.exit()).as(scan.out()).isZero();
+            assertThat(pod.volume("state").resolve("reports/fleet.json"))
+                    .content()
+                    .contains("sshd.root-login", "\"fail\"");
+            assertThat(pod.run(List.of(), List.of("approve", "last", "--why", "reviewed"))
+                            .out())
+                    .contains("approved run");
+            assertThat(pod.run(List.of(), List.of("report", "show", "last", "--format", "html"))
+                            .out())
+                    .contains("<html");
+
+            assertThat(pod.scan("--env=JAVA_TOOL_OPTIONS=-XX:+UseG1GC").exit())
+                    .as("a Java that cannot start")
+                    .isOne();
+            Files.delete(pod.volume("secrets").resolve("holdfast.passphrase"));
+            ExecOutcome withoutPassphrase = pod.scan();
+            assertThat(withoutPassphrase.exit()).isEqualTo(3);
+            assertThat(withoutPassphrase.out()).contains("holdfast.passphrase", "/etc/holdfast/secrets");
+            Files.move(pod.volume("state"), volumes.resolve("former"));
+            Files.createDirectory(pod.volume("state"));
+            assertThat(pod.scan().exit()).as("a volume that ignores fsGroup").isNotZero();
+        } finally {
+            run(List.of("docker", "image", "rm", "-f", image));
+        }
+    }
+
+    @Test
+    void containerImageRunsDemoWithoutNetwork() throws IOException, InterruptedException {
+        String tag = buildImage();
         try {
             assertThat(run(List.of("docker", "run", "--rm", "--network", "none", tag, "demo")))
                     .contains("changed, verified and confirmed");

@@ -153,8 +153,7 @@ final class SshdFactTest {
     @Test
     void misspelledKeywordAndStaleDaemonAreUnknown() {
         assertThat(observe(node(), "LoginGrace").toString()).contains("check the spelling");
-        assertThat(observe(node().changedAfterStart(), "UsePAM").toString())
-                .contains("systemctl reload ssh");
+        assertThat(observe(node().changedAfterStart(), "UsePAM").toString()).contains("systemctl reload ssh");
         assertThat(known(observe(node(), "AllowUsers"))).isEmpty();
     }
 

@@ -18,9 +18,6 @@ final class SshdNode {
     static final String CLIENT = "192.0.2.7";
     static final String OUTSIDE = "203.0.113.77";
 
-
-    
-
     private final Map<String, String> defaults = new LinkedHashMap<>(Map.of(
             "maxauthtries", "6",
             "permitrootlogin", "no",
@@ -64,11 +61,11 @@ final class SshdNode {
     private int hostKeyBits = 3072;
     private boolean match;
     private String missingPeers = "";
-    
+
     private String wrappers = "";
     private String unloaded = section("unloaded", "");
 
-/** Makes the node a cluster member with one peer. */
+    /** Makes the node a cluster member with one peer. */
     SshdNode clustered() {
         addresses.add(0, "PEER/" + PEER);
         return this;
@@ -227,21 +224,21 @@ final class SshdNode {
     }
 
     SshdNode datedInTheFuture() {
- unloaded = section("unloaded", "future /etc/ssh/sshd_config");
- return this;
-}
+        unloaded = section("unloaded", "future /etc/ssh/sshd_config");
+        return this;
+    }
 
-SshdNode wrappers(String rules) {
+    SshdNode wrappers(String rules) {
         wrappers = section("wrappers", rules);
         return this;
     }
 
     SshdNode systemdFails() {
- unloaded = section("unloaded", "", 1);
- return this;
-}
+        unloaded = section("unloaded", "", 1);
+        return this;
+    }
 
-FakeSource source() {
+    FakeSource source() {
         List<String> all = new ArrayList<>(addresses);
         all.add("OUTSIDE/" + OUTSIDE);
         all.add("OUTSIDE/2001:db8:ffff::77");
@@ -264,6 +261,7 @@ FakeSource source() {
         text.append(keysAndLogins());
         text.append(section("finished", ""));
         return new FakeSource()
+                .outputs("config.runs", section("runs", ""))
                 .outputs("sshd.effective", text.toString())
                 .outputs("sshd.refused-keys", section("logins", "") + section("finished", ""))
                 .outputs("fact.sshd", text.toString())

@@ -1,6 +1,5 @@
 package holdfast.cli.inventory;
 
-import java.util.stream.Stream;
 import holdfast.base.text.Reasons;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
@@ -12,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A {@code known_hosts} file to which verified keys are added. Only {@link #replace} removes a key. */
 record HostKeyFile(OutputFile output) {
@@ -47,8 +47,13 @@ record HostKeyFile(OutputFile output) {
     /** Returns the names that are not hashed. */
     List<String> hosts() {
         try {
-            List<String> lines = output.exists() ? Files.readAllLines(output.file(), StandardCharsets.ISO_8859_1) : List.of();
-            return lines.stream().filter(line -> line.matches("[\\w\\[:].*")).flatMap(line -> Stream.of(host(line).split(",", -1))).distinct().toList();
+            List<String> lines =
+                    output.exists() ? Files.readAllLines(output.file(), StandardCharsets.ISO_8859_1) : List.of();
+            return lines.stream()
+                    .filter(line -> line.matches("[\\w\\[:].*"))
+                    .flatMap(line -> Stream.of(host(line).split(",", -1)))
+                    .distinct()
+                    .toList();
         } catch (IOException e) {
             throw unreadable(e);
         }

@@ -5,13 +5,12 @@ import holdfast.remote.node.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Secrets that systemd passes to a service instead of prompts: files in {@code $CREDENTIALS_DIRECTORY} that only that
+ * Secrets that systemd or a pod passes to a scan instead of prompts: files in {@code $CREDENTIALS_DIRECTORY} that only that
  * service can read (systemd.exec(5), LoadCredentialEncrypted=).
  *
  * @param directory the credentials directory; empty if the process has none
@@ -51,20 +50,33 @@ public record Credentials(Optional<Path> directory) {
     Optional<Secret> secret(String name) {
         return directory
                 .map(where -> where.resolve(name))
-                .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+                .filter(Files::isRegularFile)
                 .map(file -> {
                     try {
+                        // The files of a Kubernetes Secret are links into its directory ..data.
+                        if (!file.toRealPath()
+                                .startsWith(directory.orElseThrow().toRealPath())) {
+                            throw new UsageError(
+                                    "the credential %s is a link that leaves %s; replace it with the file itself"
+                                            .formatted(name, directory.orElseThrow()));
+                        }
                         if (Files.size(file) > LIMIT) {
-                            throw new UsageError("systemd credential %s is too large".formatted(name));
+                            throw new UsageError("the credential %s is too large".formatted(name));
                         }
                         return Secret.of(Files.readString(file)
                                 .replaceFirst("\\R\\z", "")
                                 .toCharArray());
                     } catch (IOException e) {
-                        throw new UsageError(
-                                "cannot read systemd credential %s; check that it is loaded for this service"
-                                        .formatted(name));
+                        throw new UsageError("cannot read the credential %s; check that it is loaded for this service"
+                                .formatted(name));
                     }
                 });
+    }
+
+    /** Says that a credential is missing; empty if the process has no credentials directory. */
+    Optional<String> missing(String name) {
+        return directory.map(where ->
+                "the credential %1$s is missing from %2$s; add --credential %1$s=FILE to the schedule, and check that the file reaches that directory"
+                        .formatted(name, where));
     }
 }

@@ -18,6 +18,7 @@ import holdfast.inventory.ansible.AnsibleConfig;
 import holdfast.remote.node.Connector;
 import holdfast.remote.node.Secret;
 import holdfast.remote.node.local.LocalConnector;
+import holdfast.remote.node.ssh.CredentialException;
 import holdfast.remote.node.ssh.HostKeys;
 import holdfast.remote.node.ssh.Prompter;
 import holdfast.remote.node.ssh.SshConfigException;
@@ -379,7 +380,17 @@ public final class SshOptionGroup {
         if (credential.isPresent()) {
             return credential;
         }
+        Optional<String> missing = missingCredential(Credentials.SUDO_PASSWORD);
+        if (missing.isPresent()) {
+            throw new UsageError("-K needs the sudo password, but " + missing.get());
+        }
         return Optional.of(loginPrompts().secrets().computeIfAbsent(SUDO_PASSWORD, this::readSecret));
+    }
+
+    private Optional<String> missingCredential(String name) {
+        return Credentials.ofProcess()
+                .missing(name)
+                .filter(message -> !environment.terminal().canPrompt());
     }
 
     /** Prompts for the sudo password, and continues as with {@code -K}. Returns false for an empty answer. */
@@ -597,10 +608,14 @@ public final class SshOptionGroup {
                 Optional<Secret> credential = Credentials.ofProcess().secret(Credentials.PASSPHRASE);
                 if (credential.isPresent()) {
                     if (attempt > 1) {
-                        throw new IOException("systemd credential %s is not the passphrase for %s"
-                                .formatted(Credentials.PASSPHRASE, keyFile));
+                        throw new CredentialException("the credential %s is not its passphrase; correct that file"
+                                .formatted(Credentials.PASSPHRASE));
                     }
                     return credential.get();
+                }
+                Optional<String> missing = missingCredential(Credentials.PASSPHRASE);
+                if (missing.isPresent()) {
+                    throw new CredentialException(missing.get());
                 }
                 if (attempt > 1) {
                     loginPrompts().secrets().remove("key " + keyFile);

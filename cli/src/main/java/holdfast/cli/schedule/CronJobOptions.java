@@ -1,15 +1,13 @@
 package holdfast.cli.schedule;
 
-import holdfast.base.text.UnitArgument;
 import holdfast.cli.console.UsageError;
 import holdfast.output.schedule.CronJob;
 import holdfast.output.schedule.Schedule;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.time.ZoneId;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -23,8 +21,10 @@ final class CronJobOptions {
     @Option(
             names = "--image-program",
             paramLabel = "FILE",
-            description = "Kubernetes: path of the holdfast launcher in the image (default: ${DEFAULT-VALUE})")
-    private Path program = Path.of("/opt/holdfast/holdfast");
+            description =
+                    "Kubernetes: path of the holdfast launcher in the image (default: on its PATH, or in /opt/holdfast)")
+    @Nullable
+    private Path program;
 
     /**
      * Returns the manifest.
@@ -44,28 +44,19 @@ final class CronJobOptions {
         if (schedule.agentSocket().isPresent()) {
             throw new UsageError("a pod has no SSH agent; pass the key with --credential");
         }
-        Map<String, Path> configuration = new LinkedHashMap<>();
-        Map<String, Path> secrets = new LinkedHashMap<>();
-        for (Schedule.Credential credential : schedule.credentials()) {
-            if (credential.encrypted()) {
-                throw new UsageError("encrypted credentials require systemd; for Kubernetes, pass %s with --credential"
-                        .formatted(credential.id()));
-            }
-            put(secrets, credential.id(), credential.file());
+        if (!planned.needs().variables().isEmpty()) {
+            throw new UsageError(
+                    "the inventory or Ansible configuration reads %s from the environment, which the pod lacks; set the values in the files instead"
+                            .formatted(String.join(
+                                    ", ", new TreeSet<>(planned.needs().variables()))));
         }
-        List<UnitArgument> arguments = planned.scan().withSingleCheckFiles().mapped(file -> switch (file.use()) {
-            case INVENTORY -> CronJob.CONFIGURATION.resolve(key(configuration, requireSelfContained(file.file())));
-            case CONFIGURATION, CHECKS -> CronJob.CONFIGURATION.resolve(key(configuration, file.file()));
-            case SECRET -> CronJob.SECRETS.resolve(key(secrets, file.file()));
-            case REPORT -> CronJob.REPORTS.resolve(name(file.file()));
-            case STORE -> CronJob.STATE.resolve("holdfast").resolve(name(file.file()));
-        });
+        PodFiles files = new PodFiles(planned);
         return new CronJob(
                         new Schedule(
                                 schedule.name(),
                                 schedule.program(),
                                 Optional.empty(),
-                                arguments,
+                                files.arguments(),
                                 schedule.timerSpec(),
                                 schedule.delay(),
                                 schedule.deadline(),
@@ -75,43 +66,10 @@ final class CronJobOptions {
                                 List.of(),
                                 List.of()),
                         image,
-                        program,
-                        configuration,
-                        secrets)
+                        Optional.ofNullable(program),
+                        files.secrets(),
+                        files.sshDirectory(),
+                        ZoneId.systemDefault())
                 .yaml();
-    }
-
-    /** Requires an inventory file that contains all its variables. */
-    private static Path requireSelfContained(Path file) {
-        for (String beside : List.of("group_vars", "host_vars")) {
-            if (Files.isDirectory(file.resolveSibling(beside))) {
-                throw new UsageError(
-                        "%s uses a %s directory, which a ConfigMap cannot hold; write the hosts and their login settings to one inventory file in another directory, and use that"
-                                .formatted(file, beside));
-            }
-        }
-        return file;
-    }
-
-    private static String key(Map<String, Path> files, Path file) {
-        if (Files.isDirectory(file)) {
-            throw new UsageError(
-                    "%s is a directory, which a ConfigMap cannot hold; specify its files individually".formatted(file));
-        }
-        String key = name(file);
-        put(files, key, file);
-        return key;
-    }
-
-    private static void put(Map<String, Path> files, String key, Path file) {
-        Path other = files.putIfAbsent(key, file);
-        if (other != null && !other.equals(file)) {
-            throw new UsageError(
-                    "%s and %s would have the same name in the pod; rename one of them".formatted(other, file));
-        }
-    }
-
-    private static String name(Path file) {
-        return String.valueOf(file.getFileName());
     }
 }

@@ -81,7 +81,7 @@ final class LoginCheck implements Prompter {
         Path locked = lockedKey;
         if (locked != null && !mayPrompt) {
             throw new UsageError(
-                    "the SSH key %s has a passphrase, which a timer cannot enter; nothing was installed. To store the passphrase encrypted, run this command in a terminal without --yes or --user-unit, or use --encrypted-credential %s=FILE"
+                    "the SSH key %s has a passphrase, which a timer cannot enter; nothing was installed. To store the passphrase encrypted, run this command in a terminal without --yes or --user-unit, or use --credential %s=FILE"
                             .formatted(locked, Credentials.PASSPHRASE));
         }
         lasting.stream().limit(5).forEach(failure -> notices.error(failure.why()));

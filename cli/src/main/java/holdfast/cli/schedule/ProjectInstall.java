@@ -193,9 +193,13 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         if (!options.userUnit) {
             Stream.of(
                             planned.scan().files().stream().map(ScanArguments.Argument.Named::file),
-                            planned.needs().files().stream(),
+                            planned.needs().inputs().of(ScanInputs.Role.values()).stream()
+                                    .filter(file -> !planned.scan()
+                                            .credentialFiles(planned.schedule().credentials())
+                                            .contains(file)),
                             planned.schedule().agentSocket().stream())
                     .flatMap(files -> files)
+                    .distinct()
                     .filter(file -> file.startsWith("/tmp") || file.startsWith("/var/tmp"))
                     .forEach(file ->
                             errors.add("the timer has a private /tmp and cannot see %s; move it to another directory"

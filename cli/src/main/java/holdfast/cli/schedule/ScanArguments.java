@@ -41,8 +41,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -472,6 +470,16 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                 .toList();
     }
 
+    /** Returns the source files of the credentials that the arguments refer to. */
+    List<Path> credentialFiles(List<Schedule.Credential> credentials) {
+        return credentials.stream()
+                .filter(one -> words.stream()
+                        .anyMatch(word -> word instanceof Argument.Credential used
+                                && used.id().equals(one.id())))
+                .map(Schedule.Credential::file)
+                .toList();
+    }
+
     /** Whether the arguments include an option. */
     boolean has(String option) {
         return words.contains(new Argument.Text(option));
@@ -496,12 +504,12 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         }
         if (has("--ask-vault-password") || has("--vault-id")) {
             throw new UsageError(
-                    "a scheduled scan takes the vault password from a file; replace --ask-vault-pass and --vault-id with --encrypted-credential %s=FILE, before the --"
+                    "a scheduled scan takes the vault password from a file; replace --ask-vault-pass and --vault-id with --credential %s=FILE before the --, or --encrypted-credential for a system unit"
                             .formatted(Credentials.VAULT_PASSWORD));
         }
         if (has("-K") && credentials.stream().noneMatch(one -> one.id().equals(Credentials.SUDO_PASSWORD))) {
             throw new UsageError(
-                    "a scheduled scan cannot prompt for the sudo password (-K); pass it with --encrypted-credential %s=FILE, or use -b with passwordless sudo"
+                    "a scheduled scan cannot prompt for the sudo password (-K); pass it with --credential %s=FILE, or --encrypted-credential for a system unit, or use -b with passwordless sudo"
                             .formatted(Credentials.SUDO_PASSWORD));
         }
         for (Argument word : words) {
@@ -536,11 +544,6 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         selection.checks(selection.withFrameworks(available, hosts, sources));
         sources.ignored(inventory.sources).forEach(notices);
         sources.validate(hosts, notices);
-        List<Path> files = hosts.stream()
-                .map(host -> host.target(Login.NONE))
-                .flatMap(target -> Stream.concat(target.privateKey().stream(), filesAmong(target.sshArguments())))
-                .distinct()
-                .toList();
         Set<String> variables = new LinkedHashSet<>(inventory.ansible.consulted());
         if (has("--vault-password-file")) {
             variables.remove("ANSIBLE_VAULT_PASSWORD_FILE");
@@ -548,7 +551,11 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         boolean isOnlyLocal =
                 hosts.stream().allMatch(host -> host.target(Login.NONE).local());
         return new Requirements(
-                files, variables, inventory.ansible.pluginProgram(), inventory.ansible.ownFile(), isOnlyLocal);
+                ScanInputs.of(this, new Parsed(parsed), hosts, notices),
+                variables,
+                inventory.ansible.pluginProgram(),
+                inventory.ansible.ownFile(),
+                isOnlyLocal);
     }
 
     /** Returns the scan's command, parsed for use in this process. */
@@ -584,30 +591,22 @@ record ScanArguments(List<ScanArguments.Argument> words) {
     /**
      * Requirements of a scan that its arguments do not mention.
      *
-     * @param files keys and SSH configurations from the inventory or ansible.cfg
+     * @param inputs the files among them
      * @param variables environment variables, which a timer does not have
      * @param pluginProgram the {@code ansible-inventory} for the inventory's plugins
      * @param ansibleConfig the file that it reads
      * @param isOnlyLocal whether every selected host has a local connection
      */
     record Requirements(
-            List<Path> files,
+            ScanInputs inputs,
             Set<String> variables,
             Optional<Path> pluginProgram,
             Optional<Path> ansibleConfig,
             boolean isOnlyLocal) {
         Requirements {
-            files = List.copyOf(files);
+
             variables = Set.copyOf(variables);
         }
-    }
-
-    private static Stream<Path> filesAmong(List<String> sshArguments) {
-        return IntStream.range(1, sshArguments.size())
-                .filter(i -> sshArguments.get(i - 1).equals("-F")
-                        || sshArguments.get(i - 1).equals("-i"))
-                .mapToObj(i ->
-                        Path.of(sshArguments.get(i).replaceFirst("^~(?=/)", System.getProperty("user.home", "/"))));
     }
 
     /**

@@ -7,6 +7,7 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.options.Credentials;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.settings.SettingKey;
 import holdfast.output.schedule.Schedule;
@@ -108,6 +109,9 @@ final class ScheduleOptions {
             description = "Arguments for holdfast scan, after -- (default: the settings of this directory)")
     private List<String> arguments = new ArrayList<>();
 
+    /** Whether the scan is for a crontab. It then has no sandbox, and runs as the present user unless {@code --user} names one. */
+    boolean isCrontab;
+
     /**
      * A schedule and its scan.
      *
@@ -143,6 +147,13 @@ final class ScheduleOptions {
             if (userUnit && user != null) {
                 throw new UsageError("--user cannot be combined with --user-unit, which always runs as you");
             }
+            Optional<Schedule.Credential> undecryptable =
+                    given.stream().filter(one -> userUnit && one.encrypted()).findFirst();
+            if (undecryptable.isPresent()) {
+                throw new UsageError(
+                        "a user's service manager cannot decrypt the credential %1$s; use --credential %1$s=FILE with a plain file that only you can read, or omit --user-unit"
+                                .formatted(undecryptable.get().id()));
+            }
             ScanArguments scan = (isProject()
                             ? ScanArguments.ofProject(environment, more)
                             : ScanArguments.of(environment, arguments))
@@ -154,7 +165,7 @@ final class ScheduleOptions {
                             name,
                             program(),
                             javaHome(),
-                            userUnit ? scan.forUnit() : writingToOwnState(scan),
+                            userUnit || isCrontab ? scan.forUnit() : writingToOwnState(scan),
                             timerSpec,
                             delay,
                             Objects.requireNonNullElse(limit, Duration.ofHours(2L * scan.timeFactor())),
@@ -172,7 +183,7 @@ final class ScheduleOptions {
     }
 
     private Schedule.Runner runner(Environment environment) {
-        if (userUnit) {
+        if (userUnit || (isCrontab && user == null)) {
             return new Schedule.Runner.Self(
                     isProject() ? Optional.of(directoryOf(environment.state())) : Optional.empty());
         }
@@ -284,6 +295,18 @@ final class ScheduleOptions {
 
     // ------------------------------------------------------------------ preflight checks
 
+    /** Returns why a scan that has no agent could not unlock its key. */
+    static Optional<String> lockedKey(Planned planned) {
+        Schedule schedule = planned.schedule();
+        boolean canUnlock = schedule.agentSocket().isPresent()
+                || schedule.credentials().stream().anyMatch(one -> one.id().equals(Credentials.PASSPHRASE));
+        return planned.needs()
+                .inputs()
+                .lockedKey()
+                .filter(key -> !canUnlock)
+                .map("the SSH key %s has a passphrase, which a scheduled scan cannot enter"::formatted);
+    }
+
     /** Returns the problems that would make the service fail, based on this machine's files. */
     static List<String> errors(Planned planned) {
         Schedule schedule = planned.schedule();
@@ -346,11 +369,20 @@ final class ScheduleOptions {
                             : Optional.empty())
                     .ifPresent(errors::add);
         }
-        planned.needs()
-                .files()
-                .forEach(file -> who.reading(file)
-                        .map(why -> why + "; the file is referenced by the inventory or ansible.cfg")
-                        .ifPresent(errors::add));
+        for (ScanInputs.Input input : planned.needs().inputs().all()) {
+            // A service's user has its own ~/.ssh, and systemd passes the credentials to it.
+            boolean isOwn = input.isInSshDirectory() && input.role() != ScanInputs.Role.NAMED_KEY;
+            boolean isChecked = planned.scan().files().stream()
+                    .anyMatch(named -> named.file().equals(input.file()));
+            boolean isCredential =
+                    planned.scan().credentialFiles(schedule.credentials()).contains(input.file());
+            if (!isOwn && !isChecked && !isCredential) {
+                List<String> found = new ArrayList<>();
+                readable(who, input.file(), found);
+                found.forEach(
+                        why -> errors.add("%s; the scan needs it as %s".formatted(why, input.role().description)));
+            }
+        }
         if (!planned.needs().variables().isEmpty()) {
             errors.add(
                     "the inventory or Ansible configuration reads %s from the environment, which a timer does not inherit; set the values in the files instead"
@@ -397,6 +429,10 @@ final class ScheduleOptions {
         ScanArguments scan = planned.scan();
         List<String> notes = new ArrayList<>();
         boolean system = !(schedule.runner() instanceof Schedule.Runner.Self);
+        if (!planned.needs().inputs().of(ScanInputs.Role.NAMED_KEY).isEmpty() || !system) {
+            lockedKey(planned)
+                    .ifPresent(why -> notes.add("%s; add --credential %s=FILE".formatted(why, Credentials.PASSPHRASE)));
+        }
         if (system && usesSendmail(scan)) {
             notes.add(
                     "--notify mail=: the hardened service cannot use a setgid sendmail (Postfix, Exim, dma); specify an SMTP server with --notify-smtp instead");

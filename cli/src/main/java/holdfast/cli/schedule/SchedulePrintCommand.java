@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  holdfast schedule print -- -i /etc/holdfast/fleet.yml --since approved",
             "  holdfast schedule print --format cron --on-calendar 'Mon 04:30' -- -i fleet.yml --report html=fleet.html",
-            "  holdfast schedule print --format kubernetes --image registry.example.com/holdfast:1 -- -i fleet.yml"
+            "  holdfast schedule print --format kubernetes --image registry.example.com/holdfast:1 -- -i fleet.yml --private-key id_ed25519"
         })
 final class SchedulePrintCommand implements Callable<Integer> {
 
@@ -65,6 +65,8 @@ final class SchedulePrintCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        // A crontab belongs to a user, like a user unit.
+        options.isCrontab = format.equals("cron");
         ScheduleOptions.Planned planned = options.planned(environment);
         if (options.isProject()) {
             ScanArguments.Parsed scan =
@@ -79,7 +81,15 @@ final class SchedulePrintCommand implements Callable<Integer> {
         Units units = new Units(new Templates(Units.class.getClassLoader()));
         try {
             switch (format) {
-                case "cron" -> terminal.out().print(units.cron(schedule));
+                case "cron" -> {
+                    String entry = units.cron(schedule);
+                    ScheduleOptions.lockedKey(planned).ifPresent(why -> {
+                        throw new UsageError(
+                                why + "; name a permanent agent with --agent-socket, or use a systemd timer");
+                    });
+                    ScheduleOptions.errors(planned).forEach(this::note);
+                    terminal.out().print(entry);
+                }
                 case "kubernetes" -> terminal.out().print(cronJob.yaml(planned));
                 default -> {
                     Systemd systemd = Systemd.of(options.userUnit);
@@ -113,11 +123,17 @@ final class SchedulePrintCommand implements Callable<Integer> {
                     && host.policy().host().accounts().stream()
                             .noneMatch(admin -> admin.name().equals(user))) {
                 note(
-                        "the scan uses sudo, and cannot type a password; if sudo needs one, add --encrypted-credential %s=FILE, or set ansible_become_password in Ansible Vault"
-                                .formatted(Credentials.SUDO_PASSWORD));
+                        "the scan uses sudo, and cannot type a password; if sudo needs one, %sset ansible_become_password in Ansible Vault"
+                                .formatted(sudoCredential()));
                 return;
             }
         }
+    }
+
+    /** Only the system's service manager can decrypt a credential, and cron has none. */
+    private String sudoCredential() {
+        String option = format.equals("systemd") && !options.userUnit ? "--encrypted-credential" : "--credential";
+        return format.equals("cron") ? "" : "add %s %s=FILE, or ".formatted(option, Credentials.SUDO_PASSWORD);
     }
 
     private void note(String text) {

@@ -23,6 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The scripts in {@code deploy/} run unmodified, and scan accepts the shard that they derive from the job index. */
 final class DeployTest {
 
+    private static final String FINDINGS = "HOLDFAST_FINDINGS_EXIT_CODE";
     private static final Path DEPLOY = Path.of("../deploy");
 
     @TempDir
@@ -35,7 +36,7 @@ final class DeployTest {
         Path program = Files.createDirectory(directory.resolve("bin")).resolve("holdfast");
         Files.writeString(
                 program,
-                "#!/bin/sh\nprintf '%s\\n' \"$@\" >\"$HOME/words\"\nprintf %s \"$PGPASSFILE\" >\"$HOME/pgpassfile\"\nexit 1\n");
+                "#!/bin/sh\nprintf '%s\\n' \"$@\" >\"$HOME/words\"\nprintf %s \"$PGPASSFILE\" >\"$HOME/pgpassfile\"\nexit \"${HOLDFAST_FINDINGS_EXIT_CODE:-1}\"\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
     }
 
@@ -83,15 +84,25 @@ final class DeployTest {
                                 .asInt()));
         String script = spec.at("/template/spec/containers/0/args/0").asString().replaceFirst("(?s)^", "set +e\n");
         int last = spec.path("completions").asInt();
-        assertThat(run(script, "JOB_COMPLETION_INDEX", "0", "ROUND", "u-1")).isZero();
+        assertThat(run(script, "JOB_COMPLETION_INDEX", "0"))
+                .as("a Java that cannot start")
+                .isOne();
+        assertThat(spec.at("/template/spec/containers/0/env/0/name").asString()).isEqualTo(FINDINGS);
+        String code = spec.at("/template/spec/containers/0/env/0/value").asString();
+        assertThat(run(script, "JOB_COMPLETION_INDEX", "0", "ROUND", "u-1", FINDINGS, code))
+                .isZero();
         scans("1/" + last, "u-1");
-        assertThat(run(script, "JOB_COMPLETION_INDEX", Integer.toString(last - 1), "ROUND", "u-1"))
+        assertThat(run(script, "JOB_COMPLETION_INDEX", Integer.toString(last - 1), "ROUND", "u-1", FINDINGS, code))
                 .isZero();
         scans(last + "/" + last, "u-1");
     }
 
     @Test
     void gitlab() throws IOException, InterruptedException {
+        JsonNode job = read("gitlab/.gitlab-ci.yml").path("scan");
+        assertThat(job.at("/allow_failure/exit_codes").valueStream().map(JsonNode::asString))
+                .contains(job.path("variables").path(FINDINGS).asString())
+                .doesNotContain("1");
         StringBuilder script = new StringBuilder();
         read("gitlab/.gitlab-ci.yml")
                 .at("/scan/script")
@@ -127,6 +138,8 @@ final class DeployTest {
         assertThat(job.at("/strategy/matrix/shard").get(count - 1).asInt()).isEqualTo(count);
         assertThat(run(
                         step.path("run").asString(),
+                        FINDINGS,
+                        step.path("env").path(FINDINGS).asString(),
                         "SSH_KEY",
                         "k",
                         "KNOWN_HOSTS",

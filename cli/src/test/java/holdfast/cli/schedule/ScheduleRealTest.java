@@ -87,7 +87,7 @@ final class ScheduleRealTest {
                 .as(node.exec("journalctl -o cat --no-pager -u holdfast-nightly")
                         .out())
                 .isZero();
-        assertThat(property("holdfast-nightly.service", "ExecMainStatus")).isEqualTo("1");
+        assertThat(property("holdfast-nightly.service", "ExecMainStatus")).isEqualTo("10");
         assertThat(property("holdfast-nightly.service", "Result")).isEqualTo("success");
         node.sh(
                 "test -s /var/lib/private/holdfast-schedule/history.db && test -s /var/lib/holdfast-schedule/reports/fleet.html");

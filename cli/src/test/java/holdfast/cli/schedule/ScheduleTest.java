@@ -201,8 +201,7 @@ final class ScheduleTest {
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
         Files.writeString(
                 inventory, "all: { hosts: { pve1: { ansible_ssh_private_key_file: \"%s\" } } }\n".formatted(key));
-        assertThat(print("", "-i", inventory.toString()).err())
-                .contains(key + "", "the file is referenced by the inventory or ansible.cfg");
+        assertThat(print("", "-i", inventory.toString()).err()).contains(key + "", "the scan needs it as a login key");
     }
 
     @Test

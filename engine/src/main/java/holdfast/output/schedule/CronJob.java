@@ -5,10 +5,12 @@ import holdfast.base.text.Shell;
 import holdfast.base.text.UnitArgument;
 import holdfast.base.yaml.YamlWriter;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A scan as a Kubernetes CronJob (batch/v1), in a pod that meets the "restricted" Pod Security Standard
@@ -16,15 +18,18 @@ import java.util.Map;
  *
  * @param schedule the schedule, with paths as seen in the pod
  * @param image the container image
- * @param program the holdfast launcher in that image
- * @param configuration the ConfigMap's files by key
- * @param secrets the Secret's files by key
+ * @param program the holdfast launcher in that image; empty for one of the usual paths
+ * @param secrets the files of the scan and its credentials, by their keys in a Secret
+ * @param sshDirectory the files of the pod's {@code ~/.ssh}, likewise
+ * @param zone the time zone of the schedule
  */
 public record CronJob(
-        Schedule schedule, String image, Path program, Map<String, Path> configuration, Map<String, Path> secrets) {
-
-    /** The mount point of the ConfigMap. */
-    public static final Path CONFIGURATION = Path.of("/etc/holdfast/config");
+        Schedule schedule,
+        String image,
+        Optional<Path> program,
+        Map<String, Path> secrets,
+        Map<String, Path> sshDirectory,
+        ZoneId zone) {
 
     /** The mount point of the Secret, which holdfast uses as its credentials directory. */
     public static final Path SECRETS = Path.of("/etc/holdfast/secrets");
@@ -49,24 +54,23 @@ public record CronJob(
      * @throws IllegalArgumentException for an invalid image, key or path
      */
     public CronJob {
-        configuration = Map.copyOf(configuration);
+        sshDirectory = Map.copyOf(sshDirectory);
         secrets = Map.copyOf(secrets);
         if (!image.matches("[a-z0-9][A-Za-z0-9._:/@-]{0,250}")) {
             throw new IllegalArgumentException("'%s' is not a valid image name".formatted(Clean.line(image, 80)));
         }
-        if (!program.isAbsolute()) {
-            throw new IllegalArgumentException("%s is not an absolute path".formatted(program));
+        if (program.isPresent() && !program.get().isAbsolute()) {
+            throw new IllegalArgumentException("%s is not an absolute path".formatted(program.get()));
         }
-        List<String> keys = new ArrayList<>(configuration.keySet());
+        List<String> keys = new ArrayList<>(sshDirectory.keySet());
         keys.addAll(secrets.keySet());
         keys.stream().filter(key -> !isKey(key)).findFirst().ifPresent(key -> {
             throw new IllegalArgumentException(
-                    "'%s' is not a valid ConfigMap or Secret key; use only letters, digits and -._"
-                            .formatted(Clean.line(key, 80)));
+                    "'%s' is not a valid Secret key; use only letters, digits and -._".formatted(Clean.line(key, 80)));
         });
     }
 
-    /** Whether the text is a valid ConfigMap or Secret key. */
+    /** Whether the text is a valid Secret key. */
     public static boolean isKey(String text) {
         return text.matches("[A-Za-z0-9._-]{1,253}") && !text.startsWith("..") && !text.equals(".");
     }
@@ -86,17 +90,14 @@ public record CronJob(
 
     private String comment() {
         List<String> lines = new ArrayList<>(List.of(
-                "# Written by holdfast schedule print. There is no published image; build one with holdfast at",
-                "# %s and a JDK 21 or later that its .mvn/find-jdk can find.".formatted(program),
-                "# Create the pod's configuration and secrets with:"));
-        if (!configuration.isEmpty()) {
-            lines.add("#   kubectl create configmap %s%s".formatted(name(), from(configuration)));
-        }
+                "# Written by holdfast schedule print. There is no published image; build one from the Containerfile.",
+                "# Before you apply this manifest, create the pod's Secrets:"));
         if (!secrets.isEmpty()) {
             lines.add("#   kubectl create secret generic %s%s".formatted(name(), from(secrets)));
         }
-        lines.add("#   kubectl create secret generic %s-ssh --from-file=known_hosts=\"$HOME/.ssh/known_hosts\""
-                .formatted(name()));
+        if (!sshDirectory.isEmpty()) {
+            lines.add("#   kubectl create secret generic %s-ssh%s".formatted(name(), from(sshDirectory)));
+        }
         return String.join("\n", lines) + "\n";
     }
 
@@ -145,6 +146,8 @@ public record CronJob(
                 map(
                         "schedule",
                         when,
+                        "timeZone",
+                        zoneName(),
                         "concurrencyPolicy",
                         "Forbid",
                         "startingDeadlineSeconds",
@@ -169,19 +172,28 @@ public record CronJob(
                                                 pod(delay))))));
     }
 
+    /** Kubernetes takes only the names of the time zone database, not an offset. */
+    private String zoneName() {
+        if (!ZoneId.getAvailableZoneIds().contains(zone.getId())) {
+            throw new IllegalArgumentException(
+                    "Kubernetes does not know this machine's time zone %s; name one, as in TZ=Europe/Vienna"
+                            .formatted(zone));
+        }
+        return zone.getId();
+    }
+
     private Map<String, Object> pod(long delay) {
         List<Map<String, Object>> volumes = new ArrayList<>();
         List<Map<String, Object>> mounts = new ArrayList<>();
-        if (!configuration.isEmpty()) {
-            volumes.add(map("name", "configuration", "configMap", map("name", name())));
-            mounts.add(map("name", "configuration", "mountPath", CONFIGURATION.toString(), "readOnly", true));
-        }
         if (!secrets.isEmpty()) {
             volumes.add(map("name", "secrets", "secret", map("secretName", name(), "defaultMode", GROUP_READABLE)));
             mounts.add(map("name", "secrets", "mountPath", SECRETS.toString(), "readOnly", true));
         }
-        volumes.add(map("name", "ssh", "secret", map("secretName", name() + "-ssh", "defaultMode", GROUP_READABLE)));
-        mounts.add(map("name", "ssh", "mountPath", HOME.resolve(".ssh").toString(), "readOnly", true));
+        if (!sshDirectory.isEmpty()) {
+            volumes.add(
+                    map("name", "ssh", "secret", map("secretName", name() + "-ssh", "defaultMode", GROUP_READABLE)));
+            mounts.add(map("name", "ssh", "mountPath", HOME.resolve(".ssh").toString(), "readOnly", true));
+        }
         volumes.add(map("name", "state", "persistentVolumeClaim", map("claimName", name())));
         mounts.add(map("name", "state", "mountPath", STATE.toString()));
         volumes.add(map("name", "tmp", "emptyDir", map("sizeLimit", "256Mi")));
@@ -214,11 +226,13 @@ public record CronJob(
     }
 
     private Map<String, Object> container(long delay, List<Map<String, Object>> mounts) {
-        List<String> words = new ArrayList<>(List.of("holdfast", program.toString(), "scan"));
+        List<String> words = new ArrayList<>(List.of("scan"));
         schedule.arguments().forEach(argument -> words.add(word(argument)));
         List<Map<String, Object>> environment = new ArrayList<>(List.of(
                 map("name", "HOME", "value", HOME.toString()),
                 map("name", "XDG_STATE_HOME", "value", STATE.toString()),
+                // Findings do not fail the job.
+                map("name", Schedule.FINDINGS_VARIABLE, "value", "0"),
                 // The image is read-only, and the pod exits before a cache would be ready.
                 map("name", "HOLDFAST_CACHE", "value", "none")));
         if (!secrets.isEmpty()) {
@@ -234,7 +248,7 @@ public record CronJob(
                 "image",
                 image,
                 "command",
-                List.of("/bin/sh", "-c", expanded(script(delay))),
+                List.of("/bin/sh", "-c", expanded(script(delay)), "holdfast"),
                 "args",
                 words.stream().map(CronJob::expanded).toList(),
                 "env",
@@ -254,18 +268,21 @@ public record CronJob(
     }
 
     /**
-     * Exit code 1 means findings and does not fail the job, as in the systemd unit. The script creates the reports
-     * directory because the volume starts empty.
+     * Creates the reports directory, because the volume starts empty. Other commands than a scan start without the delay,
+     * so that a job with other arguments can approve or show a run.
      */
-    private static String script(long delay) {
-        String sleep =
-                delay == 0 ? "" : "sleep $(( $(od -An -N2 -tu2 /dev/urandom) * %d / 65536 )) && ".formatted(delay);
-        return """
-                mkdir -p %s && %s"$@"
-                code=$?
-                [ "$code" -ne 1 ] || exit 0
-                exit "$code"
-                """.formatted(REPORTS, sleep);
+    private String script(long delay) {
+        List<String> lines = new ArrayList<>(List.of("mkdir -p %s || exit".formatted(REPORTS)));
+        if (delay > 0) {
+            lines.add(
+                    "[ \"$1\" != scan ] || sleep $(( $(od -An -N2 -tu2 /dev/urandom) * %d / 65536 ))".formatted(delay));
+        }
+        if (program.isEmpty()) {
+            lines.add("PATH=$PATH:/usr/bin:/opt/holdfast");
+        }
+        lines.add("exec %s \"$@\""
+                .formatted(program.map(path -> Shell.word(path.toString())).orElse("holdfast")));
+        return String.join("\n", lines) + "\n";
     }
 
     private static String word(UnitArgument argument) {

@@ -52,6 +52,9 @@ public record Schedule(
      */
     public static final Path FIXES = STATE.resolve("holdfast");
 
+    /** The environment variable with the exit code that replaces 1 for a finished scan with findings. */
+    public static final String FINDINGS_VARIABLE = "HOLDFAST_FINDINGS_EXIT_CODE";
+
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,40}");
 
     /**

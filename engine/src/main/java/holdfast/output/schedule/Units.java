@@ -28,6 +28,9 @@ public final class Units {
     /** Matches at the start of a path, which may follow an equals sign. */
     private static final Pattern BELOW_FIXES = Pattern.compile("(?<![\\w./-])" + Pattern.quote(Schedule.FIXES + "/"));
 
+    /** The limit of Debian's cron. */
+    private static final int MAX_CRON_COMMAND = 998;
+
     private static final Word NONE = new Word("-");
 
     private final Templates templates;
@@ -75,9 +78,7 @@ public final class Units {
         Optional<UserName> named = schedule.runner() instanceof Schedule.Runner.Named(UserName user)
                 ? Optional.of(user)
                 : owner.map(Schedule.Runner.Owner::user);
-        Optional<Path> stateHome = schedule.runner() instanceof Schedule.Runner.Self self
-                ? self.stateHome()
-                : owner.map(Schedule.Runner.Owner::stateHome);
+        Optional<Path> stateHome = stateHome(schedule);
         return UnitFile.withDigest(templates.render(
                 SERVICE,
                 new Service(
@@ -102,6 +103,14 @@ public final class Units {
                         schedule.writable().stream().map(Units::word).toList())));
     }
 
+    private static Optional<Path> stateHome(Schedule schedule) {
+        return switch (schedule.runner()) {
+            case Schedule.Runner.Self self -> self.stateHome();
+            case Schedule.Runner.Owner owner -> Optional.of(owner.stateHome());
+            default -> Optional.empty();
+        };
+    }
+
     /** Returns the timer unit with its digest. */
     public String timer(Schedule schedule) {
         return UnitFile.withDigest(templates.render(
@@ -115,7 +124,7 @@ public final class Units {
     /**
      * Returns an entry for a user's crontab(5), where an unescaped percent sign means a newline. flock(1) prevents
      * overlapping runs and timeout(1) enforces the time limit. The random delay comes from od(1) on each run, since
-     * /bin/sh has no random numbers. Standard output is discarded; cron mails any errors.
+     * /bin/sh has no random numbers. Standard output is discarded. cron ignores exit codes, so logger(1) reports a failure.
      *
      * @throws IllegalArgumentException for what cron does not support: systemd-only times, credentials, and some
      *     arguments
@@ -146,6 +155,8 @@ public final class Units {
         if (delay > 0) {
             words.add("sleep $(( $(od -An -N2 -tu2 /dev/urandom) * %d / 65536 ));".formatted(delay));
         }
+        words.add(Schedule.FINDINGS_VARIABLE + "=0");
+        stateHome(schedule).ifPresent(home -> words.add("XDG_STATE_HOME=" + home));
         schedule.javaHome().ifPresent(home -> words.add("JAVA_HOME=" + home));
         schedule.agentSocket().ifPresent(socket -> words.add("SSH_AUTH_SOCK=" + socket));
         words.addAll(List.of(
@@ -157,17 +168,20 @@ public final class Units {
                 schedule.program().toString(),
                 "scan"));
         schedule.arguments().forEach(argument -> words.add(shell(argument.before())));
-        words.add(">/dev/null");
+        words.add(">/dev/null || logger -s -p user.err -t holdfast-%s \"the scan failed with exit code $?\""
+                .formatted(schedule.name()));
+        String command = String.join(" ", words).replace("%", "\\%");
+        if (command.length() > MAX_CRON_COMMAND) {
+            throw new IllegalArgumentException(
+                    "the command has %d characters, but cron accepts only %d; use shorter paths, or a systemd timer"
+                            .formatted(command.length(), MAX_CRON_COMMAND));
+        }
         return """
                 # Written by holdfast schedule print. Add this entry to the crontab of the scanning user (crontab -e).
                 # The scan starts up to %d s late, is skipped if the previous one is still running, and times out after %d s.
-                # Exit code 1 means findings; 2 and 3 mean that the scan failed. cron ignores exit codes, so use --notify.
+                # A scan that does not finish, or leaves a result unknown, is reported in the system log and by cron's mail. For findings, use --notify.
                 %s %s
-                """.formatted(
-                        delay,
-                        schedule.deadline().toSeconds(),
-                        when,
-                        String.join(" ", words).replace("%", "\\%"));
+                """.formatted(delay, schedule.deadline().toSeconds(), when, command);
     }
 
     /** Maps a path below {@link Schedule#FIXES}, where a service cannot write, to the schedule's state directory. */

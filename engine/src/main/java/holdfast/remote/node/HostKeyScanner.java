@@ -14,6 +14,11 @@ public interface HostKeyScanner {
         return List.of();
     }
 
+    /** Returns the files of the SSH configuration that a login to a target reads; none if that configuration is invalid. */
+    default SshFiles filesOf(Target target) {
+        return SshFiles.NONE;
+    }
+
     /**
      * Resolves a target against the SSH configuration, without connecting.
      *

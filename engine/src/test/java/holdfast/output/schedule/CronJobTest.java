@@ -7,14 +7,17 @@ import com.google.gson.JsonParser;
 import holdfast.base.text.UnitArgument;
 import io.kubernetes.client.openapi.models.V1CronJob;
 import io.kubernetes.client.openapi.models.V1PersistentVolumeClaim;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -23,6 +26,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The CronJob is valid for Kubernetes, and its pod meets the "restricted" Pod Security Standard. */
 final class CronJobTest {
+
+    private static final ZoneId ZONE = ZoneId.of("Europe/Vienna");
 
     private static CronJob job(TimerSpec timerSpec, UnitArgument... arguments) {
         return new CronJob(
@@ -40,9 +45,10 @@ final class CronJobTest {
                         List.of(),
                         List.of()),
                 "registry.example.com/holdfast:1",
-                Path.of("/opt/holdfast/holdfast"),
-                Map.of("fleet.yml", Path.of("/etc/holdfast/my fleet.yml")),
-                Map.of("ssh-key", Path.of("/root/.ssh/id_ed25519")));
+                Optional.empty(),
+                Map.of("fleet.yml", Path.of("/etc/holdfast/my fleet.yml"), "ssh-key", Path.of("/root/.ssh/id_ed25519")),
+                Map.of("known_hosts", Path.of("/root/.ssh/known_hosts")),
+                ZONE);
     }
 
     private static List<JsonNode> documents(String yaml) {
@@ -91,7 +97,7 @@ final class CronJobTest {
                         .valueStream()
                         .flatMap(volume -> volume.propertyNames().stream())
                         .filter(key -> !key.equals("name")))
-                .isSubsetOf("configMap", "secret", "persistentVolumeClaim", "emptyDir");
+                .isSubsetOf("secret", "persistentVolumeClaim", "emptyDir");
         assertThat(pod.propertyNames()).doesNotContain("hostNetwork", "hostPID", "hostIPC");
     }
 
@@ -104,8 +110,8 @@ final class CronJobTest {
         assertThat(documents(yaml).getFirst().at("/metadata/name").asString()).isEqualTo("holdfast-nightly");
         assertThat(yaml)
                 .contains(
-                        "kubectl create configmap holdfast-nightly --from-file=fleet.yml='/etc/holdfast/my fleet.yml'",
-                        "kubectl create secret generic holdfast-nightly --from-file=ssh-key='/root/.ssh/id_ed25519'",
+                        "kubectl create secret generic holdfast-nightly --from-file=fleet.yml='/etc/holdfast/my fleet.yml'"
+                                + " --from-file=ssh-key='/root/.ssh/id_ed25519'",
                         "There is no published image");
     }
 
@@ -119,31 +125,45 @@ final class CronJobTest {
                 .at("/containers/0");
         List<String> words =
                 container.at("/args").valueStream().map(JsonNode::asString).toList();
-        assertThat(words)
-                .containsExactly(
-                        "holdfast",
-                        "/opt/holdfast/holdfast",
-                        "scan",
-                        "-i",
-                        "$$(HOME) \"x\" %d: # 'y'",
-                        "/etc/holdfast/secrets/ssh-key");
+        assertThat(words).containsExactly("scan", "-i", "$$(HOME) \"x\" %d: # 'y'", "/etc/holdfast/secrets/ssh-key");
     }
 
     /** Runs the script in a real shell, with a program that exits with the given code. */
-    @Test
-    void findingsDoNotFailJobButOtherErrorsDo() throws Exception {
+    private static int runScript(Path reports, Path bin, int code) throws Exception {
+        Files.writeString(bin.resolve("holdfast"), "#!/bin/sh\nexit " + code + "\n")
+                .toFile()
+                .setExecutable(true);
         String script = pod(job(new TimerSpec.Daily(4, 30)))
                 .at("/containers/0/command/2")
                 .asString()
                 .replace("$$(", "$(")
-                .replace("mkdir -p /var/lib/holdfast/reports", ":")
+                .replace("/var/lib/holdfast/reports", reports.toString())
+                .replace("PATH=$PATH:", "PATH=%s:".formatted(bin))
                 .replace("* 600 /", "* 0 /");
+        return new ProcessBuilder("/bin/sh", "-c", script, "holdfast", "scan")
+                .start()
+                .waitFor();
+    }
+
+    @Test
+    void onlyAFinishedScanSucceeds(@TempDir Path directory) throws Exception {
+        assertThat(pod(job(new TimerSpec.Daily(4, 30))).at("/containers/0/env").toString())
+                .contains("{\"name\":\"HOLDFAST_FINDINGS_EXIT_CODE\",\"value\":\"0\"}");
         for (int code : List.of(0, 1, 2, 3, 130)) {
-            Process ran = new ProcessBuilder("/bin/sh", "-c", script, "holdfast", "/bin/sh", "-c", "exit " + code)
-                    .inheritIO()
-                    .start();
-            assertThat(ran.waitFor()).isEqualTo(code == 1 ? 0 : code);
+            assertThat(runScript(directory.resolve("reports"), directory, code)).isEqualTo(code);
         }
+        assertThat(runScript(directory.resolve("holdfast/reports"), directory, 0))
+                .as("an unwritable volume")
+                .isNotZero();
+    }
+
+    @Test
+    void scheduleHasTheTimeZoneOfItsAuthor() {
+        assertThat(documents(job(new TimerSpec.Daily(4, 30)).yaml())
+                        .getLast()
+                        .at("/spec/timeZone")
+                        .asString())
+                .isEqualTo("Europe/Vienna");
     }
 
     @Test
@@ -154,11 +174,11 @@ final class CronJobTest {
                 .hasMessageContaining("Kubernetes does not support the schedule");
         Schedule schedule = job(new TimerSpec.Daily(4, 0)).schedule();
         Stream.of("a b.yml", "..", "x/y", "é")
-                .forEach(key -> assertThatThrownBy(() ->
-                                new CronJob(schedule, "image", Path.of("/x"), Map.of(key, Path.of("/etc/x")), Map.of()))
+                .forEach(key -> assertThatThrownBy(() -> new CronJob(
+                                schedule, "image", Optional.empty(), Map.of(key, Path.of("/etc/x")), Map.of(), ZONE))
                         .as(key)
                         .isInstanceOf(IllegalArgumentException.class));
-        assertThatThrownBy(() -> new CronJob(schedule, "image\nkind: Pod", Path.of("/x"), Map.of(), Map.of()))
+        assertThatThrownBy(() -> new CronJob(schedule, "image\nkind: Pod", Optional.empty(), Map.of(), Map.of(), ZONE))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -117,10 +117,12 @@ final class UnitsTest {
                         + " \"junit=/srv/my reports/100%%.xml\" \"$$HOME \\\"quoted\\\" \\\\\" \"é;\"\n");
         assertThat(UNITS.cron(bare(odd)).lines().filter(line -> !line.startsWith("#")))
                 .singleElement(STRING)
-                .startsWith("59 23 * * 0 sleep $(( $(od -An -N2 -tu2 /dev/urandom) * 600 / 65536 )); flock -n"
-                        + " \"$HOME/.holdfast-nightly.lock\" timeout 7200 /usr/bin/true scan --limit ")
+                .startsWith(
+                        "59 23 * * 0 sleep $(( $(od -An -N2 -tu2 /dev/urandom) * 600 / 65536 )); HOLDFAST_FINDINGS_EXIT_CODE=0 flock -n"
+                                + " \"$HOME/.holdfast-nightly.lock\" timeout 7200 /usr/bin/true scan --limit ")
                 .contains("100\\%.xml")
-                .endsWith(" >/dev/null");
+                .endsWith(
+                        " >/dev/null || logger -s -p user.err -t holdfast-nightly \"the scan failed with exit code $?\"");
     }
 
     @ParameterizedTest

@@ -1,14 +1,14 @@
 package holdfast.remote.probe;
 
-import java.time.Instant;
-import java.nio.file.attribute.FileTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +26,8 @@ final class SshdStateTest {
         Files.setPosixFilePermissions(sshd, PosixFilePermissions.fromString("rwx------"));
         String reader = SourceReader.code(SourceReader.UNITS, SourceReader.SSHD)
                 .replace("/etc/default/", root + "/")
-                .replace("/run/", root + "/").replace("/proc/", root + "/");
+                .replace("/run/", root + "/")
+                .replace("/proc/", root + "/");
         ProcessBuilder perl =
                 new ProcessBuilder("perl", "-e", ScriptFile.beside(SourceReader.class, "sections.pl") + reader + code);
         perl.environment().put("PATH", root + ":" + System.getenv("PATH"));
@@ -61,13 +62,18 @@ final class SshdStateTest {
     /** Returns the unloaded files, given a configuration that was written just now, and systemd's response. */
     private String unloaded(String systemctl) throws IOException, InterruptedException {
         Files.writeString(root.resolve("uptime"), "1000.00 1.00");
-        Files.writeString(Files.createDirectories(root.resolve("7")).resolve("cmdline"), "sshd: /usr/sbin/sshd -D [listener]");
-        Files.setPosixFilePermissions(Files.writeString(root.resolve("systemctl"), "#!/bin/sh\n" + systemctl), PosixFilePermissions.fromString("rwx------"));
-        return run("chdir '%s'; print @{sshd_unloaded_files((sshd_units())[0], 'config') // ['unknown']}".formatted(root));
+        Files.writeString(
+                Files.createDirectories(root.resolve("7")).resolve("cmdline"), "sshd: /usr/sbin/sshd -D [listener]");
+        Files.setPosixFilePermissions(
+                Files.writeString(root.resolve("systemctl"), "#!/bin/sh\n" + systemctl),
+                PosixFilePermissions.fromString("rwx------"));
+        return run(
+                "chdir '%s'; print @{sshd_unloaded_files((sshd_units())[0], 'config') // ['unknown']}".formatted(root));
     }
 
     private static String started(String reloadedBy) {
-        return "printf 'MainPID=7\\nActiveState=active\\nExecMainStartTimestampMonotonic=20000000\\nExecReload={ path=%s ; start_time=[@%%s] ; }' $(date +%%s)".formatted(reloadedBy);
+        return "printf 'MainPID=7\\nActiveState=active\\nExecMainStartTimestampMonotonic=20000000\\nExecReload={ path=%s ; start_time=[@%%s] ; }' $(date +%%s)"
+                .formatted(reloadedBy);
     }
 
     private void loadAt(Instant time) throws IOException {
@@ -108,7 +114,8 @@ final class SshdStateTest {
         edit();
 
         assertThat(unloaded("echo 'Failed to connect to bus'; exit 1")).isEqualTo("unknown");
-        assertThat(unloaded("echo 'System has not been booted with systemd'; exit 1")).isEmpty();
+        assertThat(unloaded("echo 'System has not been booted with systemd'; exit 1"))
+                .isEmpty();
     }
 
     @Test

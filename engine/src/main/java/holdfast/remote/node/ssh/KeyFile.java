@@ -70,6 +70,15 @@ final class KeyFile {
         }
     }
 
+    static boolean isEncrypted(Path file) {
+        try {
+            String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+            return text.contains("PRIVATE KEY") && !UNENCRYPTED.matcher(text).find();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     Path path() {
         return path;
     }
@@ -198,8 +207,8 @@ final class KeyFile {
             throw new Unusable("%s does not contain a valid private key".formatted(path));
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             if (passphrases.promptError != null) {
-                throw new Unusable("private key %s requires a passphrase, but %s: add the key to ssh-agent with ssh-add"
-                        .formatted(path, passphrases.promptError));
+                throw new Unusable(
+                        "private key %s requires a passphrase, but %s".formatted(path, passphrases.promptError));
             }
             throw new Unusable(
                     passphrases.attempts > 0
@@ -221,7 +230,8 @@ final class KeyFile {
             try {
                 return prompter.passphrase(path, attempts).reveal();
             } catch (IOException e) {
-                promptError = String.valueOf(e.getMessage());
+                promptError = e.getMessage()
+                        + (e instanceof CredentialException ? "" : ": add the key to ssh-agent with ssh-add");
                 throw e;
             }
         }

@@ -32,6 +32,10 @@ final class SshConfig {
         return new SshConfig(files, context);
     }
 
+    List<Path> userFiles() {
+        return files.getFirst().withIncluded();
+    }
+
     /**
      * Returns the settings for a host. The destination's port and user override its arguments, which override the
      * files.

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param items its settings in order
  */
-record SshConfigFile(List<Item> items) {
+record SshConfigFile(Path path, List<Item> items) {
 
     private static final int DEPTH_LIMIT = 16;
     private static final long SIZE_LIMIT = 4 << 20;
@@ -35,6 +35,16 @@ record SshConfigFile(List<Item> items) {
         Included {
             files = List.copyOf(files);
         }
+    }
+
+    List<Path> withIncluded() {
+        List<Path> all = new ArrayList<>(List.of(path));
+        for (Item item : items) {
+            if (item instanceof Included included) {
+                included.files().forEach(file -> all.addAll(file.withIncluded()));
+            }
+        }
+        return all;
     }
 
     /** Reads a file; a missing file is treated as empty. */
@@ -70,7 +80,7 @@ record SshConfigFile(List<Item> items) {
             }
             items.add(new Included(files));
         }
-        return new SshConfigFile(items);
+        return new SshConfigFile(file, items);
     }
 
     private static List<String> lines(Path file, boolean checkPermissions) throws SshConfigException {

@@ -82,6 +82,12 @@ final class SshConfigs {
                 given.configFiles().orElse(defaultFiles)));
     }
 
+    /** Returns the user's configuration file for a target, with the files that it includes. */
+    List<Path> filesOf(Target target) throws SshConfigException {
+        List<Path> files = ofTarget(target.sshArguments()).configFiles().orElse(defaultFiles);
+        return files.isEmpty() ? List.of() : config(files).userFiles();
+    }
+
     /** Returns the message for an error in the configuration of a target or its jump hosts. */
     static String errorMessage(Target target, SshConfigException error) {
         String message = String.valueOf(error.getMessage());

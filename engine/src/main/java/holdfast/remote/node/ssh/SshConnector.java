@@ -11,14 +11,18 @@ import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.ScannedHostKeys;
 import holdfast.remote.node.Secret;
+import holdfast.remote.node.SshFiles;
 import holdfast.remote.node.Target;
 import holdfast.remote.probe.LoginTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -214,6 +218,37 @@ public final class SshConnector implements Connector, HostKeyScanner {
     @Override
     public List<java.nio.file.Path> knownHostsFiles(Target target) throws NodeException {
         return configured(target, () -> configs.resolve(target).userKnownHosts());
+    }
+
+    @Override
+    public SshFiles filesOf(Target target) {
+        try {
+            return configured(target, () -> {
+                HostSettings host = configs.resolve(target);
+                List<Path> knownHosts = new ArrayList<>(host.userKnownHosts());
+                List<Path> others = new ArrayList<>(configs.filesOf(target));
+                others.addAll(host.certificateFiles());
+                others.addAll(host.revokedHostKeys());
+                for (HostSettings jump : JumpHosts.chain(host, configs)) {
+                    knownHosts.addAll(jump.userKnownHosts());
+                    others.addAll(jump.identitiesConfigured() ? jump.identityFiles() : List.of());
+                    others.addAll(jump.certificateFiles());
+                }
+                return new SshFiles(existing(host.identityFiles()), existing(knownHosts), existing(others));
+            });
+        } catch (NodeException e) {
+            // The scan itself reports this for its host.
+            return SshFiles.NONE;
+        }
+    }
+
+    private static List<Path> existing(List<Path> files) {
+        return files.stream().filter(Files::isRegularFile).toList();
+    }
+
+    /** Whether a file is a private key with a passphrase. */
+    public static boolean needsPassphrase(Path key) {
+        return KeyFile.isEncrypted(key);
     }
 
     private HostSettings settings(Target target, OptionalInt defaultPort)

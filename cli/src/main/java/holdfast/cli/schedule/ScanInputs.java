@@ -1,0 +1,143 @@
+package holdfast.cli.schedule;
+
+import holdfast.cli.console.Notices;
+import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.settings.SettingKey;
+import holdfast.inventory.Host;
+import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.remote.node.SshFiles;
+import holdfast.remote.node.Target;
+import holdfast.remote.node.ssh.SshConnector;
+import holdfast.remote.session.Sessions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The files that a scan reads although its arguments do not name them. With those arguments and the credentials, this is
+ * everything that a schedule must make available, in any format.
+ */
+record ScanInputs(Set<Input> all) {
+
+    private static final Pattern DATABASE_FILE = Pattern.compile("[?&]ssl(?:rootcert|cert|key)=([^&]+)");
+
+    /** Why a scan reads a file. */
+    enum Role {
+        /** A login key that an option, the inventory or ansible.cfg names. */
+        NAMED_KEY("a login key"),
+        /** A login key of the SSH configuration, or one with a default name. */
+        OFFERED_KEY("a login key"),
+        HOST_KEYS("a file of host keys"),
+        SSH("part of the SSH configuration"),
+        VAULT_PASSWORD("the vault password file of ansible.cfg"),
+        VARIABLES("a directory of inventory variables"),
+        AUTHORITY("a CA file of the policy"),
+        DATABASE("a certificate or key for the history's database");
+
+        final String description;
+
+        Role(String description) {
+            this.description = description;
+        }
+    }
+
+    /** One file or directory, with its absolute path. */
+    record Input(Path file, Role role) {
+
+        /** Whether the scan's user finds this file in that user's own {@code ~/.ssh}. */
+        boolean isInSshDirectory() {
+            return file.startsWith(sshDirectory());
+        }
+    }
+
+    static Path sshDirectory() {
+        return Path.of(System.getProperty("user.home", "/"), ".ssh");
+    }
+
+    static ScanInputs of(ScanArguments arguments, ScanArguments.Parsed scan, List<Host> hosts, Notices notices) {
+        ScanInputs inputs = new ScanInputs(new LinkedHashSet<>());
+        inputs.addLogins(scan.ssh(), hosts, arguments.has(SettingKey.PRIVATE_KEY.option()), notices);
+        for (Host host : hosts) {
+            Stream.of(
+                            host.policy().certificates().caFile(),
+                            host.policy().logging().collectorCa())
+                    .flatMap(authority -> authority.file().stream())
+                    .forEach(file -> inputs.add(file, Role.AUTHORITY));
+        }
+        List<Path> withVariables =
+                new ArrayList<>(scan.inventory().ansible.ownFile().stream().toList());
+        arguments.files().stream()
+                .filter(file -> file.use() == ScanArguments.FileUse.INVENTORY)
+                .forEach(file -> withVariables.add(file.file()));
+        for (Path file : withVariables) {
+            Stream.of("group_vars", "host_vars")
+                    .map(file::resolveSibling)
+                    .filter(Files::isDirectory)
+                    .forEach(directory -> inputs.add(directory, Role.VARIABLES));
+        }
+        if (!arguments.has("--vault-password-file")) {
+            scan.inventory().ansible.configuration().vaultIds().stream()
+                    .map(AnsibleConfig.VaultId::file)
+                    .forEach(file -> inputs.add(file, Role.VAULT_PASSWORD));
+        }
+        for (ScanArguments.Argument word : arguments.words()) {
+            if (word instanceof ScanArguments.Argument.Text(String text) && text.startsWith("jdbc:")) {
+                DATABASE_FILE
+                        .matcher(text)
+                        .results()
+                        .forEach(found -> inputs.add(Path.of(found.group(1)), Role.DATABASE));
+            }
+        }
+        return inputs;
+    }
+
+    private void addLogins(SshOptionGroup ssh, List<Host> hosts, boolean hasKeyOption, Notices notices) {
+        // Nothing logs in here.
+        ssh.askBecomePassword = false;
+        try (Sessions sessions = ssh.sessions(notices)) {
+            for (Host host : hosts) {
+                Target target = host.target(ssh.login());
+                SshFiles files = target.local()
+                        ? SshFiles.NONE
+                        : sessions.connector()
+                                .scanner()
+                                .map(scanner -> scanner.filesOf(target))
+                                .orElse(SshFiles.NONE);
+                target.privateKey().ifPresent(key -> add(key, Role.NAMED_KEY));
+                if (target.privateKey().isEmpty() && !hasKeyOption) {
+                    files.keys().forEach(key -> add(key, Role.OFFERED_KEY));
+                }
+                files.knownHosts().forEach(file -> add(file, Role.HOST_KEYS));
+                files.others().forEach(file -> add(file, Role.SSH));
+            }
+        }
+    }
+
+    private void add(Path file, Role role) {
+        all.add(new Input(file.toAbsolutePath().normalize(), role));
+    }
+
+    List<Path> of(Role... roles) {
+        return all.stream()
+                .filter(input -> List.of(roles).contains(input.role()))
+                .map(Input::file)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns a key with a passphrase that the scan depends on. Of several offered keys, one without is enough. */
+    Optional<Path> lockedKey() {
+        List<Path> offered = of(Role.OFFERED_KEY);
+        return Stream.concat(
+                        of(Role.NAMED_KEY).stream(),
+                        offered.stream().allMatch(SshConnector::needsPassphrase) ? offered.stream() : Stream.empty())
+                .filter(SshConnector::needsPassphrase)
+                .findFirst();
+    }
+}

@@ -1,0 +1,28 @@
+package holdfast.cli.options;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class CredentialsTest {
+
+    @Test
+    void linksAreFollowedOnlyWithinTheDirectory(@TempDir Path root) throws IOException {
+        Path directory = root.resolve("secrets");
+        Files.writeString(Files.createDirectories(directory.resolve("..2027")).resolve("inside"), "secret\n");
+        Files.createSymbolicLink(directory.resolve("..data"), Path.of("..2027"));
+        Files.createSymbolicLink(directory.resolve("inside"), Path.of("..data/inside"));
+        Files.createSymbolicLink(directory.resolve("outside"), Files.writeString(root.resolve("other"), "x"));
+        Credentials credentials = new Credentials(Optional.of(directory));
+
+        assertThat(credentials.secret("inside").orElseThrow().reveal()).isEqualTo("secret");
+        assertThatThrownBy(() -> credentials.secret("outside")).hasMessageContaining("is a link that leaves");
+        assertThat(credentials.secret("absent")).isEmpty();
+    }
+}
