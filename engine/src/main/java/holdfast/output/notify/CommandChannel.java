@@ -13,9 +13,23 @@ import java.util.regex.Pattern;
  */
 public record CommandChannel(String command, Duration limit) implements Channel {
 
+    /**
+     * Runs its argument so that a pipeline fails if any of its programs does. Debian 12's sh cannot do that, so bash stands in,
+     * with the same echo. Status 141 only means that a program such as head has stopped reading.
+     */
+    private static final String WITH_PIPEFAIL = """
+            if (set -o pipefail) 2>/dev/null; then /bin/sh -o pipefail -c "$1"
+            elif command -v bash >/dev/null; then bash --posix -O xpg_echo -o pipefail -c "$1"
+            else /bin/sh -c "$1"
+            fi
+            status=$?
+            [ "$status" = 141 ] || exit "$status"
+            """;
+
     @Override
     public void send(Notice notice) throws NotifyException, InterruptedException {
-        DeliveryProcess.run(List.of("/bin/sh", "-c", command), notice.json() + "\n", limit, name());
+        DeliveryProcess.run(
+                List.of("/bin/sh", "-c", WITH_PIPEFAIL, "sh", command), notice.json() + "\n", limit, name());
     }
 
     /** Checks the shell syntax of the command and that its program exists. */

@@ -293,6 +293,7 @@ public record Notice(
         root.put("at", at.truncatedTo(ChronoUnit.MILLIS).toString());
         // Slack and compatible services display the field with this name.
         root.put("text", text(textLimit, format));
+        root.put("chatText", text(WebhookChannel.MAX_TEXT, TextFormat.CHAT));
         root.put("headline", headline());
         root.put("series", Clean.line(series, 1000));
         root.put("run", run.orElse(null));

@@ -63,7 +63,7 @@ public final class WebhookChannel implements Channel {
     private static final int MAX_ATTEMPTS = 6;
 
     /** Discord's limit, which is the lowest of the common chat services. */
-    private static final int MAX_TEXT = 2000;
+    static final int MAX_TEXT = 2000;
 
     private static final int MAX_RESPONSE_BYTES = 4096;
 

@@ -435,6 +435,23 @@ class ChannelsTest {
     // ------------------------------------------------------------------ command
 
     @Test
+    void pipelineThatFailsHalfwayIsNotDelivered() throws Exception {
+        assertThatThrownBy(() -> new CommandChannel("no-such-jq .text | cat", SOON).send(notice()))
+                .hasMessageContaining("status 127");
+        new CommandChannel("yes | head -c 1", SOON).send(notice());
+    }
+
+    @Test
+    void commandGetsTheTextOfAWebhookInAFieldOfItsOwn() {
+        Notice notice = notice();
+        JsonMapper mapper = JsonMapper.shared();
+
+        assertThat(mapper.readTree(notice.json()).path("chatText"))
+                .isEqualTo(mapper.readTree(notice.json(WebhookChannel.MAX_TEXT, TextFormat.CHAT))
+                        .path("text"));
+    }
+
+    @Test
     void commandReceivesNoticeOnStandardInput() throws Exception {
         Path file = directory.resolve("told.json");
         new CommandChannel("cat >'%s'".formatted(file), SOON).send(notice());
