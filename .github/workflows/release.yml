@@ -48,6 +48,7 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+          check-latest: true
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && release/build
       - uses: actions/upload-artifact@v7
         with:
