@@ -39,8 +39,8 @@ final class ManualTest {
     @ParameterizedTest
     @MethodSource("guides")
     void guideStartsWithCommands(Path guide) {
-String text = read(guide);
-assertThat(text.lines().limit(5)).anyMatch(line -> line.startsWith("    ") || line.startsWith("```"));
+        String text = read(guide);
+        assertThat(text.lines().limit(5)).anyMatch(line -> line.startsWith("    ") || line.startsWith("```"));
     }
 
     @ParameterizedTest

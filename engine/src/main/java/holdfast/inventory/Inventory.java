@@ -484,7 +484,9 @@ public final class Inventory {
     /** Returns {@link #describePolicy} once for all of these hosts that have the same, below their names. */
     public List<String> describePolicies(List<Host> selected) {
         Map<List<String>, List<String>> namesByPolicy = new LinkedHashMap<>();
-        selected.forEach(host -> namesByPolicy.computeIfAbsent(describePolicy(host), first -> new ArrayList<>()).add(host.name()));
+        selected.forEach(host -> namesByPolicy
+                .computeIfAbsent(describePolicy(host), first -> new ArrayList<>())
+                .add(host.name()));
         List<String> lines = new ArrayList<>();
         namesByPolicy.forEach((policy, names) -> {
             lines.add(String.join(", ", names));

@@ -45,9 +45,9 @@ record Difference(
     record OfUsers(UserEntry entry, Optional<UserEntry> whole) implements Subject {}
 
     /** The major release of a node. */
-record Release() implements Subject {}
+    record Release() implements Subject {}
 
-/** A package that was removed, or installed from a file. */
+    /** A package that was removed, or installed from a file. */
     record OfPackage(String name) implements Subject {}
 
     Optional<UserEntry> entry() {

@@ -39,23 +39,31 @@ public final class Drift implements Check.OfConfig<Drift.Facts> {
             ConfigFiles files,
             List<ApiChange> calls,
             List<NodeRecord> runs,
-            Optional<ConfigSnapshot.Approved> approved, NodeAccess access) {}
+            Optional<ConfigSnapshot.Approved> approved,
+            NodeAccess access) {}
 
     private static final int SHOWN = 4;
 
     /** A finding keeps 40 lines of evidence. */
     private static final int LISTED = 38;
 
-    private static final Probe<Map.Entry<ConfigFiles, List<ApiChange>>> CONFIG = Probe.both(ConfigFiles.PROBE, ApiChange.PROBE, Map::entry);
+    private static final Probe<Map.Entry<ConfigFiles, List<ApiChange>>> CONFIG =
+            Probe.both(ConfigFiles.PROBE, ApiChange.PROBE, Map::entry);
 
-    private static final Probe<Optional<ConfigSnapshot.Approved>> APPROVED = new Probe.Several<>(List.of(), Source::approvedConfig);
+    private static final Probe<Optional<ConfigSnapshot.Approved>> APPROVED =
+            new Probe.Several<>(List.of(), Source::approvedConfig);
 
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 Probe.both(CONFIG, OwnRuns.PROBE, Map::entry),
                 Probe.both(APPROVED, NodeAccess.probe(policy), Map::entry),
-                (read, more) -> new Facts(read.getKey().getKey(), read.getKey().getValue(), read.getValue().orElse(List.of()), more.getKey(), more.getValue()));
+                (read, more) -> new Facts(
+                        read.getKey().getKey(),
+                        read.getKey().getValue(),
+                        read.getValue().orElse(List.of()),
+                        more.getKey(),
+                        more.getValue()));
     }
 
     @Override

@@ -40,7 +40,7 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
     private static final int MAX_DIFF_LINES = 20_000;
 
     /** Takes the number of changes that the finding lists first. */
-Verdict.Fail verdict(int preceding) {
+    Verdict.Fail verdict(int preceding) {
         List<Difference> open = comparison.open();
         Map<ConfigItem, List<Difference>> byItem = grouped(open, Difference::item);
         List<Change> changes = grouped(open, Difference::changeKey).values().stream()
@@ -65,7 +65,8 @@ Verdict.Fail verdict(int preceding) {
                         Advice.holdfast("show the diff", "scan --checks config.drift -v"),
                         Advice.holdfast("revert the changes; or, to accept them, first repeat your usual scan", "scan"),
                         Advice.holdfast("then approve that scan", "approve last --why 'changes reviewed'"));
-        for (FaultId detail : new ConfigNotes(comparison.listedChanges(), comparison.lacking(), changes).details(preceding)) {
+        for (FaultId detail :
+                new ConfigNotes(comparison.listedChanges(), comparison.lacking(), changes).details(preceding)) {
             fail = detail.recordIn(fail);
         }
         return fail;
@@ -78,7 +79,9 @@ Verdict.Fail verdict(int preceding) {
     private Change change(List<Difference> same) {
         Difference first = same.getFirst();
         return new Change(
-                Change.id(heading(first.item()), first.changeKey() + states(same)), first.text(), first.subject() instanceof Difference.Release ? "a major upgrade" : author(first));
+                Change.id(heading(first.item()), first.changeKey() + states(same)),
+                first.text(),
+                first.subject() instanceof Difference.Release ? "a major upgrade" : author(first));
     }
 
     private String heading(ConfigItem item) {
@@ -110,10 +113,10 @@ Verdict.Fail verdict(int preceding) {
             return evidence;
         }
         byItem.forEach((item, open) -> {
-if (open.getFirst().subject() instanceof Difference.Release) {
-return;
-}
-List<String> details = new ArrayList<>(callsFor(item).stream()
+            if (open.getFirst().subject() instanceof Difference.Release) {
+                return;
+            }
+            List<String> details = new ArrayList<>(callsFor(item).stream()
                     .limit(SHOWN_CALLS)
                     .map(ApiChange::describe)
                     .toList());

@@ -1,14 +1,15 @@
 package holdfast.checks.config;
 
+import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.remote.cached.ConfigItem;
-import java.util.List;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.util.ArrayList;
-import java.util.regex.Pattern;
+import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import holdfast.model.proxmox.ConfigOrigins;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /** Recognizes that nodes have another major release of Proxmox VE than in the approved run. */
 final class MajorUpgrade {
 
@@ -28,7 +29,8 @@ final class MajorUpgrade {
             String after = release(now, item.node());
             if (!before.isEmpty() && !after.isEmpty() && !before.equals(after)) {
                 String text = "%s went from Proxmox VE %s to %s".formatted(item.node(), before, after);
-                upgrades.add(new Difference(item, "release", new Difference.Release(), before, after, Difference.Rank.BASELINE, text));
+                upgrades.add(new Difference(
+                        item, "release", new Difference.Release(), before, after, Difference.Rank.BASELINE, text));
             }
         }
         return upgrades;

@@ -1,42 +1,45 @@
 package holdfast.checks.config;
 
-import holdfast.base.text.Shell;
-import holdfast.audit.check.Faults;
-import java.util.Comparator;
-import java.util.Optional;
 import holdfast.audit.check.ConfigNotes;
-import holdfast.model.access.UserEntry;
-import holdfast.remote.remedy.Advice;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import holdfast.remote.cached.ConfigSnapshot;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.regex.Pattern;
-import java.util.Map;
-import holdfast.base.text.Plural;
-import holdfast.model.access.AccessEvent;
-import holdfast.base.text.Clean;
-import holdfast.audit.check.Severity;
-import holdfast.model.policy.Waiver;
 import holdfast.audit.check.FaultId;
-import java.util.Collection;
+import holdfast.audit.check.Faults;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.model.access.UserEntry;
+import holdfast.model.policy.Waiver;
+import holdfast.model.proxmox.ConfigFiles;
+import holdfast.model.record.AccessEvents;
+import holdfast.remote.cached.AccessEvent;
+import holdfast.remote.cached.AccessEvent.Access;
+import holdfast.remote.cached.AccessEvent.Type;
 import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ConfigChange;
+import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.remedy.Advice;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import holdfast.model.proxmox.ConfigFiles;
-import holdfast.audit.check.Verdict;
-import holdfast.model.access.AccessEvent.Type;
-import holdfast.model.access.AccessEvent.Access;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Finds the tokens, users, Linux accounts and SSH keys that a run has ended and that are back, as after the restore of an
  * older backup. The approved run plays no part, so an automatic approval cannot hide them.
  */
 final class ReturnedAccess {
 
-    /** An offboarding and a fix let a Linux account expire on one of these days. */
-    private static final Pattern EXPIRED = Pattern.compile("(?m)^expires [01]$");
+    /** The day on which a Linux account expires, counted from 1970. */
+    private static final Pattern EXPIRY = Pattern.compile("(?m)^expires (\\d{1,9})$");
 
     /** An access that is back, with the members that have it; none for a user or a token. */
     private record Returned(AccessEvent ending, List<String> nodes) {}
@@ -51,15 +54,18 @@ final class ReturnedAccess {
         this.members = members;
         this.ledger = members.getFirst().access().ledger();
         this.events = events();
-        Collection<AccessEvent> endings = endings();
+        Collection<AccessEvent> endings = AccessEvents.endings(events);
         if (endings.isEmpty()) {
             return;
         }
-        Map<String, String> items = ConfigFiles.snapshot(members.stream().map(Drift.Facts::files).toList()).items();
+        Map<String, String> items = ConfigFiles.snapshot(
+                        members.stream().map(Drift.Facts::files).toList())
+                .items();
         Map<UserEntry, String> users = UserEntry.all(items.getOrDefault(ConfigSnapshot.USERS, ""));
         for (AccessEvent ending : endings) {
             String name = ending.access().name();
-            List<String> nodes = ending.access().type() == Type.KEY ? accepting(ending.access()) : List.of(ending.node());
+            List<String> nodes =
+                    ending.access().type() == Type.KEY ? accepting(ending.access()) : List.of(ending.node());
             boolean isBack = switch (ending.access().type()) {
                 case TOKEN -> users.containsKey(new UserEntry(UserEntry.Kind.TOKEN, name, ""));
                 case USER -> "1".equals(users.get(new UserEntry(UserEntry.Kind.USER, name, UserEntry.ENABLE)));
@@ -72,14 +78,17 @@ final class ReturnedAccess {
         }
     }
 
-    private static boolean isActive(@Nullable String account) {
-        return account != null && !EXPIRED.matcher(account).find();
+    private boolean isActive(@Nullable String account) {
+        long today = ChronoUnit.DAYS.between(
+                Instant.EPOCH, members.getFirst().access().now());
+        return account != null
+                && EXPIRY.matcher(account).results().noneMatch(day -> Long.parseLong(day.group(1)) <= today);
     }
 
     /** The nodes add the runs of other controllers. A run ID starts with its time. */
     private List<AccessEvent> events() {
         List<AccessEvent> all = new ArrayList<>();
-        ledger.changes().forEach(change -> AccessEvent.of(change).ifPresent(all::add));
+        ledger.changes().forEach(change -> AccessEvents.of(change).ifPresent(all::add));
         Set<List<Object>> known = new HashSet<>();
         all.forEach(event -> known.add(List.of(event.run(), event.access())));
         for (Drift.Facts member : members) {
@@ -93,32 +102,23 @@ final class ReturnedAccess {
         return all;
     }
 
-    /** Returns the last event of each access, if that has ended it. */
-    private Collection<AccessEvent> endings() {
-        Map<List<Object>, AccessEvent> endings = new LinkedHashMap<>();
-        Set<List<Object>> everEnded = new HashSet<>();
-        for (AccessEvent event : events) {
-            // Each node has its own Linux accounts. Anything else counts for the entire cluster.
-            List<Object> key = List.of(event.access(), event.access().type() == Type.ACCOUNT ? event.node() : "");
-            // The undo of a fix only returns to the state before holdfast, but a deleted token's secret must stay dead.
-            boolean isDeliberate = event.cause() != ConfigChange.Kind.UNDO || event.access().type() == Type.TOKEN || everEnded.contains(key);
-            if (event.hasEnded() && isDeliberate) {
-                endings.put(key, event);
-                everEnded.add(key);
-            } else {
-                endings.remove(key);
-            }
-        }
-        return endings.values();
-    }
-
     /** A member on which no run removed the key keeps it if its own policy lists it. */
     private List<String> accepting(Access key) {
         List<String> nodes = new ArrayList<>();
+        // A former member can join again with the same key pair.
+        Access ofMember = new Access(Type.KEY, ConfigFiles.OWN_KEY, key.fingerprint());
+        if (key.name().equals("root")
+                && members.stream().anyMatch(member -> member.access().keys().contains(ofMember))) {
+            return nodes;
+        }
         for (Drift.Facts member : members) {
             String node = member.files().node();
-            boolean wasRemoved = events.stream().anyMatch(event -> event.hasEnded() && event.access().equals(key) && event.node().equals(node));
-            if (member.access().keys().contains(key) && (wasRemoved || !member.access().lists(key))) {
+            boolean wasRemoved = events.stream()
+                    .anyMatch(event -> event.hasEnded()
+                            && event.access().equals(key)
+                            && event.node().equals(node));
+            if (member.access().keys().contains(key)
+                    && (wasRemoved || !member.access().lists(key))) {
                 nodes.add(node);
             }
         }
@@ -135,23 +135,32 @@ final class ReturnedAccess {
             return drift;
         }
         List<ConfigNotes.Change> changes = returned.stream()
-                .map(one -> new ConfigNotes.Change(id(one.ending()), describe(one), "ended by holdfast run " + one.ending().run()))
+                .map(one -> new ConfigNotes.Change(
+                        id(one.ending()),
+                        describe(one),
+                        "ended by holdfast run " + one.ending().run()))
                 .toList();
-        List<CharSequence> advice = new ArrayList<>(returned.stream().map(one -> endAgain(one.ending())).distinct().toList());
+        List<CharSequence> advice = new ArrayList<>(
+                returned.stream().map(one -> endAgain(one.ending())).distinct().toList());
         if (drift instanceof Verdict.Fail) {
-            advice.add("do that before you approve a scan, because an approval also accepts this access");
+            advice.add("end this access before you approve a scan, because an approval also accepts it");
         } else {
-            advice.add(Advice.or(Advice.holdfast("if the access was restored on purpose, approve your usual scan", "approve last --why 'restored on purpose'")));
+            advice.add(Advice.or(Advice.holdfast(
+                    "if the access was restored on purpose, approve your usual scan",
+                    "approve last --why 'restored on purpose'")));
         }
-        Verdict.Fail fail = FaultId.addTo(Verdict.fail("%s", ConfigNotes.sentence(changes)), returned.stream().map(one -> fault(one.ending())))
+        Verdict.Fail fail = FaultId.addTo(
+                        Verdict.fail("%s", ConfigNotes.sentence(changes)),
+                        returned.stream().map(one -> fault(one.ending())))
                 .expected("no access that holdfast has ended")
-                .actual(Plural.count(changes.size(), "returned login"))
+                .actual(Plural.count(changes.size(), "case of returned access", "cases of returned access"))
                 .evidence(changes.stream().map(ConfigNotes.Change::withAuthor).toList())
                 .advice(advice);
         for (FaultId detail : new ConfigNotes(List.of(), ConfigNotes.Lacking.NOTHING, changes).details()) {
             fail = detail.recordIn(fail);
         }
-        return (drift instanceof Verdict.Fail other ? Faults.merged(List.of(fail, other)) : fail).severity(Severity.HIGH);
+        return (drift instanceof Verdict.Fail other ? Faults.merged(List.of(fail, other)) : fail)
+                .severity(Severity.HIGH);
     }
 
     private static FaultId fault(AccessEvent ending) {
@@ -161,18 +170,22 @@ final class ReturnedAccess {
     }
 
     private String id(AccessEvent ending) {
-        return ConfigNotes.Change.id(ConfigNotes.RETURNED, ledger.cluster() + " " + fault(ending).value());
+        return ConfigNotes.Change.id(
+                ConfigNotes.RETURNED, ledger.cluster() + " " + fault(ending).value());
     }
 
     private static String describe(Returned one) {
         Access access = one.ending().access();
         String nodes = Plural.list(one.nodes(), 3);
-        return Clean.line(switch (access.type()) {
-            case TOKEN -> "the revoked token %s is back".formatted(access.name());
-            case USER -> "the disabled user %s is enabled again".formatted(access.name());
-            case ACCOUNT -> "the expired Linux account %s is active again on %s".formatted(access.name(), nodes);
-            case KEY -> "%s accepts the removed SSH key %s on %s".formatted(access.name(), access.fingerprint(), nodes);
-        });
+        return Clean.line(
+                switch (access.type()) {
+                    case TOKEN -> "the revoked token %s is back".formatted(access.name());
+                    case USER -> "the disabled user %s is enabled again".formatted(access.name());
+                    case ACCOUNT ->
+                        "the expired Linux account %s is active again on %s".formatted(access.name(), nodes);
+                    case KEY ->
+                        "%s accepts the removed SSH key %s on %s".formatted(access.name(), access.fingerprint(), nodes);
+                });
     }
 
     private Advice endAgain(AccessEvent ending) {
@@ -184,13 +197,32 @@ final class ReturnedAccess {
                 .findFirst();
         return switch (ending.access().type()) {
             case TOKEN -> Advice.holdfast("revoke the token again", "token revoke " + name);
-            case USER -> offboarding.map(command -> Advice.holdfast("offboard the user again", command))
-                    .orElseGet(() -> Advice.onNode("disable the user again", "pveum user modify %s --enable 0".formatted(name)));
-            case ACCOUNT -> Advice.holdfast("let the account expire again",
-                    offboarding.orElse("access offboard " + Shell.word(ending.access().name() + "@pam")) + " --linux-user " + name);
-            case KEY -> Advice.holdfast("remove the key again",
-                    offboarding.map(command -> command + " --ssh-key " + Shell.word(ending.access().fingerprint()))
-                            .orElse("fix --checks host.admin-account,sshd.authorized-keys"));
+            case USER ->
+                offboarding
+                        .map(command -> Advice.holdfast("offboard the user again", command))
+                        .orElseGet(() -> Advice.onNode(
+                                "disable the user again", "pveum user modify %s --enable 0".formatted(name)));
+            case ACCOUNT ->
+                Advice.holdfast(
+                        "let the account expire again",
+                        offboarding.orElse("access offboard "
+                                        + Shell.word(ending.access().name() + "@pam")) + " --linux-user " + name);
+            case KEY -> removeAgain(ending, offboarding);
         };
+    }
+
+    /** The records do not name the person of an offboarding that disabled no user. */
+    private static Advice removeAgain(AccessEvent ending, Optional<String> offboarding) {
+        if (offboarding.isPresent()) {
+            return Advice.holdfast(
+                    "remove the key again",
+                    offboarding.get() + " --ssh-key "
+                            + Shell.word(ending.access().fingerprint()));
+        }
+        return ending.cause() == ConfigChange.Kind.ACCESS
+                ? Advice.holdfast(
+                        "repeat the offboarding that removed the key; this shows its command",
+                        "history " + ending.run())
+                : Advice.holdfast("remove the key again", "fix --checks host.admin-account,sshd.authorized-keys");
     }
 }

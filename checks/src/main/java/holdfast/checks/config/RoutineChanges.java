@@ -28,7 +28,7 @@ final class RoutineChanges {
         boolean isGone = difference.after() == null;
         String key = difference.item().key();
         return switch (difference.subject()) {
-case Difference.Release release -> false;
+            case Difference.Release release -> false;
             case Difference.OfUsers users -> isRoutine(users, isGone);
             case Difference.ListedGuest guest ->
                 isGone ? hasLeft(guest.id()) : !guest.isExclusion() && guests.isLaterThanApproval(guest.id());

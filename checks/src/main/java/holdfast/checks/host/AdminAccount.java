@@ -1,7 +1,5 @@
 package holdfast.checks.host;
 
-import holdfast.operation.access.AccessEvents;
-import holdfast.model.access.AccessEvent;
 import static holdfast.audit.check.Verdict.notConfigured;
 
 import holdfast.audit.check.Check;
@@ -13,6 +11,8 @@ import holdfast.model.accounts.Accounts;
 import holdfast.model.accounts.KeyAccess;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
+import holdfast.model.record.AccessEvents;
+import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Remedy;
@@ -40,9 +40,14 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
      * What is known about the accounts.
      *
      * @param access by user
- * @param recorded shows the keys that fixes have installed for {@code host.admin_user}
+     * @param recorded shows the keys that fixes have installed for {@code host.admin_user}
      */
-    record Facts(Accounts accounts, Map<String, KeyAccess> access, ManagedAccounts managed, LoginUsed login, List<AccessEvent> recorded) {}
+    record Facts(
+            Accounts accounts,
+            Map<String, KeyAccess> access,
+            ManagedAccounts managed,
+            LoginUsed login,
+            List<AccessEvent> recorded) {}
 
     private final BiFunction<Policy, String, Probe<KeyAccess>> keyAccess;
 
@@ -72,8 +77,14 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
                 Probe.both(Accounts.probe(policy), access, Map::entry),
                 Probe.both(
                         policy.host().admins().isEmpty() ? Probe.constant(ManagedAccounts.NONE) : ManagedAccounts.PROBE,
-                        Probe.both(new Probe.Login(), AccessEvents.ofAdminUser(policy), Map::entry), Map::entry),
- (read, more) -> Optional.of(new Facts(read.getKey(), read.getValue(), more.getKey(), more.getValue().getKey(), more.getValue().getValue())));
+                        Probe.both(new Probe.Login(), AccessEvents.ofAdminUser(policy), Map::entry),
+                        Map::entry),
+                (read, more) -> Optional.of(new Facts(
+                        read.getKey(),
+                        read.getValue(),
+                        more.getKey(),
+                        more.getValue().getKey(),
+                        more.getValue().getValue())));
     }
 
     @Override

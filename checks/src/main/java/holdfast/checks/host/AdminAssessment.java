@@ -1,6 +1,5 @@
 package holdfast.checks.host;
 
-import holdfast.operation.access.AccessEvents;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
@@ -15,6 +14,7 @@ import holdfast.model.accounts.KeyAccess;
 import holdfast.model.accounts.SudoRules.Rule;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
+import holdfast.model.record.AccessEvents;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -87,7 +87,7 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
     private List<KeyAccess.Key> unlisted() {
         return access().keys().stream()
                 .filter(key -> !admin.fingerprints().contains(key.fingerprint()))
-.filter(key -> isPersonal() || AccessEvents.hasInstalled(facts.recorded(), user(), key.fingerprint()))
+                .filter(key -> isPersonal() || AccessEvents.hasInstalled(facts.recorded(), user(), key.fingerprint()))
                 .filter(key -> isCreated() || !policy.sshd().authorizedKeys().contains(key.fingerprint()))
                 .toList();
     }
@@ -250,10 +250,10 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
                 .filter(file -> file.startsWith("/etc/pve/")
                         || !List.of(file.split("[/.]")).contains(user()))
                 .findFirst()
-                .map(
-                        file -> refused(
-                                "other accounts may use the key file %s of %s".formatted(file, user()),
-                                "remove the unlisted keys manually once a new login with a listed key works, or add them to " + list()));
+                .map(file -> refused(
+                        "other accounts may use the key file %s of %s".formatted(file, user()),
+                        "remove the unlisted keys manually once a new login with a listed key works, or add them to "
+                                + list()));
     }
 
     private Optional<Remedy> blocked() {

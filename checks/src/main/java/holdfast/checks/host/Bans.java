@@ -154,10 +154,11 @@ record Bans(List<BanAction> running, List<BanAction> planned, Map<String, List<C
             List<BanAction> actions = of(jail, planned);
             Optional<String> why = whyNotBlocking(actions, installed, ports.getOrDefault(jail, List.of()));
             if (!actions.isEmpty() && why.isPresent()) {
-                return Optional.of(Remedy.refused("the jail %s %s".formatted(jail, why.get()), repair(actions), "then run the fix again"));
+                return Optional.of(Remedy.refused(
+                        "the jail %s %s".formatted(jail, why.get()), repair(actions), "then run the fix again"));
             }
         }
-for (String jail : JAILS) {
+        for (String jail : JAILS) {
             List<BanAction> actions = of(jail, running);
             boolean isUnchanged = of(jail, planned).stream()
                     .map(BanAction::name)
@@ -174,16 +175,22 @@ for (String jail : JAILS) {
         return Optional.empty();
     }
 
-    private static Optional<String> whyNotBlocking(List<BanAction> actions, List<String> installed, List<Integer> ports) {
+    private static Optional<String> whyNotBlocking(
+            List<BanAction> actions, List<String> installed, List<Integer> ports) {
         List<BanAction> working = actions.stream()
-                .filter(action -> action.mayBlock() || action.missingProgram().map(PACKAGES::get).filter(installed::contains).isPresent())
+                .filter(action -> action.mayBlock()
+                        || action.missingProgram()
+                                .map(PACKAGES::get)
+                                .filter(installed::contains)
+                                .isPresent())
                 .toList();
         if (working.isEmpty()) {
             return Optional.of("would block no client: " + BanAction.describe(actions));
         }
         for (int port : ports) {
             if (working.stream().noneMatch(action -> action.covers(port) || action.covers(TRIAL_PORT))) {
-                return Optional.of("would not block port %d, because its action %s has ports of its own".formatted(port, working.getFirst().name()));
+                return Optional.of("would not block port %d, because its action %s has ports of its own"
+                        .formatted(port, working.getFirst().name()));
             }
         }
         return Optional.empty();

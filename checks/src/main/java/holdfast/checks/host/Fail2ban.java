@@ -1,6 +1,5 @@
 package holdfast.checks.host;
 
-import java.util.Map;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Printable;
 import holdfast.base.text.Shell;
@@ -19,6 +18,7 @@ import holdfast.remote.remedy.UndoScript;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -145,7 +145,8 @@ public final class Fail2ban {
                     "a fail2ban jail name contains unsupported characters",
                     "use only letters, digits, '.', '_' and '-' in jail names");
         }
-        Optional<Remedy> obstacle = state.bans().obstacle(state.missing(), Map.of(SSH_JAIL, state.sshPorts(), API_JAIL, List.of(apiPort)));
+        Optional<Remedy> obstacle =
+                state.bans().obstacle(state.missing(), Map.of(SSH_JAIL, state.sshPorts(), API_JAIL, List.of(apiPort)));
         if (obstacle.isPresent()) {
             return obstacle.get();
         }

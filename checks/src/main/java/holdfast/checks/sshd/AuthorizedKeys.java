@@ -1,7 +1,5 @@
 package holdfast.checks.sshd;
 
-import holdfast.model.access.AccessEvent;
-import holdfast.operation.access.AccessEvents;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.remote.remedy.Remedy.refused;
@@ -28,6 +26,8 @@ import holdfast.model.accounts.SourceAddresses;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.proxmox.Membership;
+import holdfast.model.record.AccessEvents;
+import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -103,7 +103,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         return Probe.both(
                 Probe.both(Sshd.probe(policy), Accounts.probe(policy), Map::entry),
                 Probe.both(Probe.attempt(Membership.PROBE), AccessEvents.ofAdminUser(policy), Map::entry),
- (both, more) -> new Facts(both.getKey(), both.getValue(), more.getKey(), more.getValue()));
+                (both, more) -> new Facts(both.getKey(), both.getValue(), more.getKey(), more.getValue()));
     }
 
     @Override
@@ -157,8 +157,10 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
     private static boolean wasInstalled(FailingKey failing, Facts facts, Policy policy) {
         return !failing.isRemovable()
                 && policy.host().adminUser().equals(Optional.of(failing.user()))
-                && policy.host().adminKeys().stream().noneMatch(key -> key.fingerprint().equals(failing.key().fingerprint()))
-                && AccessEvents.hasInstalled(facts.recorded(), failing.user(), failing.key().fingerprint());
+                && policy.host().adminKeys().stream()
+                        .noneMatch(key -> key.fingerprint().equals(failing.key().fingerprint()))
+                && AccessEvents.hasInstalled(
+                        facts.recorded(), failing.user(), failing.key().fingerprint());
     }
 
     private static Stream<String> keysOf(Sshd sshd, String user) {
@@ -224,11 +226,15 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
             if (decided.isEmpty()) {
                 return failure.advice("run the fix on all members; do not list these keys in the policy");
             }
-            List<FailingKey> others = decided.stream().filter(failing -> !wasInstalled(failing, facts, policy)).toList();
+            List<FailingKey> others = decided.stream()
+                    .filter(failing -> !wasInstalled(failing, facts, policy))
+                    .toList();
             if (others.isEmpty()) {
-                return failure.advice(Advice.holdfast("remove the keys that host.admin_keys no longer lists", "fix --checks host.admin-account"));
+                return failure.advice(Advice.holdfast(
+                        "remove the keys that host.admin_keys no longer lists", "fix --checks host.admin-account"));
             }
-            Set<String> left = leftToOthers(facts, policy); List<FailingKey> rest = others.stream()
+            Set<String> left = leftToOthers(facts, policy);
+            List<FailingKey> rest = others.stream()
                     .filter(failing -> !left.contains(failing.user()))
                     .toList();
             return rest.isEmpty()

@@ -2,15 +2,11 @@ package holdfast.checks.sshd;
 
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
-import holdfast.model.proxmox.UnitProperties;
 import holdfast.remote.probe.Sections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Describes the files that the running daemon has not loaded, which {@code sshd-state.pl} finds. {@code sshd -T} reads
@@ -20,7 +16,7 @@ final class ReloadState {
 
     private static final Pattern FILE = Pattern.compile("(edited|future) /.*");
 
-/**
+    /**
      * Why the daemon may differ from its files.
      *
      * @param future the files whose date is in the future, which no reload can catch up with

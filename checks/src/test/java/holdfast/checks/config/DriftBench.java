@@ -1,7 +1,5 @@
 package holdfast.checks.config;
 
-import holdfast.remote.cached.AccessLedger;
-import holdfast.model.access.AccessEvent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Member;
@@ -11,6 +9,8 @@ import holdfast.base.yaml.Yaml;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ConfigFiles;
+import holdfast.remote.cached.AccessEvent;
+import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigIdentity;
 import holdfast.remote.cached.ConfigSnapshot;
@@ -30,9 +30,9 @@ final class DriftBench {
     final Map<String, String> approved;
     final Map<String, String> now;
     String mode = "accept";
-Set<AccessEvent.Access> keys = Set.of();
-List<AccessEvent> recorded = List.of();
-AccessLedger ledger = AccessLedger.EMPTY;
+    Set<AccessEvent.Access> keys = Set.of();
+    List<AccessEvent> recorded = List.of();
+    AccessLedger ledger = AccessLedger.EMPTY;
     Optional<ConfigIdentity> changedIdentity = Optional.empty();
 
     private final List<ConfigChange> changes = new ArrayList<>();
@@ -56,7 +56,8 @@ AccessLedger ledger = AccessLedger.EMPTY;
                 new ConfigFiles("pve1", true, Map.of(), now, guests, guests),
                 List.of(),
                 List.of(),
-                Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, approved, changes, changedIdentity)), new NodeAccess(keys, recorded, ledger, policy(mode)));
+                Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, approved, changes, changedIdentity)),
+                new NodeAccess(keys, recorded, ledger, FakeSource.NOW, policy(mode)));
         return List.of(new Member<>("pve1", Reading.known(facts)));
     }
 

@@ -1,6 +1,5 @@
 package holdfast.checks.config;
 
-import holdfast.remote.cached.AccessLedger;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +8,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policies;
 import holdfast.model.proxmox.ConfigFiles;
 import holdfast.model.record.NodeRecord;
+import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
@@ -47,7 +47,18 @@ final class DriftTest {
                 .evaluate(
                         Stream.of(members)
                                 .map(files -> new Member<>(
-                                        files.node(), Reading.known(new Drift.Facts(files, calls, runs, approved, new NodeAccess(Set.of(), List.of(), AccessLedger.EMPTY, Policies.builtIn().base())))))
+                                        files.node(),
+                                        Reading.known(new Drift.Facts(
+                                                files,
+                                                calls,
+                                                runs,
+                                                approved,
+                                                new NodeAccess(
+                                                        Set.of(),
+                                                        List.of(),
+                                                        AccessLedger.EMPTY,
+                                                        FakeSource.NOW,
+                                                        Policies.builtIn().base())))))
                                 .toList(),
                         Policies.builtIn().base());
     }

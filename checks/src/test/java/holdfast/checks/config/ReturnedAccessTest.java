@@ -1,26 +1,27 @@
 package holdfast.checks.config;
 
-import java.time.LocalDate;
-import java.util.Optional;
-import holdfast.audit.check.Verdict;
-import holdfast.remote.cached.ConfigSnapshot;
-import java.util.stream.Stream;
-import holdfast.audit.result.Subjects;
-import holdfast.model.access.UserEntry;
-import holdfast.model.access.AccessEvent;
-import holdfast.audit.check.ConfigNotes;
-import java.util.Map;
-import holdfast.model.policy.Waiver;
-import holdfast.remote.cached.ConfigChange;
-import holdfast.remote.cached.AccessLedger;
-import java.util.List;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.model.access.AccessEvent.Access;
-import holdfast.model.access.AccessEvent.Type;
+import holdfast.audit.check.ConfigNotes;
+import holdfast.audit.check.Verdict;
+import holdfast.audit.result.Subjects;
+import holdfast.model.access.UserEntry;
+import holdfast.model.policy.Waiver;
+import holdfast.model.proxmox.ConfigFiles;
+import holdfast.remote.cached.AccessEvent;
+import holdfast.remote.cached.AccessEvent.Access;
+import holdfast.remote.cached.AccessEvent.Type;
+import holdfast.remote.cached.AccessLedger;
+import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigChange.Kind;
+import holdfast.remote.cached.ConfigSnapshot;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,9 +35,12 @@ final class ReturnedAccessTest {
 
     /** The approved run already has every access, as after an automatic approval. */
     private final DriftBench node = new DriftBench(Map.of(
-            "pve1:/", "",
-            "pve1:/etc/passwd/ann", "uid 1000\n",
-            ConfigSnapshot.USERS, "user:ci@pve:1:0::::::\ntoken:ci@pve!deploy:0:0::\n"));
+            "pve1:/",
+            "",
+            "pve1:/etc/passwd/ann",
+            "uid 1000\n",
+            ConfigSnapshot.USERS,
+            "user:ci@pve:1:0::::::\ntoken:ci@pve!deploy:0:0::\n"));
 
     private static AccessEvent ended(String run, Kind cause, Access access) {
         return new AccessEvent(run, cause, access, "pve1", true);
@@ -47,7 +51,8 @@ final class ReturnedAccessTest {
     }
 
     private Verdict after(AccessEvent... events) {
-        node.ledger = new AccessLedger("one", Stream.of(events).map(event -> event.asChange("one")).toList(), Set.of());
+        node.ledger = new AccessLedger(
+                "one", Stream.of(events).map(event -> event.asChange("one")).toList(), Set.of());
         return node.verdict();
     }
 
@@ -70,16 +75,32 @@ final class ReturnedAccessTest {
     void offboardingIsRepeatedWithItsAccountAndKey() {
         node.keys = Set.of(KEY);
 
-        assertThat(advice(after(ended(FIRST, Kind.ACCESS, USER), ended(FIRST, Kind.ACCESS, KEY), ended(FIRST, Kind.ACCESS, new Access(Type.ACCOUNT, "ann")))))
+        assertThat(advice(after(
+                        ended(FIRST, Kind.ACCESS, USER),
+                        ended(FIRST, Kind.ACCESS, KEY),
+                        ended(FIRST, Kind.ACCESS, new Access(Type.ACCOUNT, "ann")))))
                 .anyMatch(step -> step.endsWith("access offboard ci@pve"))
                 .anyMatch(step -> step.endsWith("access offboard ci@pve --ssh-key SHA256:lost"))
                 .anyMatch(step -> step.endsWith("access offboard ci@pve --linux-user ann"));
     }
 
     @Test
+    void keyOfARejoinedMemberAndAnAccountThatExpiredOtherwiseAreNoFailure() {
+        Access root = new Access(Type.KEY, "root", "SHA256:member");
+        node.keys = Set.of(root, new Access(Type.KEY, ConfigFiles.OWN_KEY, root.fingerprint()));
+        node.approved.put("pve1:/etc/passwd/ann", "expires 19000\n");
+        node.now.putAll(node.approved);
+
+        assertThat(after(ended(FIRST, Kind.FIX, root), ended(FIRST, Kind.ACCESS, new Access(Type.ACCOUNT, "ann"))))
+                .isInstanceOf(Verdict.Pass.class);
+    }
+
+    @Test
     void undoAndLaterGrantAreNoFailure() {
-        assertThat(after(ended(FIRST, Kind.ACCESS, USER), granted(LATER, Kind.UNDO, USER))).isInstanceOf(Verdict.Pass.class);
-        assertThat(after(ended(FIRST, Kind.ACCESS, TOKEN), granted(LATER, Kind.ACCESS, TOKEN))).isInstanceOf(Verdict.Pass.class);
+        assertThat(after(ended(FIRST, Kind.ACCESS, USER), granted(LATER, Kind.UNDO, USER)))
+                .isInstanceOf(Verdict.Pass.class);
+        assertThat(after(ended(FIRST, Kind.ACCESS, TOKEN), granted(LATER, Kind.ACCESS, TOKEN)))
+                .isInstanceOf(Verdict.Pass.class);
     }
 
     @Test
@@ -89,7 +110,8 @@ final class ReturnedAccessTest {
 
         node.keys = Set.of(KEY);
         assertThat(after(ended(FIRST, Kind.FIX, KEY))).isInstanceOf(Verdict.Fail.class);
-        assertThat(after(granted(FIRST, Kind.FIX, KEY), ended(LATER, Kind.UNDO, KEY))).isInstanceOf(Verdict.Pass.class);
+        assertThat(after(granted(FIRST, Kind.FIX, KEY), ended(LATER, Kind.UNDO, KEY)))
+                .isInstanceOf(Verdict.Pass.class);
     }
 
     @Test
@@ -104,7 +126,10 @@ final class ReturnedAccessTest {
     @Test
     void revocationOfAnOlderVersionCounts() {
         String entry = new UserEntry(UserEntry.Kind.TOKEN, TOKEN.name(), "").key();
-        node.ledger = new AccessLedger("one", List.of(new ConfigChange("one", FIRST, Kind.ACCESS, entry, ConfigChange.digest(""), Optional.empty())), Set.of());
+        node.ledger = new AccessLedger(
+                "one",
+                List.of(new ConfigChange("one", FIRST, Kind.ACCESS, entry, ConfigChange.digest(""), Optional.empty())),
+                Set.of());
 
         assertThat(node.verdict().because()).contains("ci@pve!deploy", FIRST);
     }
@@ -112,7 +137,11 @@ final class ReturnedAccessTest {
     @Test
     void approvalSettlesOnlyTheEndingThatItNames() {
         Verdict.Fail fail = (Verdict.Fail) after(ended(FIRST, Kind.ACCESS, TOKEN));
-        Set<String> settled = Set.of(ConfigNotes.of(Subjects.of("config.drift", fail.identity()).details()).open().getFirst().id());
+        Set<String> settled = Set.of(
+                ConfigNotes.of(Subjects.of("config.drift", fail.identity()).details())
+                        .open()
+                        .getFirst()
+                        .id());
 
         node.ledger = new AccessLedger("one", node.ledger.changes(), settled);
         assertThat(node.verdict()).isInstanceOf(Verdict.Pass.class);
@@ -122,7 +151,8 @@ final class ReturnedAccessTest {
 
     @Test
     void waiverOfTheEntireCheckDoesNotCoverIt() {
-        Subjects subjects = Subjects.of("config.drift", ((Verdict.Fail) after(ended(FIRST, Kind.ACCESS, TOKEN))).identity());
+        Subjects subjects =
+                Subjects.of("config.drift", ((Verdict.Fail) after(ended(FIRST, Kind.ACCESS, TOKEN))).identity());
 
         assertThat(subjects.under(List.of(waiver(List.of("*")))).open()).hasSize(1);
         assertThat(subjects.under(List.of(waiver(subjects.faults()))).open()).isEmpty();

@@ -23,6 +23,7 @@ final class AdminAccountTest {
     static FakeSource source(int isSystem, int isExpired, String rules) {
         String account = "rescue\t1000\t/bin/bash\tnone\t%d\t0\t%d\t\t\trescue\t-1".formatted(isExpired, isSystem);
         return new FakeSource()
+                .outputs("config.runs", section("runs", ""))
                 .outputs(
                         "accounts",
                         section("silent", "")

@@ -1,17 +1,16 @@
 package holdfast.checks.host;
 
-import holdfast.audit.check.PresentFiles;
-import holdfast.model.policy.Policy;
-import java.util.Set;
-import holdfast.model.policy.Policies;
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.PresentFiles;
 import holdfast.base.text.Cidr;
 import holdfast.checks.LibraryChecks;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.Policy;
 import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
@@ -19,6 +18,7 @@ import holdfast.testkit.LogPathOutput;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -247,19 +247,27 @@ final class BruteForceTest {
 
     @Test
     void passNamesAProxyWhoseClientsAreNotBanned() {
-        node("", with(SET_UP, Map.of("api-clients", "client 127.0.0.1 3"))).passesThoughUnread("clients of a reverse proxy at 127.0.0.1");
-        assertThat(ApiProxies.unprotected(List.of("client 192.0.2.8 1"), List.of())).isEmpty();
+        node("", with(SET_UP, Map.of("api-clients", "client 127.0.0.1 3")))
+                .passesThoughUnread("clients of a reverse proxy at 127.0.0.1");
+        assertThat(ApiProxies.unprotected(List.of("client 192.0.2.8 1"), List.of()))
+                .isEmpty();
     }
 
     @Test
     void formerAdminNetworkStaysExemptWhileTheFirewallAdmitsIt() {
         String jail = "holdfast_exempt = 127.0.0.1/8 ::1 %s 203.0.113.0/24".formatted(ADMINS);
-        PresentFiles present = new PresentFiles(Map.of(Fail2ban.JAIL, new PresentFiles.File(jail, PresentFiles.Origin.FIX, Set.of())), "", Set.of());
+        PresentFiles present = new PresentFiles(
+                Map.of(Fail2ban.JAIL, new PresentFiles.File(jail, PresentFiles.Origin.FIX, Set.of())), "", Set.of());
         Policy emptied = Policies.builtIn().base();
         FakeSource source = source("", SET_UP, LogPathOutput.HEALTHY)
-                .outputs("firewall.rules", packetFilter(":INPUT ACCEPT\n:PVEFW-HOST-IN -\n-A INPUT -j PVEFW-HOST-IN\n-A PVEFW-HOST-IN -s %s -j ACCEPT\n-A PVEFW-HOST-IN -j DROP".formatted(ADMINS)));
+                .outputs(
+                        "firewall.rules",
+                        packetFilter(
+                                ":INPUT ACCEPT\n:PVEFW-HOST-IN -\n-A INPUT -j PVEFW-HOST-IN\n-A PVEFW-HOST-IN -s %s -j ACCEPT\n-A PVEFW-HOST-IN -j DROP"
+                                        .formatted(ADMINS)));
         BruteForce check = new BruteForce();
-        BruteForce.Facts facts = check.probe(emptied).read(source).stream().findFirst().orElseThrow();
+        BruteForce.Facts facts =
+                check.probe(emptied).read(source).stream().findFirst().orElseThrow();
 
         assertThat(check.reconcile(facts, emptied, present).orElseThrow().written())
                 .extracting(Change.WriteFile::model)
@@ -320,7 +328,8 @@ final class BruteForceTest {
 
     @Test
     void bannedSourceOfAListedLoginFails() {
-        String rules = packetFilter(":INPUT ACCEPT\n:f2b-sshd -\n-A INPUT -p tcp --dport 22 -j f2b-sshd\n-A f2b-sshd -s 10.5.0.41/32 -j REJECT\n-A f2b-sshd -j RETURN");
+        String rules = packetFilter(
+                ":INPUT ACCEPT\n:f2b-sshd -\n-A INPUT -p tcp --dport 22 -j f2b-sshd\n-A f2b-sshd -s 10.5.0.41/32 -j REJECT\n-A f2b-sshd -j RETURN");
         CheckBench node = bench(
                 new BruteForce(), source("", SET_UP, LogPathOutput.HEALTHY).outputs("firewall.rules", rules));
         node.under("sshd: { root_login_from: [10.5.0.0/24] }")
@@ -330,9 +339,7 @@ final class BruteForceTest {
     }
 
     private static String packetFilter(String rules) {
-        return section(
-                        "iptables",
-                        "*filter\n%s\nCOMMIT".formatted(rules))
+        return section("iptables", "*filter\n%s\nCOMMIT".formatted(rules))
                 + absent("proxies")
                 + section("routes", "")
                 + section("sockets", "tcp LISTEN 0 0 0.0.0.0:22 *:* users:((\"sshd\",pid=1,fd=2))")

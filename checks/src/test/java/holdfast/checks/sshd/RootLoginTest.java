@@ -310,8 +310,7 @@ final class RootLoginTest {
                         .setting("passwordauthentication", "yes")
                         .changedAfterStart())
                 .isUnknown("after a reload: root can log in with a password");
-        on(node().clustered().changedAfterStart())
-                .isUnknown("after a reload: root cannot log in from cluster member");
+        on(node().clustered().changedAfterStart()).isUnknown("after a reload: root cannot log in from cluster member");
     }
 
     @Test
@@ -325,9 +324,7 @@ final class RootLoginTest {
 
     @Test
     void unresponsiveSystemdMakesLoadTimeUnknown() {
-        on(node().systemdFails())
-                .isUnknown("systemd did not report when sshd last loaded its configuration");
-        
+        on(node().systemdFails()).isUnknown("systemd did not report when sshd last loaded its configuration");
     }
 
     @Test

@@ -228,8 +228,9 @@ public final class FixCommand implements Callable<Integer> {
         report.select(named);
         FixConsole console = new FixConsole(
                 run, scope(fleet, request), archive, request, registry, editor, report, options, fixing, review);
-        FixWorkflow.Result<FixConsole.Shown> result =
-                new FixWorkflow(fleet.sessions(), scan, editor, request).run(console);
+        FixWorkflow.Result<FixConsole.Shown> result = new FixWorkflow(
+                        fleet.sessions(), scan, editor, request, archive.past(/* deep= */ false)::accessLedger)
+                .run(console);
         return console.finish(result, selection, reconcile, files);
     }
 

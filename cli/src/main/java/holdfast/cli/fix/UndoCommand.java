@@ -1,6 +1,5 @@
 package holdfast.cli.fix;
 
-import holdfast.operation.fix.SinceRun;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.poll.RecordsPoll;
 import holdfast.audit.result.NodeResult;
@@ -29,6 +28,7 @@ import holdfast.operation.fix.KeyRemovals;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Rollout;
+import holdfast.operation.fix.SinceRun;
 import holdfast.operation.fix.Stage;
 import holdfast.operation.fix.UndoFromNodes;
 import holdfast.operation.fix.Undoer;
@@ -204,7 +204,12 @@ public final class UndoCommand implements Callable<Integer> {
                 () -> removals.describe(
                         in.recorded().isEmpty()
                                 ? planFromNodes(fleet, in.nodes(), unread, omitted::add)
-                                : new Undoer(fleet.sessions(), editor, this::journals, since(in.recorded().get(), archive), omitted::add)
+                                : new Undoer(
+                                                fleet.sessions(),
+                                                editor,
+                                                this::journals,
+                                                since(in.recorded().get(), archive),
+                                                omitted::add)
                                         .plan(
                                                 in.recorded().get(),
                                                 in.superseded(),
@@ -346,7 +351,8 @@ public final class UndoCommand implements Callable<Integer> {
         List<RecordedRun> later = journals().stream()
                 .dropWhile(other -> !other.id().equals(run.id()))
                 .skip(1)
-                .filter(other -> RunOptions.fullSeriesOf(archive.runs().seriesOf(other.started())).equals(series))
+                .filter(other -> RunOptions.fullSeriesOf(archive.runs().seriesOf(other.started()))
+                        .equals(series))
                 .toList();
         return new SinceRun(later, archive.runs().releasesIn(run.id()));
     }

@@ -79,9 +79,9 @@ public final class ApproveCommand implements Callable<Integer> {
     private StoreOptions options;
 
     /** Another command approves the run, and the operator has not reviewed its findings. */
-private boolean isAutomatic;
+    private boolean isAutomatic;
 
-private final Environment environment;
+    private final Environment environment;
     private final Terminal terminal;
 
     ApproveCommand(Environment environment) {
@@ -95,7 +95,7 @@ private final Environment environment;
         approve.options = store;
         approve.wanted = run.id();
         approve.why = why;
-approve.isAutomatic = true;
+        approve.isAutomatic = true;
         return approve;
     }
 
@@ -123,7 +123,8 @@ approve.isAutomatic = true;
             if (!isAutomatic) {
                 archive.store().configurations().settle(run.id(), returnedAccess(run));
             }
-            show(run, name, until); if (replaced.isPresent()
+            show(run, name, until);
+            if (replaced.isPresent()
                     && archive.store().read(replaced.get().run()).startedAt().isAfter(run.startedAt())) {
                 warnOfLaterRun(replaced.get().run());
             }
@@ -207,7 +208,8 @@ approve.isAutomatic = true;
         boolean settles = !isAutomatic && finding.status() == Finding.Status.FAIL;
         for (ConfigNotes.Change change : notes.open()) {
             if (change.isReturnedAccess() && !settles) {
-                Text.wrap("  not accepted: ", Clean.line(change.withAuthor(), 1000), terminal.columns()).forEach(terminal.out()::println);
+                Text.wrap("  not accepted: ", Clean.line(change.withAuthor(), 1000), terminal.columns())
+                        .forEach(terminal.out()::println);
             } else {
                 changes.add(change.withAuthor());
             }

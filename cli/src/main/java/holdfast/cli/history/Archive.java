@@ -9,6 +9,7 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.model.access.ApiUse;
 import holdfast.model.policy.PolicyText;
+import holdfast.model.record.AccessEvents;
 import holdfast.operation.journal.JournalEnd;
 import holdfast.operation.journal.JournalException;
 import holdfast.output.store.Store;
@@ -179,7 +180,9 @@ public final class Archive implements AutoCloseable {
     public void saveConfigChanges(List<ConfigChange> changes) {
         try {
             if (store.isPresent() && !changes.isEmpty()) {
-                store.get().configurations().addChanges(changes);
+                store.get()
+                        .configurations()
+                        .addChanges(changes, change -> AccessEvents.of(change).isPresent());
             }
         } catch (StoreException e) {
             notices.error("cannot store the changed configuration, so config.drift will report it: " + e.why());

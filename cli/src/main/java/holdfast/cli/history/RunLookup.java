@@ -1,7 +1,5 @@
 package holdfast.cli.history;
 
-import java.util.Map;
-import java.util.HashMap;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
@@ -20,7 +18,9 @@ import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -160,7 +160,11 @@ public final class RunLookup {
         Map<String, String> releases = new HashMap<>();
         try {
             if (store.isPresent() && !store.get().findByPrefix(run).isEmpty()) {
-                store.get().read(run).nodes().forEach(node -> node.facts().ifPresent(facts -> releases.put(node.name(), facts.majorRelease())));
+                store.get()
+                        .read(run)
+                        .nodes()
+                        .forEach(node ->
+                                node.facts().ifPresent(facts -> releases.put(node.name(), facts.majorRelease())));
             }
         } catch (StoreException e) {
             notices.error(e.why());

@@ -1,6 +1,5 @@
 package holdfast.cli.history;
 
-import holdfast.remote.cached.AccessLedger;
 import holdfast.audit.scan.ScanCache;
 import holdfast.cli.console.Notices;
 import holdfast.cli.options.RunOptions;
@@ -8,6 +7,7 @@ import holdfast.model.proxmox.LinkStatistics;
 import holdfast.output.store.Approval;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
+import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.CachedProbeResult;
 import holdfast.remote.cached.ConfigIdentity;
@@ -124,8 +124,15 @@ public final class StoredScanCache implements ScanCache {
 
     @Override
     public synchronized AccessLedger accessLedger(Optional<String> cluster, List<String> hosts) {
+        return hosts.isEmpty() ? AccessLedger.EMPTY : accessLedger(key(cluster, hosts));
+    }
+
+    /** Takes the key of a cluster or standalone node. */
+    public synchronized AccessLedger accessLedger(String cluster) {
         try {
-            return store.isEmpty() || hosts.isEmpty() ? AccessLedger.EMPTY : store.get().configurations().accessLedger(key(cluster, hosts));
+            return store.isEmpty()
+                    ? AccessLedger.EMPTY
+                    : store.get().configurations().accessLedger(cluster);
         } catch (StoreException e) {
             notices.error("cannot read which access earlier runs have ended: " + e.why());
             return AccessLedger.EMPTY;

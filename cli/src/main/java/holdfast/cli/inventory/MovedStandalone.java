@@ -1,20 +1,21 @@
 package holdfast.cli.inventory;
 
-import java.util.OptionalInt;
-import holdfast.remote.node.NodeException;
 import holdfast.inventory.Host;
-import java.util.LinkedHashMap;
-import java.util.HashSet;
-import holdfast.remote.node.Target;
-import java.util.Set;
-import java.util.Optional;
-import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.List;
-import java.util.Collection;
 import holdfast.remote.node.HostKey;
 import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
+import holdfast.remote.node.Target;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
 /** Follows a standalone node to a new address. No cluster can vouch for it there, so it must present a known host key. */
 record MovedStandalone(HostKeyScanner scanner, HostKeyFile keys) {
 
@@ -38,7 +39,11 @@ record MovedStandalone(HostKeyScanner scanner, HostKeyFile keys) {
         }
         List<String> lines = presented(old.at(address), known);
         if (lines.isEmpty()) {
-            throw new NodeException(Phase.HOST_KEY, "it does not present a host key that is known for %s; a reinstalled node needs ansible_host set at %s", old.host(), host.where());
+            throw new NodeException(
+                    Phase.HOST_KEY,
+                    "it does not present a host key that is known for %s; a reinstalled node needs ansible_host set at %s",
+                    old.host(),
+                    host.where());
         }
         return new Move(host, old.host(), address, lines);
     }
@@ -65,7 +70,8 @@ record MovedStandalone(HostKeyScanner scanner, HostKeyFile keys) {
         List<HostKey> shown = formerAddresses.isEmpty() ? List.of() : shown(target, formerAddresses.keySet());
         return shown.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Move(host, formerAddresses.getOrDefault(shown.getFirst(), ""), target.host(), lines(target, shown)));
+                : Optional.of(new Move(
+                        host, formerAddresses.getOrDefault(shown.getFirst(), ""), target.host(), lines(target, shown)));
     }
 
     private List<String> presented(Target target, List<HostKey> known) throws NodeException {
@@ -78,11 +84,16 @@ record MovedStandalone(HostKeyScanner scanner, HostKeyFile keys) {
     }
 
     private List<HostKey> shown(Target target, Collection<HostKey> known) throws NodeException {
-        return new MovedMembers(scanner, keys, Set.of()).shown(target, List.copyOf(known)).stream().filter(known::contains).toList();
+        return new MovedMembers(scanner, keys, Set.of())
+                .shown(target, List.copyOf(known)).stream()
+                        .filter(known::contains)
+                        .toList();
     }
 
     private List<String> lines(Target target, List<HostKey> shown) throws NodeException {
         String name = scanner.endpoint(target, OptionalInt.empty()).knownAs();
-        return shown.stream().map(key -> String.join(" ", name, key.type(), key.base64())).toList();
+        return shown.stream()
+                .map(key -> String.join(" ", name, key.type(), key.base64()))
+                .toList();
     }
 }

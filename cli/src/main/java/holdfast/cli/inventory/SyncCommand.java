@@ -1,9 +1,5 @@
 package holdfast.cli.inventory;
 
-import holdfast.base.text.Clean;
-import holdfast.cli.console.UsageError;
-import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
 import holdfast.audit.check.InventoryGap;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.scan.Discovery;
@@ -12,10 +8,14 @@ import holdfast.audit.scan.Progress;
 import holdfast.audit.scan.Scan;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.template.Templates;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
+import holdfast.cli.console.UsageError;
 import holdfast.cli.operation.ConfirmOptions;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.InventoryOptions;
@@ -127,7 +127,12 @@ final class SyncCommand implements Callable<Integer> {
     }
 
     /** The result of reading the clusters. */
-    private record Found(List<SyncPlan> plans, ChangedHostKeys changed, List<Host> withoutAccount, List<MovedStandalone.Move> moved, Scan.Result scan) {}
+    private record Found(
+            List<SyncPlan> plans,
+            ChangedHostKeys changed,
+            List<Host> withoutAccount,
+            List<MovedStandalone.Move> moved,
+            Scan.Result scan) {}
 
     /**
      * Compares and edits. After a host key was replaced, it starts again, because that node can now be read.
@@ -142,7 +147,8 @@ final class SyncCommand implements Callable<Integer> {
                 .toList();
         for (String name : restored) {
             if (hosts.stream().noneMatch(host -> host.name().equals(name))) {
-                throw new UsageError("--restored: no selected host is named '%s'; see holdfast inventory list".formatted(Clean.line(name, 80)));
+                throw new UsageError("--restored: no selected host is named '%s'; see holdfast inventory list"
+                        .formatted(Clean.line(name, 80)));
             }
         }
         inventory.chosen().forEach(notices);
@@ -164,8 +170,15 @@ final class SyncCommand implements Callable<Integer> {
             ChangedHostKeys changed = new ChangedHostKeys(sessions, loaded, keys, scan);
             List<Host> withoutAccount = withoutAccount(scan, loaded, replaced);
             List<SyncPlan> plans = plans(sessions, loaded, scan, keys, changed, notices);
-            List<MovedStandalone.Move> moved = movedStandalone(new MovedStandalone(sessions.connector().scanner().orElseThrow(), keys), loaded, scan, notices);
-            reportUnread(scan, loaded, changed, Stream.concat(withoutAccount.stream(), moved.stream().map(MovedStandalone.Move::host)).toList(), notices);
+            List<MovedStandalone.Move> moved = movedStandalone(
+                    new MovedStandalone(sessions.connector().scanner().orElseThrow(), keys), loaded, scan, notices);
+            reportUnread(
+                    scan,
+                    loaded,
+                    changed,
+                    Stream.concat(withoutAccount.stream(), moved.stream().map(MovedStandalone.Move::host))
+                            .toList(),
+                    notices);
             return new Found(plans, changed, withoutAccount, moved, scan);
         });
         SyncView view = new SyncView(terminal);
@@ -185,7 +198,8 @@ final class SyncCommand implements Callable<Integer> {
                 || !found.changed().refusals().isEmpty()
                 || !found.changed().replacements().isEmpty();
         for (Host host : found.withoutAccount()) {
-            differs |= !logInAsRoot(host, view); }
+            differs |= !logInAsRoot(host, view);
+        }
         for (MovedStandalone.Move move : found.moved()) {
             differs |= !follow(move, keys, view);
         }
@@ -243,24 +257,27 @@ final class SyncCommand implements Callable<Integer> {
     }
 
     /** Returns the restored hosts, and those with a replaced key, that refuse the login. A colleague may already have fixed the others. */
-private List<Host> withoutAccount(
-            Scan.Result scan, Inventory loaded, List<ChangedHostKeys.Replacement> replaced) {
+    private List<Host> withoutAccount(Scan.Result scan, Inventory loaded, List<ChangedHostKeys.Replacement> replaced) {
         return scan.seen().stream()
                 .filter(ChangedHostKeys::refusesLogin)
                 .flatMap(node -> loaded.host(node.assignment().target().name()).stream())
-                .filter(host -> restored.contains(host.name()) || replaced.stream().anyMatch(change -> change.isOf(host.name())))
+                .filter(host -> restored.contains(host.name())
+                        || replaced.stream().anyMatch(change -> change.isOf(host.name())))
                 .toList();
     }
 
     /** The members of a cluster that was read are left to its plan. */
-    private List<MovedStandalone.Move> movedStandalone(MovedStandalone finder, Inventory loaded, Scan.Result scan, Notices notices) {
+    private List<MovedStandalone.Move> movedStandalone(
+            MovedStandalone finder, Inventory loaded, Scan.Result scan, Notices notices) {
         InventoryGaps gaps = new InventoryGaps(loaded.hosts(), scan);
         Map<String, String> given = new LinkedHashMap<>(addresses.byNode());
         List<MovedStandalone.Move> moves = new ArrayList<>();
         for (Scan.Seen node : scan.seen()) {
             Target target = node.assignment().target();
             Host host = loaded.host(target.name()).orElseThrow();
-            if (!host.ringAddresses().isEmpty() || gaps.isInGroupOfCluster(host.name()) || node.membership().matches(Membership::clustered)) {
+            if (!host.ringAddresses().isEmpty()
+                    || gaps.isInGroupOfCluster(host.name())
+                    || node.membership().matches(Membership::clustered)) {
                 continue;
             }
             String address = Objects.requireNonNullElse(given.remove(host.name()), target.host());
@@ -268,7 +285,13 @@ private List<Host> withoutAccount(
                 if (!address.equals(target.host())) {
                     moves.add(finder.to(host, target, address));
                 } else if (!node.membership().isKnown()) {
-                    finder.edited(host, target, loaded.hosts().stream().map(other -> other.target(ssh.login())).toList()).ifPresent(moves::add);
+                    finder.edited(
+                                    host,
+                                    target,
+                                    loaded.hosts().stream()
+                                            .map(other -> other.target(ssh.login()))
+                                            .toList())
+                            .ifPresent(moves::add);
                 }
             } catch (NodeException e) {
                 isIncomplete = true;
@@ -278,7 +301,10 @@ private List<Host> withoutAccount(
             }
         }
         if (scan.clusters().isEmpty()) {
-            given.keySet().forEach(name -> notices.accept("--address is ignored for %s, which is neither a selected standalone node nor a member of a cluster that was read".formatted(name)));
+            given.keySet()
+                    .forEach(name -> notices.accept(
+                            "--address is ignored for %s, which is neither a selected standalone node nor a member of a cluster that was read"
+                                    .formatted(name)));
         }
         return moves;
     }
@@ -290,23 +316,30 @@ private List<Host> withoutAccount(
             view.line("the inventory was not changed");
             return false;
         }
-        view.line("added %s of %s to %s".formatted(Plural.count(keys.add(move.keyLines()), "host key"), name, keys.output().file()));
+        view.line("added %s of %s to %s"
+                .formatted(
+                        Plural.count(keys.add(move.keyLines()), "host key"),
+                        name,
+                        keys.output().file()));
         try {
             if (!move.host().target(ssh.login()).host().equals(move.address())) {
-                new MemberEditor(inventory::load).move(move.host(), move.address(), Map.of("ansible_host", move.address()));
+                new MemberEditor(inventory::load)
+                        .move(move.host(), move.address(), Map.of("ansible_host", move.address()));
             }
             view.line("the inventory now has %s at %s".formatted(name, move.address()));
             isEdited = true;
             return true;
         } catch (EditException e) {
-            view.line("%s was not changed: %s. Set ansible_host: %s at %s".formatted(name, e.why(), move.address(), new MemberEditor(inventory::load).place(move.host())));
+            view.line("%s was not changed: %s. Set ansible_host: %s at %s"
+                    .formatted(name, e.why(), move.address(), new MemberEditor(inventory::load).place(move.host())));
             return false;
         }
     }
 
     private boolean logInAsRoot(Host host, SyncView view) {
         if (confirm.confirmation().isDryRun()) {
-            view.line("%s refuses your login, so its entry would get ansible_user: root until the fix".formatted(host.name()));
+            view.line("%s refuses your login, so its entry would get ansible_user: root until the fix"
+                    .formatted(host.name()));
             return false;
         }
         try {
@@ -364,7 +397,9 @@ private List<Host> withoutAccount(
             Inventory loaded,
             Scan.Result scan,
             HostKeyFile keys,
-            ChangedHostKeys changed, Notices notices) throws InterruptedException {
+            ChangedHostKeys changed,
+            Notices notices)
+            throws InterruptedException {
         InventoryGaps gaps = new InventoryGaps(loaded.hosts(), scan);
         Map<String, Scan.Seen> seen = new HashMap<>();
         scan.seen().forEach(node -> seen.put(node.assignment().target().name(), node));
@@ -434,7 +469,7 @@ private List<Host> withoutAccount(
             }
         }
         changed.compareStandalone();
-        
+
         return plans;
     }
 
@@ -459,7 +494,7 @@ private List<Host> withoutAccount(
     /** An unread host leaves the result open only if it may belong to a cluster that was not read at all. */
     private void reportUnread(
             Scan.Result scan, Inventory loaded, ChangedHostKeys changed, List<Host> explained, Notices notices) {
-InventoryGaps gaps = new InventoryGaps(loaded.hosts(), scan);
+        InventoryGaps gaps = new InventoryGaps(loaded.hosts(), scan);
         for (Scan.Seen node : scan.seen()) {
             String name = node.assignment().target().name();
             if (node.membership() instanceof Reading.Unknown<Membership>(var why)
@@ -467,11 +502,15 @@ InventoryGaps gaps = new InventoryGaps(loaded.hosts(), scan);
                 // The error's advice would compete with the prompt that replaces the key.
                 if (changed.replacements().stream().noneMatch(change -> change.isOf(name))) {
                     notices.accept("%s could not be read: %s".formatted(name, why));
-}
-// For the user setting, the error itself has this advice.
-if (ChangedHostKeys.refusesLogin(node) && loaded.host(name).flatMap(host -> host.access().user()).isPresent()) {
-    notices.accept("if %s was restored and lacks your account, add: --restored %s".formatted(name, Shell.word(name)));
-}
+                }
+                // For the user setting, the error itself has this advice.
+                if (ChangedHostKeys.refusesLogin(node)
+                        && loaded.host(name)
+                                .flatMap(host -> host.access().user())
+                                .isPresent()) {
+                    notices.accept("if %s was restored and lacks your account, add: --restored %s"
+                            .formatted(name, Shell.word(name)));
+                }
                 isIncomplete |= !gaps.isInGroupOfCluster(name);
             }
         }

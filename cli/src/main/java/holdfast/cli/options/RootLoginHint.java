@@ -1,8 +1,8 @@
 package holdfast.cli.options;
 
-import holdfast.base.text.Clean;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import holdfast.base.text.Clean;
 import holdfast.checks.sshd.RootLogin;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalDirectory;
@@ -92,7 +92,10 @@ final class RootLoginHint implements Connector {
                     ? new NodeException(
                             refused,
                             e.phase(),
-                            "%s: %s is your user setting. If the node is new or restored and lacks that account, run 'holdfast inventory sync --restored %s'; otherwise %s", refused.problem(), refused.user(), Clean.line(target.name(), 100),
+                            "%s: %s is your user setting. If the node is new or restored and lacks that account, run 'holdfast inventory sync --restored %s'; otherwise %s",
+                            refused.problem(),
+                            refused.user(),
+                            Clean.line(target.name(), 100),
                             refused.advice())
                     : e;
         }

@@ -1,9 +1,5 @@
 package holdfast.cli.policy;
 
-import java.util.Set;
-import holdfast.model.policy.ShortRemovals;
-import picocli.CommandLine.Option;
-import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problem;
 import holdfast.base.problem.Problems;
@@ -17,6 +13,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
+import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.PolicyEditor;
@@ -24,19 +21,17 @@ import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyFiles;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PolicyTarget;
+import holdfast.model.policy.ShortRemovals;
 import holdfast.operation.fix.PlannedFile;
-import holdfast.output.store.RunFilter;
-import holdfast.output.store.Store;
-import holdfast.output.store.StoreException;
-import holdfast.output.store.StoredRun;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Applies one entry to the policy files. Its subclasses are the subcommands of {@code policy}. */
@@ -45,7 +40,9 @@ abstract class EntryCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "KEY", description = "Policy key, such as firewall.admin_networks")
     private String key = "";
 
-    @Option(names = {"-C", "--check"}, description = "Show the diff, and change nothing")
+    @Option(
+            names = {"-C", "--check"},
+            description = "Show the diff, and change nothing")
     private boolean isDryRun;
 
     @Mixin
@@ -72,7 +69,8 @@ abstract class EntryCommand implements Callable<Integer> {
     public Integer call() {
         PolicyProject project = PolicyProject.forEditing(inventory, targets);
         Inventory loaded = project.inventory();
-        List<EditedFile> files = inventory.policyFiles().stream().map(EditedFile::read).toList();
+        List<EditedFile> files =
+                inventory.policyFiles().stream().map(EditedFile::read).toList();
         if (files.isEmpty()) {
             throw new UsageError(
                     "there is no policy file to edit; run 'holdfast init', or create an empty file and specify it with --policy");
@@ -80,16 +78,24 @@ abstract class EntryCommand implements Callable<Integer> {
         PolicyFiles before = new PolicyFiles(
                 files.stream().map(file -> file.path().toString()).toList(),
                 files.stream().map(EditedFile::text).toList());
-        PolicyEntry entry = requested(before, targets.resolve(loaded, store, inventory.sources));
+        PolicyEntry entry = requested(before, loaded, targets.resolve(loaded, store, inventory.sources));
         validate(before, entry);
-        PolicyEditor editor = new PolicyEditor(loaded.hosts().stream().map(EntryNotes::nameAndGroups).toList());
-        PolicyFiles after = editor.apply(before, entry).orElseThrow(() -> manually(PolicyEditor.asManualEdit(before, entry)));
+        PolicyEditor editor = new PolicyEditor(
+                loaded.hosts().stream().map(EntryNotes::nameAndGroups).toList());
+        PolicyFiles after =
+                editor.apply(before, entry).orElseThrow(() -> manually(PolicyEditor.asManualEdit(before, entry)));
         Problems earlier = new Problems();
         Policies old = before.read(earlier);
         Problems problems = new Problems();
         Policies policies = after.read(problems);
         if (project.isValid()) {
             loaded.validateWith(policies, problems);
+        }
+        boolean isListedTwice =
+                key.equals("host.admins") && !entry.target().isAll() && earlier.isEmpty() && !problems.isEmpty();
+        if (isListedTwice) {
+            throw new UsageError(
+                    "the policy is unchanged, because an override cannot change the keys of an administrator whom other hosts also have; omit --cluster, --group and --host");
         }
         requireProgress(earlier, problems);
         EntryNotes notes = new EntryNotes(entry, loaded, policies);
@@ -98,19 +104,28 @@ abstract class EntryCommand implements Callable<Integer> {
         Notices notices = new Notices(environment, false);
         notes.all().forEach(notices);
         removals.all(loaded.hosts().size()).forEach(removals.keepsAccess() ? notices::error : notices);
-        problems.list().forEach(problem -> notices.accept("the policy has another error: " + Clean.line(problem.message(), 600)));
+        problems.list()
+                .forEach(problem ->
+                        notices.accept("the policy has another error: " + Clean.line(problem.message(), 600)));
         if (editor.hasKeptItemForOtherHosts()) {
             notices.accept(
                     "the other hosts keep the item through an override that names them, so a new host will not have it");
         }
         if (!after.equals(before) && problems.isEmpty()) {
-            environment.terminal().out().println(isDryRun ? "dry run: the policy is unchanged" : "next: %s fix".formatted(RunOptions.program()));
+            environment
+                    .terminal()
+                    .out()
+                    .println(
+                            isDryRun
+                                    ? "dry run: the policy is unchanged"
+                                    : "next: %s fix".formatted(RunOptions.program()));
         }
         return removals.keepsAccess() ? ExitCode.NEGATIVE : ExitCode.OK;
     }
 
     private void validate(PolicyFiles files, PolicyEntry entry) {
-        boolean runsProgram = key.equals("logging.verify_command") && entry.values().stream().anyMatch(value -> !value.isEmpty());
+        boolean runsProgram =
+                key.equals("logging.verify_command") && entry.values().stream().anyMatch(value -> !value.isEmpty());
         if (runsProgram && !inventory.isTrusted()) {
             throw new UsageError(
                     "%s runs a program, which an untrusted project cannot do; first run: holdfast config --trust"
@@ -124,7 +139,8 @@ abstract class EntryCommand implements Callable<Integer> {
     /** An invalid policy can be corrected one error at a time. */
     private static void requireProgress(Problems before, Problems after) {
         Set<String> known = before.list().stream().map(Problem::message).collect(Collectors.toSet());
-        boolean hasFewer = after.size() < before.size() && after.list().stream().map(Problem::message).allMatch(known::contains);
+        boolean hasFewer = after.size() < before.size()
+                && after.list().stream().map(Problem::message).allMatch(known::contains);
         if (!hasFewer) {
             refuse(after);
         }
@@ -132,24 +148,27 @@ abstract class EntryCommand implements Callable<Integer> {
 
     static PolicyKeys.Key definitionOf(String key) {
         List<String> keys = PolicyKeys.all().stream().map(PolicyKeys.Key::path).toList();
-        return PolicyEntry.set(key, "").definition()
-                .orElseThrow(() -> new UsageError("no policy key is named '%s'%s; see holdfast policy list"
-                                .formatted(Clean.line(key, 80), Problems.hint(key, keys))));
+        return PolicyEntry.set(key, "")
+                .definition()
+                .orElseThrow(() -> new UsageError("no policy key is named '%s' (see holdfast policy list)%s"
+                        .formatted(Clean.line(key, 80), Problems.hint(key, keys))));
     }
 
-    private PolicyEntry requested(PolicyFiles files, PolicyTarget target) {
+    private PolicyEntry requested(PolicyFiles files, Inventory loaded, PolicyTarget target) {
         // init takes this word for the same question.
         List<String> values = key.equals("backup.to") && values().equals(List.of("none")) ? List.of("") : values();
         boolean isEmptyList = operation == PolicyEntry.Operation.SET && values.equals(List.of("[]"));
         PolicyEntry entry = new PolicyEntry(operation, key, values, target);
         boolean isUnset = operation == PolicyEntry.Operation.UNSET;
-        boolean isSection = PolicyKeys.all().stream().anyMatch(known -> known.path().startsWith(key + ".")) || key.startsWith(Policies.OVERRIDES);
+        boolean isSection =
+                PolicyKeys.all().stream().anyMatch(known -> known.path().startsWith(key + "."))
+                        || key.startsWith(Policies.OVERRIDES);
         if (isUnset && entry.definition().isEmpty() && !isSection && files.has(entry)) {
             // The file has a misspelled key.
             return entry;
         }
         PolicyKeys.Type type = definitionOf(key).type();
-if (type instanceof PolicyKeys.Type.Waivers) {
+        if (type instanceof PolicyKeys.Type.Waivers) {
             throw new UsageError(
                     "policy does not edit waivers; delete one in the policy file, and add or renew one with holdfast waive");
         }
@@ -162,14 +181,18 @@ if (type instanceof PolicyKeys.Type.Waivers) {
                             .formatted(Clean.line(key, 80)));
         }
         if (operation == PolicyEntry.Operation.REMOVE) {
-            entry = ShortRemovals.completed(files, entry);
+            entry = ShortRemovals.completed(
+                    files, loaded.hosts().stream().map(Host::policy).distinct().toList(), entry);
         }
-        if (type instanceof PolicyKeys.Type.Maps maps && !isEmptyList && !entry.values().stream().allMatch(EntryCommand::isMap)) {
+        if (type instanceof PolicyKeys.Type.Maps maps
+                && !isEmptyList
+                && !entry.values().stream().allMatch(EntryCommand::isMap)) {
             String fields = maps.fields().stream()
                     .map(field -> field.name() + ": VALUE")
                     .collect(Collectors.joining(", "));
             throw new UsageError(
-                    "an item of %s is a complete map in one quoted argument, such as '{%s}'; for the present items, see holdfast policy get %1$s".formatted(key, fields));
+                    "an item of %s is a map in one quoted argument, such as '{%s}'; for the present items, see holdfast policy get %1$s"
+                            .formatted(key, fields));
         }
         entry.placeholder().ifPresent(placeholder -> {
             throw new UsageError("%s is a placeholder; replace it with your own value".formatted(placeholder));
@@ -180,7 +203,11 @@ if (type instanceof PolicyKeys.Type.Waivers) {
     /** A subcommand that takes values. */
     abstract static class WithValues extends EntryCommand {
 
-        @Parameters(index = "1..*", arity = "1..*", paramLabel = "VALUE", description = "Value or list item; a map in YAML")
+        @Parameters(
+                index = "1..*",
+                arity = "1..*",
+                paramLabel = "VALUE",
+                description = "Value or list item; a map in YAML")
         private List<String> values = new ArrayList<>();
 
         WithValues(Environment environment, PolicyEntry.Operation operation) {
@@ -213,7 +240,8 @@ if (type instanceof PolicyKeys.Type.Waivers) {
                 "cannot edit the policy safely, as with JSON, anchors, or a list that a later file replaces; it is unchanged, so make the change above manually");
     }
 
-    private void write(List<EditedFile> files, PolicyFiles after, boolean keepsAccess) { PrintStream out = environment.terminal().out();
+    private void write(List<EditedFile> files, PolicyFiles after, boolean keepsAccess) {
+        PrintStream out = environment.terminal().out();
         for (int i = 0; i < files.size(); i++) {
             if (!isDryRun && !after.texts().get(i).equals(files.get(i).text())) {
                 files.get(i).requireWritable();
@@ -225,8 +253,8 @@ if (type instanceof PolicyKeys.Type.Waivers) {
             String text = after.texts().get(i);
             if (!text.equals(file.text())) {
                 if (!isDryRun) {
-file.write(text);
-}
+                    file.write(text);
+                }
                 diff.addAll(PlannedFile.diff(file.path().toString(), Optional.of(file.text()), Optional.of(text)));
             }
         }

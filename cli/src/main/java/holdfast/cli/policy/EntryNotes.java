@@ -7,7 +7,6 @@ import holdfast.inventory.Inventory;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.PolicyEditor;
 import holdfast.model.policy.PolicyEntry;
-import holdfast.model.policy.PolicyKeys;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +49,9 @@ record EntryNotes(PolicyEntry entry, Inventory inventory, Policies after) {
         if (entry.operation() == PolicyEntry.Operation.UNSET) {
             return own.placeOf(entry.key()).map(place -> "%s still sets %s".formatted(place, entry.key()));
         }
-        if (entry.operation() != PolicyEntry.Operation.SET) { return Optional.empty(); }
+        if (entry.operation() != PolicyEntry.Operation.SET) {
+            return Optional.empty();
+        }
         if (PolicyEditor.hasValueOf(own, entry)) {
             return Optional.empty();
         }
@@ -75,7 +76,11 @@ record EntryNotes(PolicyEntry entry, Inventory inventory, Policies after) {
             if (inventory.replacesPolicyAt(host, entry.key()).isPresent()) {
                 notes.compare(entry, host.name(), host.policy(), host.policy());
             } else {
-                notes.compare(entry, host.name(), before.forHost(host.name(), host.groups()).base(), after.forHost(host.name(), host.groups()).base());
+                notes.compare(
+                        entry,
+                        host.name(),
+                        before.forHost(host.name(), host.groups()).base(),
+                        after.forHost(host.name(), host.groups()).base());
             }
         }
         return notes;

@@ -1,16 +1,23 @@
 package holdfast.cli.policy;
 
-import java.util.List;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.model.policy.PolicyEntry;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 /** Reads and edits the policy, one key at a time. */
 @Command(
         name = "policy",
         description = "Show or change the project's policy.",
-        subcommands = {ReadCommand.ListCommand.class, ReadCommand.GetCommand.class, PolicyCommand.SetCommand.class, PolicyCommand.UnsetCommand.class, PolicyCommand.AddCommand.class, PolicyCommand.RemoveCommand.class},
+        subcommands = {
+            ReadCommand.ListCommand.class,
+            ReadCommand.GetCommand.class,
+            PolicyCommand.SetCommand.class,
+            PolicyCommand.UnsetCommand.class,
+            PolicyCommand.AddCommand.class,
+            PolicyCommand.RemoveCommand.class
+        },
         footer = {
             "",
             "An edit preserves comments, validates the entire policy, and prints the diff. It changes nothing on the nodes; to apply the policy, run 'holdfast fix'.",
@@ -56,8 +63,16 @@ public final class PolicyCommand implements Runnable {
             name = "unset",
             sortOptions = false,
             description = "Delete a policy key, so that the profile's value applies.",
-            exitCodeList = {"0:the policy does not set the key for these hosts", REFUSED},
-            footer = {"", "Examples:", "  holdfast policy unset logging.days", "  holdfast policy unset backup.to --cluster prod"})
+            exitCodeList = {
+                "0:the key was deleted, or was not set; a note names each override that still sets it",
+                REFUSED
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  holdfast policy unset logging.days",
+                "  holdfast policy unset backup.to --cluster prod"
+            })
     static final class UnsetCommand extends EntryCommand {
         UnsetCommand(Environment environment) {
             super(environment, PolicyEntry.Operation.UNSET);
@@ -92,17 +107,21 @@ public final class PolicyCommand implements Runnable {
             name = "remove",
             sortOptions = false,
             description = "Remove an item from a list of the policy.",
-            exitCodeList = {"0:the policy does not grant the access", "1:another item or the inventory still grants it", REFUSED},
+            exitCodeList = {
+                "0:the policy does not grant the access",
+                "1:another item or the inventory still grants it",
+                REFUSED
+            },
             footer = {
                 "",
                 "A map can name a part of an item, such as one source of a login or one key of an administrator. A fingerprint can stand for a key.",
-"If other hosts have the item from the same list, they keep it through an override.",
+                "If other hosts have the item from the same list, they keep it through an override.",
                 "",
                 "Examples:",
                 "  holdfast policy remove firewall.admin_networks 10.0.8.0/24",
                 "  holdfast policy remove sshd.password_logins '{user: veeam, from: [10.0.0.41]}'",
-"  holdfast policy remove host.admins bob",
-"  holdfast policy remove host.root_users backup --host pve3"
+                "  holdfast policy remove host.admins bob",
+                "  holdfast policy remove host.root_users backup --host pve3"
             })
     static final class RemoveCommand extends EntryCommand.WithValues {
         RemoveCommand(Environment environment) {

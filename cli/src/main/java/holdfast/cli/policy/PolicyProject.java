@@ -1,12 +1,14 @@
 package holdfast.cli.policy;
 
-import holdfast.base.problem.ProblemsException;
-import holdfast.cli.options.InventoryOptions;
 import holdfast.base.problem.Problems;
-import java.util.List;
+import holdfast.base.problem.ProblemsException;
+import holdfast.base.text.Names;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.options.InventoryOptions;
 import holdfast.inventory.Inventory;
 import holdfast.model.policy.Policies;
-import holdfast.cli.console.UsageError;
+import java.util.List;
+
 /**
  * The inventory that {@code holdfast policy} works with.
  *
@@ -30,6 +32,13 @@ record PolicyProject(Inventory inventory, boolean isValid) {
 
     /** Loads an inventory whose policy is to be edited, perhaps to correct an error. */
     static PolicyProject forEditing(InventoryOptions options, TargetOptions targets) {
+        if (options.limit == null && !targets.isGiven() && options.hasOnlyPolicy()) {
+            // A host for each name of an override, so that a removal is examined there too.
+            List<String> names = Policies.read(options.policyFiles(), new Problems()).overridden().stream()
+                    .filter(Names::isHost)
+                    .toList();
+            options.sources = List.of(ANY_HOST + String.join(",", names));
+        }
         try {
             return new PolicyProject(load(options, targets), /* isValid= */ true);
         } catch (ProblemsException e) {

@@ -1,26 +1,27 @@
 package holdfast.cli.policy;
 
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Command;
-import java.util.concurrent.Callable;
+import holdfast.base.problem.ExitCode;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.Terminal;
+import holdfast.cli.console.UsageError;
 import holdfast.cli.options.InventoryOptions;
-import holdfast.model.policy.PolicyTarget;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Host;
-import holdfast.cli.console.Terminal;
-import java.util.List;
-import java.util.ArrayList;
 import holdfast.inventory.Inventory;
-import java.util.LinkedHashMap;
-import holdfast.base.problem.ExitCode;
-import holdfast.model.policy.PolicyText;
-import java.util.Map;
-import holdfast.base.text.Plural;
-import holdfast.base.text.Clean;
-import holdfast.cli.console.UsageError;
 import holdfast.model.policy.PolicyKeys;
-import holdfast.cli.console.Environment;
+import holdfast.model.policy.PolicyTarget;
+import holdfast.model.policy.PolicyText;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
 /** Prints from the effective policy. Its subclasses are subcommands of {@code policy}. */
 abstract class ReadCommand implements Callable<Integer> {
 
@@ -43,7 +44,11 @@ abstract class ReadCommand implements Callable<Integer> {
     public Integer call() {
         Inventory loaded = PolicyProject.load(inventory, targets);
         PolicyTarget target = targets.resolve(loaded, store, inventory.sources);
-        print(loaded, loaded.hosts().stream().filter(host -> target.includes(EntryNotes.nameAndGroups(host))).toList());
+        print(
+                loaded,
+                loaded.hosts().stream()
+                        .filter(host -> target.includes(EntryNotes.nameAndGroups(host)))
+                        .toList());
         return ExitCode.OK;
     }
 
@@ -54,7 +59,10 @@ abstract class ReadCommand implements Callable<Integer> {
             name = "get",
             sortOptions = false,
             description = "Print the effective value of a policy key.",
-            exitCodeList = {"0:the value was printed", "2:usage, inventory or policy error, or the hosts have different values"},
+            exitCodeList = {
+                "0:the value was printed",
+                "2:usage, inventory or policy error, or the hosts have different values"
+            },
             footer = {
                 "",
                 "Prints a list with one item on each line, in the form that 'policy add' and 'policy remove' take.",
@@ -77,15 +85,21 @@ abstract class ReadCommand implements Callable<Integer> {
             PolicyKeys.Key definition = EntryCommand.definitionOf(key);
             Map<List<String>, List<String>> hostsByValue = new LinkedHashMap<>();
             for (Host host : hosts) {
-                hostsByValue.computeIfAbsent(PolicyText.lines(key, definition, host.policy()), first -> new ArrayList<>()).add(host.name());
+                hostsByValue
+                        .computeIfAbsent(PolicyText.lines(key, definition, host.policy()), first -> new ArrayList<>())
+                        .add(host.name());
             }
             if (hostsByValue.size() > 1) {
                 List<String> values = new ArrayList<>();
-                hostsByValue.forEach((value, names) -> values.add("%s on %s".formatted(value.isEmpty() ? "nothing" : String.join(", ", value), Plural.list(names, 3))));
-                throw new UsageError("the hosts have different values for %s: %s; choose one with --host NAME, --group or --cluster"
-                        .formatted(key, Clean.line(String.join("; ", values), 1000)));
+                hostsByValue.forEach((value, names) -> values.add("%s on %s"
+                        .formatted(value.isEmpty() ? "nothing" : String.join(", ", value), Plural.list(names, 3))));
+                throw new UsageError(
+                        "the hosts have different values for %s: %s; choose one with --host NAME, --group or --cluster"
+                                .formatted(key, Clean.line(String.join("; ", values), 1000)));
             }
-            hostsByValue.keySet().forEach(value -> value.forEach(line -> terminal.out().println(Clean.line(line))));
+            hostsByValue
+                    .keySet()
+                    .forEach(value -> value.forEach(line -> terminal.out().println(Clean.line(line))));
         }
     }
 

@@ -1,19 +1,21 @@
 package holdfast.cli.policy;
 
-import holdfast.model.policy.PolicyKeys;
-import java.util.Collection;
-import holdfast.model.policy.Policy;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.cli.options.RunOptions;
-import java.util.List;
+import holdfast.model.policy.Admin;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEditor;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.RemainingAccess;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
-import holdfast.model.policy.PolicyEditor;
+import java.util.List;
 import java.util.Map;
-import holdfast.base.text.Plural;
-import holdfast.base.text.Clean;
-import holdfast.model.policy.Admin;
+
 /** Says what an edit that takes items away leaves in effect on the nodes. */
 final class RemovalNotes {
 
@@ -43,7 +45,9 @@ final class RemovalNotes {
             for (RemainingAccess.Grant grant : RemainingAccess.of(entry, after)) {
                 // Replacing a network with a smaller one leaves a part on purpose.
                 keepsAccess |= grant.isComplete() || !wasListed;
-                notes.add("%s stays, because %s still has %s".formatted(grant.isComplete() ? "the access" : "a part of the access", grant.key(), grant.item()));
+                notes.add("%s stays, because %s still has %s"
+                        .formatted(
+                                grant.isComplete() ? "the access" : "a part of the access", grant.key(), grant.item()));
             }
         }
         for (PolicyKeys.Key key : PolicyKeys.all()) {
@@ -53,10 +57,19 @@ final class RemovalNotes {
         }
         for (Admin admin : before.host().accounts()) {
             if (after.host().accounts().stream().noneMatch(other -> other.name().equals(admin.name()))) {
-                notes.add("the account %1$s stays until you run: %2$s access offboard %1$s@pam".formatted(admin.name(), RunOptions.program()));
+                notes.add("the account %1$s and its keys stay until you run: %2$s access offboard %1$s@pam%3$s"
+                        .formatted(
+                                admin.name(),
+                                RunOptions.program(),
+                                entry.target().isAll()
+                                        ? ""
+                                        : " --limit "
+                                                + Shell.word(String.join(
+                                                        ",", entry.target().names()))));
             }
         }
-        notes.forEach(note -> hostsByNote.computeIfAbsent(note, first -> new ArrayList<>()).add(host));
+        notes.forEach(note ->
+                hostsByNote.computeIfAbsent(note, first -> new ArrayList<>()).add(host));
     }
 
     private static boolean isEmpty(PolicyKeys.Key key, Policy policy) {
@@ -66,7 +79,8 @@ final class RemovalNotes {
     /** A note that applies to fewer than all hosts of the inventory names them. */
     List<String> all(int hosts) {
         List<String> notes = new ArrayList<>();
-        hostsByNote.forEach((note, names) -> notes.add(Clean.line(names.size() == hosts ? note : "for %s, %s".formatted(Plural.list(names, SHOWN), note), 2000)));
+        hostsByNote.forEach((note, names) -> notes.add(Clean.line(
+                names.size() == hosts ? note : "for %s, %s".formatted(Plural.list(names, SHOWN), note), 2000)));
         return notes;
     }
 

@@ -1,21 +1,21 @@
 package holdfast.cli.policy;
 
-import holdfast.cli.options.StoreOptions;
-import holdfast.cli.options.RunOptions;
-import holdfast.output.store.RunFilter;
-import holdfast.output.store.StoredRun;
-import holdfast.output.store.StoreException;
-import holdfast.output.store.Store;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.PolicyTargets;
 import holdfast.model.policy.PolicyTarget;
+import holdfast.output.store.RunFilter;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreException;
+import holdfast.output.store.StoredRun;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -51,11 +50,11 @@ final class TargetOptions {
     private String hosts;
 
     boolean isGiven() {
- return cluster != null || group != null || hosts != null;
-}
+        return cluster != null || group != null || hosts != null;
+    }
 
-/** Takes the sources of the inventory, whose stored scans show the members of a cluster. */
-PolicyTarget resolve(Inventory inventory, StoreOptions store, List<String> sources) {
+    /** Takes the sources of the inventory, whose stored scans show the members of a cluster. */
+    PolicyTarget resolve(Inventory inventory, StoreOptions store, List<String> sources) {
         if (Stream.of(cluster != null, group != null, hosts != null)
                         .filter(given -> given)
                         .count()
@@ -63,7 +62,8 @@ PolicyTarget resolve(Inventory inventory, StoreOptions store, List<String> sourc
             throw new UsageError("--cluster, --group and --host cannot be combined");
         }
         if (cluster != null) {
-            return PolicyTargets.ofCluster(inventory, cluster, members(inventory, cluster, latestScans(store, sources)));
+            return PolicyTargets.ofCluster(
+                    inventory, cluster, members(inventory, cluster, latestScans(store, sources)));
         }
         if (group != null) {
             require("group", group, inventory.groups().keySet());
@@ -96,7 +96,7 @@ PolicyTarget resolve(Inventory inventory, StoreOptions store, List<String> sourc
         return runs.stream();
     }
 
-private static void require(String kind, String name, Collection<String> known) {
+    private static void require(String kind, String name, Collection<String> known) {
         if (!known.contains(name)) {
             throw new UsageError("the inventory has no %s named '%s'%s; see holdfast inventory graph"
                     .formatted(kind, Clean.line(name, 80), Problems.hint(name, known)));

@@ -8,6 +8,11 @@ import holdfast.cli.fix.Team.Result;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -132,6 +137,43 @@ final class EndedAccessTest {
             assertThat(team.first.undo(offboarded).exits(0).summary("grants")).contains("account cid", fingerprint(2));
             team.second.fix(ANY_QUORUM).exits(0);
             assertThat(team.working(2, "cid")).containsExactly(2);
+        }
+    }
+
+    @Test
+    void historyOfTheControllerReplacesRecordsThatWereLostWithTheDisk() throws IOException {
+        try (Team team = new Team(1)) {
+            SimulatedNode node = team.cluster.node(1);
+            Set<String> installed = node.snapshot().keySet();
+            Map<String, String> accounts = Stream.of("/etc/passwd", "/etc/shadow", "/etc/group")
+                    .collect(Collectors.toMap(file -> file, node::read));
+            team.first.lists("bob", 1, 2).lists("cid", 3).fix().exits(0);
+            String removed = team.first.lists("bob", 2).fix().exits(0).id();
+            String offboarded = team.first.offboard("cid").id();
+            for (String file : node.snapshot().keySet()) {
+                if (!installed.contains(file)) {
+                    node.without(file);
+                }
+            }
+            accounts.forEach(node::file);
+            List.of("/home/bob", "/home/cid")
+                    .forEach(home -> node.without(home + "/.ssh").without(home));
+
+            assertThat(team.first
+                            .lists("bob", 1, 2)
+                            .lists("cid", 3)
+                            .fix()
+                            .exits(1)
+                            .text())
+                    .contains(
+                            "run %s removed the key".formatted(removed),
+                            "run %s offboarded the account cid".formatted(offboarded));
+            assertThat(team.working(1, "bob")).isEmpty();
+            assertThat(team.working(1, "cid")).isEmpty();
+
+            team.first.lists("bob", 2).fix("--restore-key", fingerprint(3)).exits(0);
+            assertThat(team.working(1, "bob")).containsExactly(2);
+            assertThat(team.working(1, "cid")).containsExactly(3);
         }
     }
 

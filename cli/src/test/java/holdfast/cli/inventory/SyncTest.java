@@ -406,15 +406,19 @@ final class SyncTest extends OwnState {
 
     /** Gives the only host an address at which it does not respond, for which this key is known. */
     private String movedStandalone(SimulatedCluster cluster, String key) throws IOException {
-        Files.writeString(cluster.sshConfig(), "Host 127.0.0.9\n  Port 1\n  HostKeyAlias old\n" + Files.readString(cluster.sshConfig()));
+        Files.writeString(
+                cluster.sshConfig(),
+                "Host 127.0.0.9\n  Port 1\n  HostKeyAlias old\n" + Files.readString(cluster.sshConfig()));
         Files.writeString(directory.resolve("keys"), "old ssh-ed25519 %s\n".formatted(key));
-        return Files.readString(Files.writeString(inventory(), "all:\n  hosts:\n    pve1: { ansible_host: 127.0.0.9 }\n"));
+        return Files.readString(
+                Files.writeString(inventory(), "all:\n  hosts:\n    pve1: { ansible_host: 127.0.0.9 }\n"));
     }
 
     @Test
     void standaloneNodeIsFollowedOnlyWithItsKnownKey() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
-            String before = movedStandalone(cluster, "AAAAC3NzaC1lZDI1NTE5AAAAIGkjOVmNXS+OUnwm+LnKfEuXAQ4z2BTWxWOcL28H0f8m");
+            String before =
+                    movedStandalone(cluster, "AAAAC3NzaC1lZDI1NTE5AAAAIGkjOVmNXS+OUnwm+LnKfEuXAQ4z2BTWxWOcL28H0f8m");
             run(cluster, 3, "inventory sync --yes --address pve1=192.0.2.11");
             movedStandalone(cluster, key(cluster, 1));
             run(cluster, 1, "inventory sync --check --address pve1=192.0.2.11");
@@ -431,7 +435,7 @@ final class SyncTest extends OwnState {
     void restoredNodeGetsRootsLoginOnlyOnRequest() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1).file("/state/refuse-alice", "");
-String before = hosts(", ansible_user: alice, ansible_become: true", 1);
+            String before = hosts(", ansible_user: alice, ansible_become: true", 1);
             assertThat(run(cluster, 3, "inventory sync --yes").err()).contains("--restored pve1");
             run(cluster, 1, "inventory sync --check --restored pve1");
             assertThat(inventory()).hasContent(before);

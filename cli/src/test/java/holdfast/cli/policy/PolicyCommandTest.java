@@ -222,7 +222,9 @@ final class PolicyCommandTest {
 
         edit("remove", "sshd.password_logins", "{user: veeam, from: [10.0.0.41]}");
 
-        assertThat(run("get", "sshd.password_logins").out()).contains("10.0.0.42").doesNotContain("10.0.0.41");
+        assertThat(run("get", "sshd.password_logins").out())
+                .contains("10.0.0.42")
+                .doesNotContain("10.0.0.41");
     }
 
     @Test
@@ -232,16 +234,49 @@ final class PolicyCommandTest {
         Invocation covered = run("remove", NETWORKS, "10.0.0.5");
         assertThat(covered.code()).isOne();
         assertThat(covered.err()).contains("10.0.0.0/24", "10.0.0.0/25");
-        assertThat(run("remove", NETWORKS, "10.0.0.0/24").code()).as("a narrowed network").isZero();
-        assertThat(run("remove", NETWORKS, "10.0.0.0/16").code()).as("nothing was removed").isOne();
+        assertThat(run("remove", NETWORKS, "10.0.0.0/24").code())
+                .as("a narrowed network")
+                .isZero();
+        assertThat(run("remove", NETWORKS, "10.0.0.0/16").code())
+                .as("nothing was removed")
+                .isOne();
         assertThat(run("remove", NETWORKS, "10.9.0.0/16").code()).isZero();
         assertThat(run("remove", NETWORKS, "10.0.0.0/25").err()).contains("no longer enforced");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "host: {admin_user: bob, admin_keys: [KEY]} | host.admins | bob | host.admin_user",
+                "host: {admin_user: bob, admin_keys: [KEY], root_users: [bob, eve]} | host.root_users | bob | host.admin_user",
+                "sshd: {password_authentication: true} | sshd.password_logins | {user: veeam, from: [10.0.0.1]} | password_authentication",
+                "firewall: {private_services: [{protocol: tcp, ports: [\"80:90\"], from: [10.0.0.0/24]}]} | firewall.private_services | {protocol: tcp, ports: [\"85:95\"], from: [10.0.0.5]} | 80:90"
+            })
+    void removalNamesWhatKeepsTheAccess(String text, String key, String item, String named) throws IOException {
+        policy(text.replace("KEY", "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGkjOVmNXS+OUnwm+LnKfEuXAQ4z2BTWxWOcL28H0f8m")
+                + "\n");
+
+        Invocation removal = run("remove", key, item);
+
+        assertThat(removal.code()).as(removal.err()).isOne();
+        assertThat(removal.err()).contains(named);
+    }
+
+    @Test
+    void invalidItemIsRemovedByItsText() throws IOException {
+        policy("firewall:\n  admin_networks: [10.0.0.1, bad]\n");
+
+        assertThat(run("remove", NETWORKS, "bad").code()).isZero();
+        assertThat(networks("a1")).containsExactly("10.0.0.1");
+    }
+
     @Test
     void administratorIsRemovedByName() throws IOException {
-        policy("host:\n  admins:\n    - name: bob\n      keys: [ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGkjOVmNXS+OUnwm+LnKfEuXAQ4z2BTWxWOcL28H0f8m]\n");
+        policy(
+                "host:\n  admins:\n    - name: bob\n      keys: [ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGkjOVmNXS+OUnwm+LnKfEuXAQ4z2BTWxWOcL28H0f8m]\n");
 
+        assertThat(run("remove", "host.admins", "bob@pam").code()).isEqualTo(2);
         assertThat(edit("remove", "host.admins", "bob").err()).contains("access offboard bob@pam");
         assertThat(run("get", "host.admins").out()).isEmpty();
     }
@@ -286,7 +321,16 @@ final class PolicyCommandTest {
     void policyFileNeedsNoInventory() throws IOException {
         policy("backup: {to: /mnt/nas}\n");
 
-        assertThat(Program.in(directory).run(List.of("policy", "set", "backup.to", "none", "--policy", files.getFirst().toString())).code()).isZero();
+        assertThat(Program.in(directory)
+                        .run(List.of(
+                                "policy",
+                                "set",
+                                "backup.to",
+                                "none",
+                                "--policy",
+                                files.getFirst().toString()))
+                        .code())
+                .isZero();
         assertThat(run("get", "backup.to").out()).isEqualTo("\n");
     }
 }

@@ -496,12 +496,19 @@ final class ConfigDriftTest {
         assertThat(scan("config.drift").with("fail")).isEmpty();
 
         cluster.share("/etc/pve/user.cfg", users);
-        Invocation ofOtherController = scan("config.drift", "--store", directory.resolve("other.db").toString());
-        assertThat(ofOtherController.with("fail")).as("from the records of the nodes").hasSize(1);
+        Invocation ofOtherController =
+                scan("config.drift", "--store", directory.resolve("other.db").toString());
+        assertThat(ofOtherController.with("fail"))
+                .as("from the records of the nodes")
+                .hasSize(1);
         String revocation = drift().path("message").asString().replaceFirst(".* run (\\w+-\\w+).*", "$1");
         cluster.nodes().forEach(node -> node.without("/var/lib/holdfast/other/%s/access".formatted(revocation)));
-        assertThat(scan("config.drift", "--store", directory.resolve("other.db").toString()).with("fail")).isEmpty();
-assertThat(drift().path("subjects").toString()).as("from the history").contains("returned-access ci@pve!deploy");
+        assertThat(scan("config.drift", "--store", directory.resolve("other.db").toString())
+                        .with("fail"))
+                .isEmpty();
+        assertThat(drift().path("subjects").toString())
+                .as("from the history")
+                .contains("returned-access ci@pve!deploy");
 
         assertThat(run("approve", "last", "--why", "test").out()).contains("ci@pve!deploy");
         assertThat(scan("config.drift").with("pass")).hasSize(1);

@@ -59,10 +59,10 @@ public record ConfigNotes(List<String> accepted, Lacking lacking, List<Change> o
         }
 
         public boolean isReturnedAccess() {
- return hasHeading(RETURNED);
-}
+            return hasHeading(RETURNED);
+        }
 
-public boolean hasHeading(String line) {
+        public boolean hasHeading(String line) {
             return id.startsWith(digest(line));
         }
 
@@ -77,8 +77,8 @@ public boolean hasHeading(String line) {
 
     public static final int KEPT = 2000;
 
-/** The heading in the ID of an ended access that is back. The history stores such IDs. */
-public static final String RETURNED = "returned access:";
+    /** The heading in the ID of an ended access that is back. The history stores such IDs. */
+    public static final String RETURNED = "returned access:";
 
     private static final String ACCEPTED = "routine-change";
     private static final String PARTIAL = "not-compared";
@@ -148,11 +148,11 @@ public static final String RETURNED = "returned access:";
     }
 
     public List<FaultId> details() {
- return details(0);
-}
+        return details(0);
+    }
 
-/** Takes the number of open changes that precede these in the same finding. */
-public List<FaultId> details(int preceding) {
+    /** Takes the number of open changes that precede these in the same finding. */
+    public List<FaultId> details(int preceding) {
         List<FaultId> details = new ArrayList<>();
         accepted.stream().limit(KEPT).forEach(change -> details.add(new FaultId(ACCEPTED, change)));
         if (accepted.size() > KEPT) {
@@ -165,7 +165,9 @@ public List<FaultId> details(int preceding) {
             Change change = open.get(i);
             String author = Clean.line(change.author().replace(']', ')'), AUTHOR_LENGTH);
             details.add(new FaultId(
-                    OPEN, "%04d %s [%s] %s".formatted(preceding + i, change.id(), author, Clean.line(change.text(), TEXT_LENGTH))));
+                    OPEN,
+                    "%04d %s [%s] %s"
+                            .formatted(preceding + i, change.id(), author, Clean.line(change.text(), TEXT_LENGTH))));
         }
         return details;
     }

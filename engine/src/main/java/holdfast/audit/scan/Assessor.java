@@ -1,6 +1,5 @@
 package holdfast.audit.scan;
 
-import holdfast.remote.cached.AccessLedger;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.InventoryGap;
@@ -20,6 +19,7 @@ import holdfast.model.proxmox.NodeFacts;
 import holdfast.model.proxmox.Quorum;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.MemberState;
+import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
@@ -136,7 +136,8 @@ final class Assessor {
             Datacenter datacenter,
             ApiUsageHistory memory,
             Optional<ConfigSnapshot.Approved> approved,
-            Optional<Review> review, AccessLedger ledger) {
+            Optional<Review> review,
+            AccessLedger ledger) {
         List<ScannedNode> members = ScannedNode.machines(datacenter.nodes());
         List<Evaluator.Read> read = members.stream()
                 .map(member -> new Evaluator.Read(

@@ -23,7 +23,8 @@ record CachingSource(
         Source source,
         ApiUsageHistory memory,
         Optional<ConfigSnapshot.Approved> approvedConfig,
-        Optional<Review> review, AccessLedger accessLedger)
+        Optional<Review> review,
+        AccessLedger accessLedger)
         implements Source {
 
     @Override

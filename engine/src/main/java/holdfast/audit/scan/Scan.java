@@ -248,7 +248,11 @@ public final class Scan {
                 assessed.put(
                         datacenter,
                         evaluators.submit(() -> assessor.assessDatacenter(
-                                datacenter, memory(datacenter), approvedConfig(datacenter), past.review(), past.accessLedger(datacenter.key(), datacenter.hosts()))));
+                                datacenter,
+                                memory(datacenter),
+                                approvedConfig(datacenter),
+                                past.review(),
+                                past.accessLedger(datacenter.key(), datacenter.hosts()))));
             }
         }
 

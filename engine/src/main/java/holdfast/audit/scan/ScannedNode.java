@@ -1,6 +1,5 @@
 package holdfast.audit.scan;
 
-import holdfast.remote.cached.AccessLedger;
 import holdfast.audit.check.Check;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
@@ -9,6 +8,7 @@ import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.model.proxmox.Pmxcfs;
 import holdfast.model.service.LoadFault;
+import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
@@ -129,12 +129,15 @@ final class ScannedNode {
     /** As {@link #source(ApiUsageHistory)}, with the data of the cluster's members. */
     Reading<Source> source(ApiUsageHistory memory, List<Source> members) {
         return outputs.then(SpooledOutputs::readings)
-                .map(readings ->
-                        new CachingSource(readings.among(members), memory, Optional.empty(), Optional.empty(), AccessLedger.EMPTY));
+                .map(readings -> new CachingSource(
+                        readings.among(members), memory, Optional.empty(), Optional.empty(), AccessLedger.EMPTY));
     }
 
     Reading<Source> source(
-            ApiUsageHistory memory, Optional<ConfigSnapshot.Approved> approved, Optional<Review> review, AccessLedger ledger) {
+            ApiUsageHistory memory,
+            Optional<ConfigSnapshot.Approved> approved,
+            Optional<Review> review,
+            AccessLedger ledger) {
         return outputs.then(SpooledOutputs::readings)
                 .map(readings -> new CachingSource(readings, memory, approved, review, ledger));
     }

@@ -1,14 +1,14 @@
 package holdfast.base.yaml;
 
-import java.util.Collections;
-import java.util.regex.MatchResult;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -19,7 +19,7 @@ public final class YamlEditor {
 
     private static final Pattern DOCUMENT_END = Pattern.compile("(?m)^[.]{3}(?=\\s)");
 
-private YamlEditor() {}
+    private YamlEditor() {}
 
     /** Returns the value below these keys. */
     public static Optional<Value> find(String text, List<String> path) {
@@ -122,13 +122,17 @@ private YamlEditor() {}
     /** Removes the entry below these keys, and each map above it that this leaves empty; empty if the edit would have any other effect. */
     public static Optional<String> remove(String text, List<String> path) {
         List<String> above = path.subList(0, path.size() - 1);
-        if (!(find(text, above).orElse(null) instanceof Value.Mapping map) || map.get(path.getLast()).isEmpty()) {
+        if (!(find(text, above).orElse(null) instanceof Value.Mapping map)
+                || map.get(path.getLast()).isEmpty()) {
             return Optional.of(text);
         }
         Value.Entry entry = Objects.requireNonNull(map.entries().get(path.getLast()));
-        List<Leaf> expected = leaves(text).stream().filter(leaf -> Collections.indexOfSubList(leaf.path(), path) != 0).toList();
+        List<Leaf> expected = leaves(text).stream()
+                .filter(leaf -> Collections.indexOfSubList(leaf.path(), path) != 0)
+                .toList();
         return Optional.of(cut(text, map, entry.where(), entry.value()))
-                .filter(edited -> hasExactly(edited, expected) && find(edited, path).isEmpty())
+                .filter(edited ->
+                        hasExactly(edited, expected) && find(edited, path).isEmpty())
                 .map(edited -> removeIfEmpty(edited, above));
     }
 
@@ -141,23 +145,31 @@ private YamlEditor() {}
     public static Optional<String> replaceItem(String text, List<String> path, int index, Value.Mapping wanted) {
         String edited = text;
         for (Map.Entry<String, Value.Entry> field : wanted.entries().entrySet()) {
-            edited = withValues(edited, path, index, field.getKey(), items(field.getValue().value()));
+            edited = withValues(
+                    edited, path, index, field.getKey(), items(field.getValue().value()));
         }
         List<Leaf> expected = new ArrayList<>(leaves(text));
         itemAt(text, path, index).ifPresent(old -> expected.remove(new Leaf(path, flow(old), /* isItem= */ true)));
         expected.add(new Leaf(path, flow(wanted), /* isItem= */ true));
         return hasExactly(edited, expected)
                 ? Optional.of(edited)
-                : add(text, path, "- " + flow(wanted)).flatMap(longer -> removeItem(longer, path, positionOf(longer, path, itemAt(text, path, index).orElseThrow())));
+                : add(text, path, "- " + flow(wanted))
+                        .flatMap(longer -> removeItem(
+                                longer,
+                                path,
+                                positionOf(
+                                        longer, path, itemAt(text, path, index).orElseThrow())));
     }
 
     /** Returns the index of an equal item in the list below these keys. */
-public static int positionOf(String text, List<String> path, Value item) {
+    public static int positionOf(String text, List<String> path, Value item) {
         return items(find(text, path).orElseThrow()).indexOf(flow(item));
     }
 
     private static Optional<Value> itemAt(String text, List<String> path, int index) {
-        return find(text, path).orElse(null) instanceof Value.Sequence list ? list.items().stream().skip(index).findFirst() : Optional.empty();
+        return find(text, path).orElse(null) instanceof Value.Sequence list
+                ? list.items().stream().skip(index).findFirst()
+                : Optional.empty();
     }
 
     /** Edits one list within an item. The caller must verify the result. */
@@ -173,15 +185,21 @@ public static int positionOf(String text, List<String> path, Value item) {
                 edited = cut(edited, list, value.where(), value);
             }
         }
-        List<String> added = wanted.stream().filter(value -> !items(list).contains(value)).toList();
+        List<String> added =
+                wanted.stream().filter(value -> !items(list).contains(value)).toList();
         if (added.isEmpty() || !edited.equals(text)) {
             return edited;
         }
         if (!YamlSpans.isFlow(text, list)) {
             return insert(text, item, List.of(field), "[" + String.join(", ", added) + "]", /* isFirst= */ false);
         }
-        int end = list.items().isEmpty() ? YamlSpans.start(text, list.where()) + 1 : YamlSpans.end(text, list.items().getLast());
-        return text.substring(0, end) + (list.items().isEmpty() ? "" : ", ") + String.join(", ", added) + text.substring(end);
+        int end = list.items().isEmpty()
+                ? YamlSpans.start(text, list.where()) + 1
+                : YamlSpans.end(text, list.items().getLast());
+        return text.substring(0, end)
+                + (list.items().isEmpty() ? "" : ", ")
+                + String.join(", ", added)
+                + text.substring(end);
     }
 
     /** Removes the entry below these keys if it has no value, and then each map above it that this leaves empty. */
@@ -331,7 +349,12 @@ public static int positionOf(String text, List<String> path, Value item) {
                             + tail.substring(1).stripLeading());
         } else if (depth == 0) {
             // A new section belongs before the marker that ends the document.
-            int end = DOCUMENT_END.matcher(text).results().mapToInt(MatchResult::start).findFirst().orElse(text.length());
+            int end = DOCUMENT_END
+                    .matcher(text)
+                    .results()
+                    .mapToInt(MatchResult::start)
+                    .findFirst()
+                    .orElse(text.length());
             String body = text.substring(0, end);
             return body + (body.isBlank() ? "" : "\n") + indented(rest, head.length()) + "\n" + text.substring(end);
         } else {

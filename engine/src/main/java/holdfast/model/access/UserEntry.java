@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public record UserEntry(Kind kind, String subject, String part, String path) {
 
     public static final String ENABLE = "enable";
- public static final String NAME = "name";
+    public static final String NAME = "name";
     public static final String COMMENT = "comment";
     public static final String EXPIRY = "expiry";
 
@@ -63,7 +63,8 @@ public record UserEntry(Kind kind, String subject, String part, String path) {
                     all,
                     Kind.USER,
                     id,
-                    Map.of(ENABLE,
+                    Map.of(
+                            ENABLE,
                             user.enabled() ? "1" : "0",
                             EXPIRY,
                             Long.toString(user.expires()),

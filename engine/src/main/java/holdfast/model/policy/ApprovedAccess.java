@@ -1,7 +1,7 @@
 package holdfast.model.policy;
 
-import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Cidr;
+import holdfast.base.text.PublicKeyLine;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -19,7 +19,7 @@ public record ApprovedAccess(String key, Object value) {
 
     private static final String ADMINS = "host.admins";
     private static final String ADMIN_KEYS = "host.admin_keys";
-private static final String BREAK_GLASS = "sshd.break_glass";
+    private static final String BREAK_GLASS = "sshd.break_glass";
     private static final String ROOT_LOGIN = "sshd.root_login";
     private static final String PEERS = "sshd.root_login_from_peers";
     private static final String PASSWORDS = "sshd.password_authentication";
@@ -59,7 +59,7 @@ private static final String BREAK_GLASS = "sshd.break_glass";
                         each(USERS, host.rootUsers().stream()),
                         each(COMMANDS, host.acceptedSudoCommands().stream()),
                         each(ADMIN_KEYS, host.adminKeys().stream()),
- each(ADMINS, host.accounts().stream()))
+                        each(ADMINS, host.accounts().stream()))
                 .flatMap(approvals -> approvals)
                 .distinct()
                 .toList();
@@ -133,7 +133,8 @@ private static final String BREAK_GLASS = "sshd.break_glass";
                 new Policy.Host(
                         host.rootUsers().isEmpty() ? List.of() : users,
                         extended(host.acceptedSudoCommands(), COMMANDS, String.class),
-                        host.adminUser(), extended(host.adminKeys(), ADMIN_KEYS, PublicKeyLine.class),
+                        host.adminUser(),
+                        extended(host.adminKeys(), ADMIN_KEYS, PublicKeyLine.class),
                         host.admins(),
                         host.rootPasswordDays(),
                         host.fail2ban(),
@@ -154,7 +155,7 @@ private static final String BREAK_GLASS = "sshd.break_glass";
         return key + ": "
                 + switch (value) {
                     case Admin admin -> admin.name();
-case PublicKeyLine line -> line.describe();
+                    case PublicKeyLine line -> line.describe();
                     case Cidr network -> network.shortest();
                     case RootLogin login -> login.label();
                     case PrivateService service ->

@@ -14,13 +14,15 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The root CAs that users' browsers and API clients trust, in addition to those that the nodes trust.
  *
  * @param path the path as given in the policy; empty for none
+ * @param file where it was read
  */
-public record CaFile(String path, List<X509Certificate> authorities) {
+public record CaFile(String path, List<X509Certificate> authorities, Optional<Path> file) {
 
     public static final CaFile NONE = new CaFile("", List.of());
 
@@ -29,6 +31,10 @@ public record CaFile(String path, List<X509Certificate> authorities) {
 
     public CaFile {
         authorities = List.copyOf(authorities);
+    }
+
+    public CaFile(String path, List<X509Certificate> authorities) {
+        this(path, authorities, Optional.empty());
     }
 
     /** Thrown if no CA certificates can be read from the file. */
@@ -67,7 +73,7 @@ public record CaFile(String path, List<X509Certificate> authorities) {
             if (found.isEmpty()) {
                 throw new InvalidCaFileException(file + " contains no certificate");
             }
-            return new CaFile(path, found);
+            return new CaFile(path, found, Optional.of(file));
         } catch (NoSuchFileException | InvalidPathException e) {
             throw new InvalidCaFileException("file not found: " + path);
         } catch (IOException e) {

@@ -1,18 +1,19 @@
 package holdfast.model.policy;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import holdfast.base.text.PublicKeyLine;
-import java.util.stream.Collectors;
-import holdfast.base.yaml.Value;
-import java.util.Collection;
-import java.util.Set;
-import java.util.LinkedHashSet;
-import java.util.HashMap;
 import holdfast.base.problem.Problems;
+import holdfast.base.text.PublicKeyLine;
+import holdfast.base.yaml.Value;
 import holdfast.base.yaml.YamlEditor;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 /**
  * Compares the items of the policy's lists by their meaning. An item that approves several accesses, such as a user with
  * two sources, consists of one part for each. Two spellings of a network or of a key are the same part.
@@ -24,7 +25,12 @@ final class ListItems {
 
     /** The fields in which an item lists its parts. */
     private static final Map<String, List<String>> DIVIDED_BY = Map.of(
-            LoginExceptions.PASSWORD_KEY, List.of("from"), PrivateService.KEY, List.of("ports", "from"), ADMINS, List.of("keys"));
+            LoginExceptions.PASSWORD_KEY,
+            List.of("from"),
+            PrivateService.KEY,
+            List.of("ports", "from"),
+            ADMINS,
+            List.of("keys"));
 
     private final PolicyEntry entry;
     private final String file;
@@ -41,7 +47,9 @@ final class ListItems {
 
     /** Returns the items that a policy has in this list, as plain values. */
     List<?> itemsOf(Policy policy) {
-        return entry.definition().orElseThrow().get().apply(policy) instanceof Collection<?> all ? List.copyOf(all) : List.of();
+        return entry.definition().orElseThrow().get().apply(policy) instanceof Collection<?> all
+                ? List.copyOf(all)
+                : List.of();
     }
 
     Set<Object> partsOf(Policy policy) {
@@ -53,7 +61,9 @@ final class ListItems {
     /** Returns the parts of one item in YAML; none if it is invalid. */
     Set<Object> partsOf(String yaml) {
         String text = YamlEditor.nested(entry.path(), "[" + yaml + "]");
-        return partsOf(new PolicyFiles(List.of(file), List.of(text)).read(new Problems()).base());
+        return partsOf(new PolicyFiles(List.of(file), List.of(text))
+                .read(new Problems())
+                .base());
     }
 
     /** Each part of a map is a map with one value in each field. */
@@ -81,8 +91,11 @@ final class ListItems {
     private static Object meaning(Object value) {
         return switch (value) {
             case Collection<?> items -> items.stream().map(ListItems::meaning).collect(Collectors.toSet());
-            case Map<?, ?> map -> map.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, field -> meaning(field.getValue())));
-            case String text -> PublicKeyLine.parse(text).map(PublicKeyLine::fingerprint).orElse(text);
+            case Map<?, ?> map ->
+                map.entrySet().stream()
+                        .collect(Collectors.toMap(Map.Entry::getKey, field -> meaning(field.getValue())));
+            case String text ->
+                PublicKeyLine.parse(text).map(PublicKeyLine::fingerprint).orElse(text);
             default -> value;
         };
     }
@@ -105,13 +118,15 @@ final class ListItems {
     }
 
     /** Returns the items that approve everything that this one does, except for one part. */
-    List<Value.Mapping> without(Value item, Object part) { List<Value.Mapping> rest = new ArrayList<>();
+    List<Value.Mapping> without(Value item, Object part) {
+        List<Value.Mapping> rest = new ArrayList<>();
         Value affected = item;
         for (String field : fields()) {
             List<Value> others = new ArrayList<>();
             List<Value> matching = new ArrayList<>();
             for (Value value : valuesOf(item, field)) {
-                boolean matches = partsOf(YamlEditor.flow(with(item, field, List.of(value)))).contains(part);
+                boolean matches = partsOf(YamlEditor.flow(with(item, field, List.of(value))))
+                        .contains(part);
                 (matches ? matching : others).add(value);
             }
             if (!others.isEmpty()) {
@@ -123,7 +138,9 @@ final class ListItems {
     }
 
     static List<Value> valuesOf(Value item, String field) {
-        return YamlEditor.find(item, List.of(field)).orElse(null) instanceof Value.Sequence list ? list.items() : List.of();
+        return YamlEditor.find(item, List.of(field)).orElse(null) instanceof Value.Sequence list
+                ? list.items()
+                : List.of();
     }
 
     static Value.Mapping with(Value item, String field, List<Value> values) {

@@ -7,12 +7,9 @@ import holdfast.base.yaml.Yaml;
 import holdfast.base.yaml.YamlEditor;
 import holdfast.base.yaml.YamlWriter;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -49,14 +46,17 @@ public final class PolicyEditor {
         }
         ListItems list = listOf(files, entry);
         // One part at a time, because each can be in another item or layer. An administrator has only one item.
-        boolean isDivided = (entry.operation() == PolicyEntry.Operation.REMOVE || entry.key().equals(ListItems.ADMINS))
+        boolean isDivided = (entry.operation() == PolicyEntry.Operation.REMOVE
+                        || entry.key().equals(ListItems.ADMINS))
                 && entry.definition().orElseThrow().type() instanceof PolicyKeys.Type.Maps;
         Optional<PolicyFiles> edited = Optional.of(files);
         for (String value : entry.values()) {
             for (String item : isDivided ? list.divided(entry.yaml(value)) : List.of(value)) {
                 PolicyEntry one = new PolicyEntry(entry.operation(), entry.key(), List.of(item), entry.target());
                 Set<Object> parts = list.partsOf(one.yaml(item));
-                edited = edited.flatMap(present -> entry.operation() == PolicyEntry.Operation.ADD ? add(present, one, parts) : remove(present, one, parts));
+                edited = edited.flatMap(present -> entry.operation() == PolicyEntry.Operation.ADD
+                        ? add(present, one, parts)
+                        : remove(present, one, parts));
             }
         }
         return edited;
@@ -70,14 +70,14 @@ public final class PolicyEditor {
         int index = candidates(files, entry).getFirst();
         PolicyEntry placed = inExistingOverride(files, index, entry);
         PolicyEntry common = entry.on(PolicyTarget.ALL);
-        String items = files.items(index, placed).stream().map(YamlEditor::flow).collect(Collectors.joining(", ", "[", "]"));
-        PolicyFiles alone = new PolicyFiles(List.of("policy.yml"), List.of(YamlEditor.nested(common.path(), items) + "\n"));
+        String items =
+                files.items(index, placed).stream().map(YamlEditor::flow).collect(Collectors.joining(", ", "[", "]"));
+        PolicyFiles alone =
+                new PolicyFiles(List.of("policy.yml"), List.of(YamlEditor.nested(common.path(), items) + "\n"));
         return new PolicyEditor(List.of())
                 .apply(alone, common)
                 .filter(edited -> !edited.equals(alone))
-                .map(edited -> edited.items(0, common).stream()
-                        .map(item -> item instanceof Value.Scalar scalar ? scalar.text() : YamlEditor.flow(item))
-                        .toList())
+                .map(edited -> textsOf(edited, 0, common))
                 .map(values -> new PolicyEntry(PolicyEntry.Operation.SET, entry.key(), values, placed.target()))
                 .orElse(entry);
     }
@@ -93,7 +93,10 @@ public final class PolicyEditor {
 
     /** Reports a value that the key does not accept. A relative path is resolved like one in the last file. */
     public static void validate(PolicyFiles files, PolicyEntry entry, Problems problems) {
-        if (entry.operation() == PolicyEntry.Operation.UNSET) {
+        boolean removesListed = entry.operation() == PolicyEntry.Operation.REMOVE
+                && IntStream.range(0, files.texts().size())
+                        .anyMatch(index -> textsOf(files, index, entry).containsAll(entry.values()));
+        if (entry.operation() == PolicyEntry.Operation.UNSET || removesListed) {
             return;
         }
         settingOf(files, entry, entry.yaml(), problems);
@@ -128,20 +131,24 @@ public final class PolicyEditor {
     }
 
     private static Set<Object> items(Policies policies, PolicyEntry entry, List<String> host) {
-        return new ListItems(entry, "policy").partsOf(policies.forHost(host.getFirst(), host.subList(1, host.size())).base());
+        return new ListItems(entry, "policy")
+                .partsOf(policies.forHost(host.getFirst(), host.subList(1, host.size()))
+                        .base());
     }
 
     /** Whether a policy has a part of one of an entry's items. */
     public static boolean hasItemOf(Policy policy, PolicyEntry entry) {
         ListItems list = new ListItems(entry, "policy");
-        return entry.values().stream().anyMatch(value -> !Collections.disjoint(list.partsOf(policy), list.partsOf(entry.yaml(value))));
+        return entry.values().stream()
+                .anyMatch(value -> !Collections.disjoint(list.partsOf(policy), list.partsOf(entry.yaml(value))));
     }
 
     private static Optional<PolicyFiles> unset(PolicyFiles files, PolicyEntry entry) {
         PolicyFiles edited = files;
         for (int index = 0; index < files.texts().size(); index++) {
             String text = files.texts().get(index);
-            Optional<String> shorter = YamlEditor.remove(text, inExistingOverride(files, index, entry).path());
+            Optional<String> shorter = YamlEditor.remove(
+                    text, inExistingOverride(files, index, entry).path());
             if (shorter.isEmpty() || !(files.isEditable(index) || shorter.get().equals(text))) {
                 return Optional.empty();
             }
@@ -157,14 +164,19 @@ public final class PolicyEditor {
         Optional<String> present = YamlEditor.find(text, placed.path()).map(YamlEditor::flow);
         Object wanted = settingOf(files, entry, entry.yaml(), new Problems());
         Problems ofPresent = new Problems();
-        if (present.filter(yaml -> settingOf(files, entry, yaml, ofPresent).equals(wanted) && ofPresent.isEmpty()).isPresent()) {
+        if (present.filter(yaml -> settingOf(files, entry, yaml, ofPresent).equals(wanted) && ofPresent.isEmpty())
+                .isPresent()) {
             return Optional.of(files);
         }
         // An invalid value can be of another type, such as a text in place of a list.
         return YamlEditor.set(text, placed.path(), entry.yaml())
-                .filter(edited -> YamlEditor.find(edited, placed.path()).filter(value -> !value.isNull()).isPresent())
-                .or(() -> YamlEditor.remove(text, placed.path()).filter(any -> !ofPresent.isEmpty()).flatMap(rest -> YamlEditor.add(rest, placed.path(), entry.yaml())))
-.filter(edited -> files.isEditable(index))
+                .filter(edited -> YamlEditor.find(edited, placed.path())
+                        .filter(value -> !value.isNull())
+                        .isPresent())
+                .or(() -> YamlEditor.remove(text, placed.path())
+                        .filter(any -> !ofPresent.isEmpty())
+                        .flatMap(rest -> YamlEditor.add(rest, placed.path(), entry.yaml())))
+                .filter(edited -> files.isEditable(index))
                 .map(edited -> files.with(index, edited));
     }
 
@@ -210,7 +222,7 @@ public final class PolicyEditor {
     /** An override cannot take an item away, so an item of a wider layer moves to an override for its other hosts. */
     private Optional<PolicyFiles> remove(PolicyFiles files, PolicyEntry entry, Set<Object> parts) {
         if (parts.isEmpty()) {
-            return Optional.empty();
+            return removeInvalid(files, entry);
         }
         PolicyFiles edited = files;
         for (int index = files.texts().size() - 1; index >= 0; index--) {
@@ -232,6 +244,25 @@ public final class PolicyEditor {
                 .filter(after -> hasEffect(files, after, entry, parts));
     }
 
+    /** An invalid item has no meaning, so its text is compared. */
+    private static Optional<PolicyFiles> removeInvalid(PolicyFiles files, PolicyEntry entry) {
+        for (int index = 0; index < files.texts().size(); index++) {
+            int file = index;
+            int position = textsOf(files, file, entry).indexOf(entry.values().getFirst());
+            if (position >= 0 && files.isEditable(file)) {
+                return YamlEditor.removeItem(files.texts().get(file), entry.path(), position)
+                        .map(text -> files.with(file, text));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static List<String> textsOf(PolicyFiles files, int index, PolicyEntry entry) {
+        return files.items(index, entry).stream()
+                .map(item -> item instanceof Value.Scalar scalar ? scalar.text() : YamlEditor.flow(item))
+                .toList();
+    }
+
     /** Whether a host of the target still has the item, and this layer applies to it. */
     private boolean isInherited(PolicyFiles files, PolicyEntry entry, Set<Object> parts, PolicyTarget layer) {
         Policies policies = files.read(new Problems());
@@ -245,18 +276,23 @@ public final class PolicyEditor {
                         && items(policies, entry, host).containsAll(parts));
     }
 
-    private static Optional<PolicyFiles> removeFrom(PolicyFiles files, int index, PolicyEntry entry, Set<Object> parts) {
+    private static Optional<PolicyFiles> removeFrom(
+            PolicyFiles files, int index, PolicyEntry entry, Set<Object> parts) {
         String text = files.texts().get(index);
         List<Value> listed = files.items(index, entry);
         ListItems list = listOf(files, entry);
         for (int i = listed.size() - 1; i >= 0; i--) {
             if (list.partsOf(YamlEditor.flow(listed.get(i))).containsAll(parts)) {
-                Optional<String> shorter = replaced(text, entry.path(), listed.get(i), list.without(listed.get(i), parts.iterator().next()))
+                Optional<String> shorter = replaced(
+                                text,
+                                entry.path(),
+                                listed.get(i),
+                                list.without(listed.get(i), parts.iterator().next()))
                         .filter(any -> files.isEditable(index));
                 if (shorter.isEmpty()) {
                     return Optional.empty();
                 }
-// An empty list at the top level can replace that of an earlier file. In an override, it has no effect.
+                // An empty list at the top level can replace that of an earlier file. In an override, it has no effect.
                 text = entry.target().isAll() ? shorter.get() : YamlEditor.removeIfEmpty(shorter.get(), entry.path());
             }
         }
@@ -270,7 +306,9 @@ public final class PolicyEditor {
             return YamlEditor.removeItem(text, path, position);
         }
         Optional<String> edited = YamlEditor.replaceItem(text, path, position, rest.getFirst());
-        return rest.size() == 1 ? edited : edited.flatMap(first -> YamlEditor.add(first, path, "- " + YamlEditor.flow(rest.getLast())));
+        return rest.size() == 1
+                ? edited
+                : edited.flatMap(first -> YamlEditor.add(first, path, "- " + YamlEditor.flow(rest.getLast())));
     }
 
     private List<String> hostsThatLost(PolicyFiles before, PolicyFiles after, PolicyEntry entry, Set<Object> parts) {

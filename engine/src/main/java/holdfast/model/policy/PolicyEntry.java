@@ -27,7 +27,7 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
         SET,
         ADD,
         REMOVE,
-UNSET;
+        UNSET;
 
         public String word() {
             return name().toLowerCase(Locale.ROOT);
@@ -207,8 +207,10 @@ UNSET;
                 String where = entry.target.isAll() ? "" : " for " + entry.target.key();
                 comments.add("# remove %s from %s%s".formatted(String.join(", ", entry.values), entry.key, where));
             } else if (entry.operation == Operation.UNSET) {
-                comments.add("# delete %s%s".formatted(entry.key, entry.target.isAll() ? "" : " for " + entry.target.key()));
-            } else { byPath.merge(entry.path(), entry, PolicyEntry::withValuesOf);
+                comments.add(
+                        "# delete %s%s".formatted(entry.key, entry.target.isAll() ? "" : " for " + entry.target.key()));
+            } else {
+                byPath.merge(entry.path(), entry, PolicyEntry::withValuesOf);
             }
         }
         String text = "";

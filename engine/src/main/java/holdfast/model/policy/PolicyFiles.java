@@ -46,7 +46,9 @@ public record PolicyFiles(List<String> names, List<String> texts) {
 
     /** Returns the items that one file has at the place of an entry. */
     List<Value> items(int index, PolicyEntry entry) {
-        return YamlEditor.find(texts.get(index), entry.path()).orElse(null) instanceof Value.Sequence list ? list.items() : List.of();
+        return YamlEditor.find(texts.get(index), entry.path()).orElse(null) instanceof Value.Sequence list
+                ? list.items()
+                : List.of();
     }
 
     /** Returns the items that any file or override has for the key of an entry. */
@@ -62,7 +64,8 @@ public record PolicyFiles(List<String> names, List<String> texts) {
 
     /** Whether any file has a value at the place of an entry, even for an unknown key. */
     public boolean has(PolicyEntry entry) {
-        return texts.stream().anyMatch(text -> YamlEditor.find(text, entry.path()).isPresent());
+        return texts.stream()
+                .anyMatch(text -> YamlEditor.find(text, entry.path()).isPresent());
     }
 
     /** The editor writes YAML, which would make a JSON file invalid. */

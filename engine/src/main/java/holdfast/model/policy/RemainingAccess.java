@@ -1,12 +1,14 @@
 package holdfast.model.policy;
 
+import holdfast.base.text.Cidr;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
-import holdfast.base.text.Cidr;
-import java.util.Objects;
-import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
 /** Finds the items of a policy that still grant what a removal was to end, such as a wider network. */
 public final class RemainingAccess {
 
@@ -51,35 +53,64 @@ public final class RemainingAccess {
                 find(ListItems.ADMIN_KEYS, part);
                 find(ListItems.ADMINS, Map.of("keys", part));
             }
-            case "host.root_users" -> find(ListItems.ADMINS, Map.of("name", part));
-            case LoginExceptions.ROOT_KEY -> find(LoginExceptions.PASSWORD_KEY, Map.of("user", "root", "from", part));
+            case ListItems.ADMINS -> {
+                find(ApprovedAccess.KEYS, String.valueOf(fields.get("keys")));
+                findAdminUser(fields.get("name"));
+            }
+            case "host.root_users" -> {
+                find(ListItems.ADMINS, Map.of("name", part));
+                findAdminUser(part);
+            }
+            case LoginExceptions.ROOT_KEY -> {
+                find(LoginExceptions.PASSWORD_KEY, Map.of("user", "root", "from", part));
+                if (policy.sshd().rootLogin() != RootLogin.NO) {
+                    grants.add(new Grant(
+                            "sshd.root_login", policy.sshd().rootLogin().label(), /* isComplete= */ true));
+                }
+            }
+            case LoginExceptions.PASSWORD_KEY -> {
+                boolean isAllowed =
+                        !"root".equals(fields.get("user")) || policy.sshd().rootLogin() == RootLogin.YES;
+                if (policy.sshd().passwordAuthentication() && isAllowed) {
+                    grants.add(new Grant("sshd.password_authentication", "true", /* isComplete= */ true));
+                }
+            }
             case PrivateService.KEY -> find("firewall.public_ports", String.valueOf(fields.get("ports")));
             default -> {}
         }
     }
 
+    private void findAdminUser(@Nullable Object name) {
+        policy.host()
+                .adminUser()
+                .filter(user -> user.equals(name))
+                .ifPresent(user -> grants.add(new Grant("host.admin_user", user, /* isComplete= */ true)));
+    }
+
     private void find(String key, Object removed) {
-        ListItems list = new ListItems(new PolicyEntry(removal.operation(), key, List.of(), PolicyTarget.ALL), "policy");
+        ListItems list =
+                new ListItems(new PolicyEntry(removal.operation(), key, List.of(), PolicyTarget.ALL), "policy");
         for (Object item : list.itemsOf(policy)) {
             List<Object> parts = list.partsOfItem(item);
             if (parts.stream().anyMatch(part -> includes(part, removed) || hasSameName(key, part, removed))) {
                 grants.add(new Grant(key, PolicyText.line(item), /* isComplete= */ true));
-            } else if (key.equals(removal.key()) && parts.stream().anyMatch(part -> includes(removed, part))) {
+            } else if (key.equals(removal.key()) && parts.stream().anyMatch(part -> overlaps(part, removed))) {
                 grants.add(new Grant(key, PolicyText.line(item), /* isComplete= */ false));
             }
         }
     }
 
-    /** Two such items that share a member or a permission. */
+    /** Whether two such items share a member or a permission. */
     private static boolean hasSameName(String key, Object listed, Object removed) {
         String name = NAMED_BY.get(key);
         return name != null
                 && listed instanceof Map<?, ?> fields
                 && removed instanceof Map<?, ?> wanted
                 && Objects.equals(fields.get(name), wanted.get(name))
-                && wanted.entrySet().stream().anyMatch(field -> field.getValue() instanceof Set<?> values
-                        && fields.get(field.getKey()) instanceof Set<?> others
-                        && !Collections.disjoint(values, others));
+                && wanted.entrySet().stream()
+                        .anyMatch(field -> field.getValue() instanceof Set<?> values
+                                && fields.get(field.getKey()) instanceof Set<?> others
+                                && !Collections.disjoint(values, others));
     }
 
     private static boolean includes(Object wider, Object narrower) {
@@ -92,9 +123,28 @@ public final class RemainingAccess {
         String first = wider.toString();
         String second = narrower.toString();
         if (isPorts(first) && isPorts(second)) {
-            return PrivateService.first(first) <= PrivateService.first(second) && PrivateService.last(second) <= PrivateService.last(first);
+            return PrivateService.first(first) <= PrivateService.first(second)
+                    && PrivateService.last(second) <= PrivateService.last(first);
         }
-        return wider.equals(narrower) || Cidr.parse(first).flatMap(network -> Cidr.parse(second).filter(network::covers)).isPresent();
+        return wider.equals(narrower)
+                || Cidr.parse(first)
+                        .flatMap(network -> Cidr.parse(second).filter(network::covers))
+                        .isPresent();
+    }
+
+    private static boolean overlaps(Object one, Object other) {
+        if (one instanceof Map<?, ?> fields && other instanceof Map<?, ?> wanted) {
+            return wanted.entrySet().stream().allMatch(field -> {
+                Object value = fields.get(field.getKey());
+                return value != null && overlaps(value, field.getValue());
+            });
+        }
+        String first = one.toString();
+        String second = other.toString();
+        return isPorts(first) && isPorts(second)
+                ? PrivateService.first(first) <= PrivateService.last(second)
+                        && PrivateService.first(second) <= PrivateService.last(first)
+                : includes(one, other) || includes(other, one);
     }
 
     private static boolean isPorts(String text) {

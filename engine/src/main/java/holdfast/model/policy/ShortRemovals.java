@@ -1,14 +1,16 @@
 package holdfast.model.policy;
 
-import holdfast.base.yaml.YamlEditor;
-import java.util.List;
-import java.util.ArrayList;
-import holdfast.base.yaml.YamlWriter;
-import java.util.Map;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.yaml.Value;
+import holdfast.base.yaml.YamlEditor;
+import holdfast.base.yaml.YamlWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+
 /** Lets a removal name an administrator or a tenant by its name, and a key by its fingerprint. */
 public final class ShortRemovals {
 
@@ -16,27 +18,54 @@ public final class ShortRemovals {
 
     private ShortRemovals() {}
 
-    /** Returns the entry with complete items from the files. A name or fingerprint that they lack is left out. */
-    public static PolicyEntry completed(PolicyFiles files, PolicyEntry entry) {
-        List<Value> listed = files.items(entry);
+    /**
+     * Returns the entry with complete items. A name or fingerprint that no host has is left out, and any other text stays.
+     *
+     * @param policies those of the hosts, to which the inventory may have added items
+     */
+    public static PolicyEntry completed(PolicyFiles files, Collection<Policy> policies, PolicyEntry entry) {
+        List<Value> listed = new ArrayList<>(files.items(entry));
+        for (Policy policy : policies) {
+            List<Object> items = new ArrayList<>(new ListItems(entry, "policy").itemsOf(policy));
+            if (entry.key().equals(ListItems.ADMINS)) {
+                policy.host()
+                        .adminUser()
+                        .ifPresent(name -> items.add(Map.of(
+                                "name",
+                                name,
+                                "keys",
+                                policy.host().adminKeys().stream()
+                                        .map(PublicKeyLine::text)
+                                        .toList())));
+            }
+            items.forEach(item -> YamlEditor.find(entry.yaml(PolicyText.line(item)), List.of())
+                    .ifPresent(listed::add));
+        }
         List<String> values = new ArrayList<>();
         for (String value : entry.values()) {
             Value given = YamlEditor.find(entry.yaml(value), List.of()).orElse(null);
             if (entry.key().equals(ListItems.ADMIN_KEYS) && isFingerprint(value)) {
                 keysWith(value, listed).forEach(values::add);
-            } else if (given != null && NAMED.contains(entry.key())) {
+            } else if (entry.key().equals(ListItems.ADMINS) && isFingerprint(value)) {
+                listed.forEach(admin -> keysWith(value, ListItems.valuesOf(admin, "keys"))
+                        .forEach(key -> values.add(withKey(nameOf(admin), key))));
+            } else if (NAMED.contains(entry.key())
+                    && (given instanceof Value.Mapping || (given != null && value.matches("[\\w.-]+")))) {
                 values.addAll(ofNamed(given, listed));
             } else {
                 values.add(value);
             }
         }
-        return new PolicyEntry(entry.operation(), entry.key(), values, entry.target());
+        return new PolicyEntry(
+                entry.operation(), entry.key(), values.stream().distinct().toList(), entry.target());
     }
 
     private static List<String> ofNamed(Value given, List<Value> listed) {
         String name = given instanceof Value.Scalar scalar ? scalar.text() : nameOf(given);
-        List<Value> same = listed.stream().filter(item -> nameOf(item).equals(name)).toList();
-        boolean isOnlyName = given instanceof Value.Scalar || (given instanceof Value.Mapping map && map.entries().keySet().equals(Set.of("name")));
+        List<Value> same =
+                listed.stream().filter(item -> nameOf(item).equals(name)).toList();
+        boolean isOnlyName = given instanceof Value.Scalar
+                || (given instanceof Value.Mapping map && map.entries().keySet().equals(Set.of("name")));
         if (isOnlyName) {
             return same.stream().map(YamlEditor::flow).toList();
         }
@@ -44,11 +73,17 @@ public final class ShortRemovals {
         if (keys.stream().noneMatch(ShortRemovals::isFingerprint)) {
             return List.of(YamlEditor.flow(given));
         }
-        List<Value> present = same.stream().flatMap(admin -> ListItems.valuesOf(admin, "keys").stream()).toList();
+        List<Value> present = same.stream()
+                .flatMap(admin -> ListItems.valuesOf(admin, "keys").stream())
+                .toList();
         return keys.stream()
                 .flatMap(key -> isFingerprint(key) ? keysWith(key, present) : Stream.of(key))
-                .map(key -> YamlWriter.line(Map.of("name", name, "keys", List.of(key))))
+                .map(key -> withKey(name, key))
                 .toList();
+    }
+
+    private static String withKey(String name, String key) {
+        return YamlWriter.line(Map.of("name", name, "keys", List.of(key)));
     }
 
     private static boolean isFingerprint(String text) {
@@ -56,7 +91,10 @@ public final class ShortRemovals {
     }
 
     private static Stream<String> keysWith(String fingerprint, List<Value> keys) {
-        return texts(keys).stream().filter(line -> PublicKeyLine.parse(line).filter(key -> key.fingerprint().equals(fingerprint)).isPresent());
+        return texts(keys).stream()
+                .filter(line -> PublicKeyLine.parse(line)
+                        .filter(key -> key.fingerprint().equals(fingerprint))
+                        .isPresent());
     }
 
     static String nameOf(Value item) {
@@ -64,6 +102,8 @@ public final class ShortRemovals {
     }
 
     private static List<String> texts(List<Value> values) {
-        return values.stream().map(value -> value instanceof Value.Scalar scalar ? scalar.text() : "").toList();
+        return values.stream()
+                .map(value -> value instanceof Value.Scalar scalar ? scalar.text() : "")
+                .toList();
     }
 }

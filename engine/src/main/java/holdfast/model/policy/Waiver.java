@@ -48,7 +48,7 @@ public record Waiver(
     }
 
     public boolean covers(String fault) {
- return (isEntire() && !fault.startsWith(RETURNED_ACCESS + " "))
+        return (isEntire() && !fault.startsWith(RETURNED_ACCESS + " "))
                 || subjects.contains(fault)
                 || subjects.stream().anyMatch(subject -> includes(subject, fault));
     }

@@ -1,7 +1,7 @@
 package holdfast.model.proxmox;
 
-import holdfast.model.access.AccessEvent;
 import holdfast.base.text.Clean;
+import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
@@ -59,6 +59,9 @@ public record ConfigFiles(
             Probe.both(FILES, GuestSettings.PROBE, Map::entry),
             (cluster, read) ->
                     of(cluster.getKey(), cluster.getValue().guests().orThrow(), read.getKey(), read.getValue()));
+
+    /** Stands for an account in {@link #KEYS}, with the key by which the node's root logs in to other members. */
+    public static final String OWN_KEY = "/own";
 
     /** The keys in each account's {@code ~/.ssh}. */
     public static final Probe<Set<AccessEvent.Access>> KEYS = FILES.map(ConfigFiles::keys);

@@ -11,14 +11,14 @@ sub password_state {
 # Rows ACCOUNT FINGERPRINT, in which a scan looks for the keys that a run has removed.
 my $fingerprints = "";
 sub note_fingerprints {
-    my ($name, $home) = @_;
+    my ($name, @paths) = @_;
     my $note = sub {
         require MIME::Base64;
         my @keys = map { m{(?:^| )(?:ssh|ecdsa|sk)-\S+ (AAAA[\w+/]+=*)} } grep { !/^#/ } lines(@_);
         $fingerprints .= "$name\tSHA256:" . Digest::SHA::sha256_base64(MIME::Base64::decode_base64($_)) . "\n" for @keys;
         return;
     };
-    files($note, map { "$home/.ssh/authorized_keys$_" =~ s{^/*}{/}r } "", 2);
+    files($note, @paths);
     return;
 }
 
@@ -29,7 +29,7 @@ sub account_items {
     my $password = password_state($hash eq "x" ? $shadow->[2] // "*" : $hash, $is_root);
     # sshd.authorized-keys examines the file that the members share.
     my $keys = files(\&key_lines, grep { (readlink($_) // "") ne "/etc/pve/priv/authorized_keys" } map { "$home/.ssh/authorized_keys$_" =~ s{^/*}{/}r } "", 2);
-    note_fingerprints($name, $home);
+    note_fingerprints($name, map { "$home/.ssh/authorized_keys$_" =~ s{^/*}{/}r } "", 2);
     return if !$is_root && !$keys && $password eq "locked" && $shell =~ m{^(?:/usr)?/s?bin/(?:nologin|false|sync)\z};
     return $keys, item("/etc/passwd/$name", "uid $uid", "gid $gid", "home $home", "shell $shell", "password $password",
         $groups ? "groups " . join(",", sort @$groups) : (), length $shadow->[8] ? "expires $shadow->[8]" : ());
@@ -96,4 +96,5 @@ sub local_pam_changes {
 }
 
 section("accounts", login_accounts());
+note_fingerprints("/own", "/root/.ssh/id_rsa.pub");
 section("keys", $fingerprints);

@@ -1,6 +1,5 @@
 package holdfast.model.record;
 
-import java.util.function.Function;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.remote.probe.Perl;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -62,8 +62,8 @@ public record NodeRecord(
 
     private static final List<String> WATCHED = List.of(
             ("/etc/pve/user.cfg /etc/pve/storage.cfg /etc/pve/firewall /etc/pve/local/host.fw /etc/network/interfaces /etc/network/interfaces.d"
-                                    + " /etc/sudoers /etc/sudoers.d /etc/crontab /etc/cron.d /etc/cron.hourly /etc/cron.daily /etc/cron.weekly /etc/cron.monthly")
-                            .split(" "));
+                            + " /etc/sudoers /etc/sudoers.d /etc/crontab /etc/cron.d /etc/cron.hourly /etc/cron.daily /etc/cron.weekly /etc/cron.monthly")
+                    .split(" "));
 
     /** The latest 100 records, with the configuration files that each of these runs changed last. */
     public static final Probe<List<NodeRecord>> RECENT = recent(NodeRecord::records);
@@ -123,7 +123,10 @@ public record NodeRecord(
     }
 
     private static List<NodeRecord> records(Sections sections) {
-        return sections.required("runs").lines().flatMap(line -> parse(line).stream()).toList();
+        return sections.required("runs")
+                .lines()
+                .flatMap(line -> parse(line).stream())
+                .toList();
     }
 
     private static <T> Probe<T> probe(String name, int most, List<String> watched, Function<Sections, T> parser) {
@@ -135,9 +138,9 @@ public record NodeRecord(
                                 .toArray(String[]::new)),
                 Duration.ofSeconds(10),
                 output -> parser.apply(Sections.parse(output.stdout())));
-}
+    }
 
-/** Returns empty for a line that is not the record of a run. */
+    /** Returns empty for a line that is not the record of a run. */
     static Optional<NodeRecord> parse(String line) {
         // The last line of a section has lost its empty fields.
         String[] fields = (line + "\t".repeat(10)).split("\t", -1);

@@ -8,6 +8,7 @@ import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Accounts;
 import holdfast.model.accounts.NodeKeys;
 import holdfast.model.policy.Policy;
+import holdfast.model.record.AccessEvents;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -25,22 +26,22 @@ import java.util.stream.Stream;
  */
 public final class AccessState {
 
-    static final String ACCOUNT = "account ";
-    static final String USER = "user ";
-    static final String TOKEN = "token ";
+    static final String ACCOUNT = AccessEvents.ACCOUNT;
+    static final String USER = AccessEvents.USER;
+    static final String TOKEN = AccessEvents.TOKEN;
     static final String ENTRY = "ACL entry ";
 
     /** The files that could not be read. Their keys are missing from the state. */
     static final String UNREAD = "unread files";
 
-    static final String KEY = "key ";
+    static final String KEY = AccessEvents.KEY;
     static final String GROUP = "group ";
-    static final String ACTIVE = "active";
+    static final String ACTIVE = AccessEvents.ACTIVE;
     static final String ROOT = "root access";
-    static final String YES = "yes";
+    static final String YES = AccessEvents.YES;
     static final String NO = "no";
 
-    private final SortedMap<String, SortedMap<String, String>> subjects = new TreeMap<>();
+    private final SortedMap<String, Map<String, String>> subjects = new TreeMap<>();
 
     /**
      * Reads the state.
@@ -121,6 +122,10 @@ public final class AccessState {
         subjects.forEach((subject, attributes) -> rest.subjects.put(subject, new TreeMap<>(attributes)));
         rest.subjects.values().forEach(attributes -> fingerprints.forEach(key -> attributes.remove(KEY + key)));
         return rest;
+    }
+
+    Map<String, Map<String, String>> attributesBySubject() {
+        return subjects;
     }
 
     Set<String> subjects() {

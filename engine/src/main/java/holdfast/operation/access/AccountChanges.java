@@ -10,7 +10,10 @@ import static holdfast.operation.access.AccessState.USER;
 
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
+import holdfast.model.record.AccessEvents;
 import holdfast.operation.journal.Entry;
+import holdfast.remote.cached.AccessEvent;
+import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
@@ -50,27 +53,26 @@ public record AccountChanges(AccessState before, AccessState after, boolean isMe
         }
 
         /** Returns what has changed since the start, and stores it in the run's directory on the node. */
-public Optional<AccountChanges> finish(RootSession session, String directory) {
-Optional<AccountChanges> changes = Optional.empty();
-try {
+        public Optional<AccountChanges> finish(RootSession session, String directory) {
+            Optional<AccountChanges> changes = Optional.empty();
+            try {
                 if (before.isPresent()
                         && AccessState.read(session, policy, withUsers) instanceof Reading.Known<AccessState>(var after)
                         && before.get().of(AccessState.UNREAD).equals(after.of(AccessState.UNREAD))) {
-changes = Optional.of(between(before.get(), after));
-session.run(
+                    changes = Optional.of(between(before.get(), after));
+                    session.run(
                             "umask 077; cd %s && printf %%s %s >.access && sync .access && mv -T .access access"
                                     .formatted(
                                             Shell.quote(directory),
-                                            Shell.quote(
-                                                    changes.get().text())),
+                                            Shell.quote(changes.get().text())),
                             LIMIT,
                             1000);
                 }
             } catch (NodeException e) {
                 // The change itself is already confirmed.
-return changes;
-}
-return changes;
+                return changes;
+            }
+            return changes;
         }
     }
 
@@ -180,6 +182,11 @@ return changes;
         AccessState from = before.withoutKeys(fingerprints);
         AccessState to = after.withoutKeys(fingerprints);
         return isMeasured ? between(from, to) : new AccountChanges(from, to, false);
+    }
+
+    /** Returns the accesses that have ended or begun. */
+    public List<AccessEvent> events(String run, ConfigChange.Kind cause) {
+        return AccessEvents.of(run, cause, before.attributesBySubject(), after.attributesBySubject());
     }
 
     public AccountChanges reversed() {

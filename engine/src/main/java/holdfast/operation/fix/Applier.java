@@ -565,7 +565,8 @@ final class Applier {
         attempt.call(session, attempt.script().call("confirm"), STEP_LIMIT);
         health.confirmed(attempt);
         // After the confirmation, so that a slow home directory cannot cause a rollback.
-        Optional<AccountChanges> logins = access.flatMap(start -> start.finish(session, NodeScript.BASE + "/" + attempt.state()));
+        Optional<AccountChanges> logins =
+                access.flatMap(start -> start.finish(session, NodeScript.BASE + "/" + attempt.state()));
         config.ifPresent(watch -> {
             configChanges.addAll(watch.finish(session));
             logins.map(watch::ofLogins).ifPresent(configChanges::addAll);

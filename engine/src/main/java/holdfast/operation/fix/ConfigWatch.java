@@ -1,14 +1,13 @@
 package holdfast.operation.fix;
 
-import holdfast.operation.access.AccessEvents;
-import holdfast.model.access.AccessEvent;
-import holdfast.operation.access.AccountChanges;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.ConfigFiles;
 import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.model.proxmox.Membership;
+import holdfast.operation.access.AccountChanges;
+import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigChange.Kind;
 import holdfast.remote.cached.ConfigItem;
@@ -49,6 +48,7 @@ public final class ConfigWatch {
                     "apt-cache depends --recurse --important --installed -- %s | sed -n 's/^\\([a-z0-9][^:]*\\).*/\\1/p'",
             Effect.Kind.UNIT, "systemctl cat -- %s | sed -n 's/^Also=//p' | tr ' ' '\\n'");
 
+    /** The key of a cluster or standalone node in the history. */
     private static final Probe<String> CLUSTER_KEY = Probe.both(
             ClusterFiles.PROBE,
             Membership.PROBE,
@@ -111,6 +111,12 @@ public final class ConfigWatch {
                                 new ConfigWatch(run, kind, all, files, first.getKey(), first.getValue(), source)));
     }
 
+    /** Returns the key under which the history stores the changes on a node, or empty if the node cannot be read. */
+    static Optional<String> clusterKey(RootSession session) {
+        return read(session, CLUSTER_KEY.commands().distinct().toList())
+                .flatMap(source -> CLUSTER_KEY.read(source).toOptional());
+    }
+
     /** A file without a declared text may change only while its own step runs. */
     void beforeStep(List<Effect> declared, RootSession session) {
         List<String> items = declared.stream()
@@ -161,8 +167,9 @@ public final class ConfigWatch {
 
     /** Returns the Linux accounts and keys that the run has ended or granted. {@link #finish} has the users and tokens. */
     List<ConfigChange> ofLogins(AccountChanges changes) {
-        return AccessEvents.of(run, kind, changes).stream()
-                .filter(event -> event.access().type() == AccessEvent.Type.ACCOUNT || event.access().type() == AccessEvent.Type.KEY)
+        return changes.events(run, kind).stream()
+                .filter(event -> event.access().type() == AccessEvent.Type.ACCOUNT
+                        || event.access().type() == AccessEvent.Type.KEY)
                 .map(event -> event.on(node).asChange(cluster))
                 .toList();
     }

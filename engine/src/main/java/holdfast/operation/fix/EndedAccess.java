@@ -14,9 +14,13 @@ import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
+import holdfast.model.record.AccessEvents;
 import holdfast.operation.access.AccessHistory;
 import holdfast.operation.access.AccessState;
 import holdfast.operation.fix.PlanException.RefusalReason;
+import holdfast.remote.cached.AccessEvent;
+import holdfast.remote.cached.AccessLedger;
+import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
@@ -44,14 +48,21 @@ import java.util.stream.Stream;
  *
  * @param restored the fingerprints of the keys that the operator restores on purpose
  * @param others the hosts that are not selected
+ * @param ledgers the controller's history by the key of a cluster, for the records that a restored node has lost
  */
-record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restored, List<Assignment> others, int forks) {
+record EndedAccess(
+        Sessions sessions,
+        List<Check<?>> checks,
+        Set<String> restored,
+        List<Assignment> others,
+        int forks,
+        Function<String, AccessLedger> ledgers) {
 
     private static final List<String> CHECKS = List.of(AdminHandover.CHECK, "sshd.authorized-keys");
 
     private static final String UPDATE = "your policy may be outdated; update your clone, then try again: git pull";
 
-    private record Node(String name, AccessHistory history, AccessState state) {}
+    private record Node(String name, AccessHistory history, AccessState state, Optional<String> cluster) {}
 
     /** Returns the scan with fixes that leave the affected accounts unchanged, and adds a refusal for each. */
     Scan.Result withheld(Scan.Result scanned, List<Refusal> refusals) throws InterruptedException {
@@ -177,8 +188,9 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
             // An unknown state has no key, so every key that a run removed counts as still removed.
             AccessState state = AccessState.read(session, node.policy(), /* withUsers= */ false)
                     .orElse(new AccessState());
+            Optional<String> cluster = ConfigWatch.clusterKey(session);
             return AccessHistory.read(session)
-                    .map(history -> new Node(node.target().name(), history, state));
+                    .map(history -> new Node(node.target().name(), history, state, cluster));
         } catch (NodeException e) {
             return new Reading.Unknown<>(e.why());
         }
@@ -189,7 +201,9 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
         for (Admin admin : policy.host().accounts()) {
             (switch (node) {
                         case Reading.Known<Node>(var own) ->
-                            offboarded(admin, own, members, fleet).or(() -> removed(admin, own, members, fleet));
+                            offboarded(admin, own, members, fleet)
+                                    .or(() -> removed(admin, own, members, fleet))
+                                    .or(() -> lost(admin, own, members));
                         case Reading.Unknown<Node>(var why) ->
                             Optional.of(new RefusalReason(
                                     "could not determine whether a run has ended the access of an administrator: "
@@ -265,6 +279,48 @@ record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restore
                         "%s from %s, so it is not restored, and the account and its other keys stay unchanged"
                                 .formatted(String.join(", and ", reasons), name),
                         advice));
+    }
+
+    /** Finds what only the controller's history still shows, because the records were lost with a disk. */
+    private Optional<RefusalReason> lost(Admin admin, Node own, List<Node> members) {
+        List<PublicKeyLine> gained = admin.keys().stream()
+                .filter(key ->
+                        !own.state().accepts(admin.name(), key.fingerprint()) && !restored.contains(key.fingerprint()))
+                .toList();
+        if (gained.isEmpty() || own.cluster().isEmpty()) {
+            return Optional.empty();
+        }
+        List<AccessEvent> events = ledgers.apply(own.cluster().get()).changes().stream()
+                .flatMap(change -> AccessEvents.of(change).stream())
+                .toList();
+        for (AccessEvent ending : AccessEvents.endings(events)) {
+            AccessEvent.Access access = ending.access();
+            boolean isRecorded = members.stream()
+                    .flatMap(node -> node.history().runs().stream())
+                    .anyMatch(run -> run.record().run().equals(ending.run()));
+            if (isRecorded || !access.name().equals(admin.name())) {
+                continue;
+            }
+            if (access.type() == AccessEvent.Type.ACCOUNT
+                    && ending.cause() == ConfigChange.Kind.ACCESS
+                    && !own.state().exists(admin.name())) {
+                return Optional.of(new RefusalReason(
+                        "run %s offboarded the account %s, so it is not restored".formatted(ending.run(), admin.name()),
+                        List.of(
+                                UPDATE,
+                                "or, to create the account on purpose, add the option: " + option(admin.keys()))));
+            }
+            List<PublicKeyLine> removed = gained.stream()
+                    .filter(key -> key.fingerprint().equals(access.fingerprint()))
+                    .toList();
+            if (!removed.isEmpty()) {
+                return Optional.of(new RefusalReason(
+                        "run %s removed the key %s from %s, so it is not restored, and the account and its other keys stay unchanged"
+                                .formatted(ending.run(), removed.getFirst().describe(), admin.name()),
+                        List.of(UPDATE, "or, to restore that key on purpose, add the option: " + option(removed))));
+            }
+        }
+        return Optional.empty();
     }
 
     private static Optional<AccessHistory.Run> first(

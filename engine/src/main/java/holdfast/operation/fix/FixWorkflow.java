@@ -3,9 +3,11 @@ package holdfast.operation.fix;
 import holdfast.audit.scan.Scan;
 import holdfast.inventory.Assignment;
 import holdfast.operation.journal.Entry;
+import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The stages of {@code holdfast fix}, in their order. Only the fifth changes a node.
@@ -24,8 +26,15 @@ import java.util.List;
  *
  * @param scan runs the selected checks
  * @param logins switches the inventory to the administrator account, if the fix creates one
+ *
+ * @param ledgers returns what the history has about the ended access of a cluster, given its key
  */
-public record FixWorkflow(Sessions sessions, Scan scan, InventoryLogins logins, FixRequest request) {
+public record FixWorkflow(
+        Sessions sessions,
+        Scan scan,
+        InventoryLogins logins,
+        FixRequest request,
+        Function<String, AccessLedger> ledgers) {
 
     /**
      * The part of a fix that needs a terminal.
@@ -136,7 +145,12 @@ public record FixWorkflow(Sessions sessions, Scan scan, InventoryLogins logins, 
         findings = new OffboardedUsers(sessions, request.changeForks()).withheld(findings);
         List<Refusal> ended = new ArrayList<>();
         findings = new EndedAccess(
-                        sessions, request.checks(), request.restoredKeys(), request.unselected(), request.changeForks())
+                        sessions,
+                        request.checks(),
+                        request.restoredKeys(),
+                        request.unselected(),
+                        request.changeForks(),
+                        ledgers)
                 .withheld(findings, ended);
         return new Permitted(findings, disputes, ended);
     }

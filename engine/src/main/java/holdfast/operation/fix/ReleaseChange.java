@@ -1,15 +1,18 @@
 package holdfast.operation.fix;
 
-import java.util.regex.Pattern;
-import java.util.Optional;
+import holdfast.base.text.Clean;
 import holdfast.model.proxmox.NodeFacts;
-import java.util.regex.Matcher;
-import holdfast.remote.session.RootSession;
-import java.util.List;
-import holdfast.remote.node.NodeException;
-import java.util.stream.Stream;
-import java.util.ArrayList;
 import holdfast.operation.journal.Entry;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.session.RootSession;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
 /**
  * A node has had a major upgrade since a run. The versions of files from before it belong to the former release.
  *
@@ -17,25 +20,34 @@ import holdfast.operation.journal.Entry;
  */
 record ReleaseChange(String node, String former, String present) {
 
-    private static final Pattern SUITE = Pattern.compile("(?m)^[^#\\n]*?\\b(buster|bullseye|bookworm|trixie|forky|duke)\\b");
+    private static final Pattern SUITE =
+            Pattern.compile("(?m)^[^#\\n]*?\\b(buster|bullseye|bookworm|trixie|forky|duke)\\b");
     private static final Pattern CODE_NAME = Pattern.compile("\\((\\w+)\\)");
 
     /** Queries the node only if the run has changed a file that can belong to a release. */
-    static Optional<ReleaseChange> since(Entry.Planned entry, SinceRun since, RootSession session) throws NodeException {
+    static Optional<ReleaseChange> since(Entry.Planned entry, SinceRun since, RootSession session)
+            throws NodeException, PlanException {
         if (entry.files().stream().noneMatch(file -> isOfRelease(file) || isOfApt(file))) {
             return Optional.empty();
         }
-        return NodeFacts.PROBE
-                .read(session.read(NodeFacts.PROBE.commands().toList()))
-                .toOptional()
-                .flatMap(facts -> of(entry, since.releases().getOrDefault(entry.node(), ""), facts));
+        return switch (NodeFacts.PROBE.read(
+                session.read(NodeFacts.PROBE.commands().toList()))) {
+            case Reading.Known<NodeFacts>(var facts) ->
+                of(entry, since.releases().getOrDefault(entry.node(), ""), facts);
+            case Reading.Unknown<NodeFacts>(var why) ->
+                throw new PlanException(
+                        "the release of %s could not be read, so its files may be of another one: %s"
+                                .formatted(entry.node(), Clean.line(why, 300)),
+                        "resolve the error, then try again");
+        };
     }
 
     /** Without the run in the history, only the suites of its apt sources show the release. */
     static Optional<ReleaseChange> of(Entry.Planned entry, String former, NodeFacts facts) {
         String present = facts.majorRelease();
         if (!former.isEmpty() && !present.isEmpty()) {
-            return Optional.of(new ReleaseChange(entry.node(), "Proxmox VE " + former, "Proxmox VE " + present)).filter(change -> !former.equals(present));
+            return Optional.of(new ReleaseChange(entry.node(), "Proxmox VE " + former, "Proxmox VE " + present))
+                    .filter(change -> !former.equals(present));
         }
         Matcher codeName = CODE_NAME.matcher(facts.os());
         List<String> suites = entry.files().stream()
@@ -67,7 +79,8 @@ record ReleaseChange(String node, String former, String present) {
      * @param modified those that have changed since the run
      */
     PlanException refusal(String run, List<String> outdated, List<String> modified) {
-        List<String> reasons = new ArrayList<>(List.of("run %s predates the upgrade of %s from %s to %s".formatted(run, node, former, present)));
+        List<String> reasons = new ArrayList<>(
+                List.of("run %s predates the upgrade of %s from %s to %s".formatted(run, node, former, present)));
         if (!outdated.isEmpty()) {
             reasons.add("the undo would restore files of the former release: " + String.join(", ", outdated));
         }
@@ -76,6 +89,6 @@ record ReleaseChange(String node, String former, String present) {
         }
         return new PlanException(
                 String.join("; ", reasons),
-                "keep these files; to remove holdfast's changes from the present release, follow docs/guides/remove.md");
+                "do not restore any of these files; to remove holdfast's changes from the present release, follow docs/guides/remove.md");
     }
 }

@@ -1,10 +1,11 @@
 package holdfast.operation.fix;
 
-import java.util.List;
 import holdfast.base.text.Plural;
-import java.util.ArrayList;
 import holdfast.operation.journal.Entry;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+
 /** Collects the files that keep one target of a run from being undone, so that a refusal names all of them. */
 final class UndoConflicts {
 
@@ -39,11 +40,14 @@ final class UndoConflicts {
         }
         List<String> steps = new ArrayList<>(diffs);
         // An older list of root's sources may omit a present member.
-        steps.add(closesRoot
-                ? "undo the later change first, or, " + UndoMembers.LEAVE
-                : "resolve the conflict manually, or restore the %s to the content that run %s wrote".formatted(Plural.of(modified.size(), "file", "files"), run));
+        steps.add(
+                closesRoot
+                        ? "undo the later change first, or, " + UndoMembers.LEAVE
+                        : "resolve the conflict manually, or restore the %s to the content that run %s wrote"
+                                .formatted(Plural.of(modified.size(), "file", "files"), run));
         throw new PlanException(
-                "%s %s been modified since run %s and will not be overwritten".formatted(String.join(", ", modified), Plural.of(modified.size(), "has", "have"), run),
+                "%s %s been modified since run %s and will not be overwritten"
+                        .formatted(String.join(", ", modified), Plural.of(modified.size(), "has", "have"), run),
                 steps.toArray(String[]::new));
     }
 }

@@ -64,6 +64,13 @@ final class UndoGuard {
         }
     }
 
+    /** Whether the node's records show that another run was undone. */
+    boolean isUndone(String other) {
+        return history.named(NodeScript.state(other, stage))
+                .flatMap(history::undoOf)
+                .isPresent();
+    }
+
     /** Returns how the undo changes access, or refuses it. The {@code withheld} keys are not restored, and do not count. */
     AccessSummary access(Set<String> withheld) throws PlanException {
         AccountChanges change = own.flatMap(AccessHistory.Run::access)

@@ -54,7 +54,7 @@ public final class Undoer {
 
     private final Supplier<List<RecordedRun>> journals;
     private final SinceRun since;
-private final Consumer<String> omitted;
+    private final Consumer<String> omitted;
 
     /**
      * Creates a planner.
@@ -65,8 +65,10 @@ private final Consumer<String> omitted;
     public Undoer(
             Sessions sessions,
             InventoryLogins inventory,
-            Supplier<List<RecordedRun>> journals, SinceRun since, Consumer<String> omitted) {
-this.since = since;
+            Supplier<List<RecordedRun>> journals,
+            SinceRun since,
+            Consumer<String> omitted) {
+        this.since = since;
         this.journals = journals;
         this.omitted = omitted;
         this.inventory = inventory;
@@ -304,7 +306,7 @@ this.since = since;
             return Optional.empty();
         }
         AccessSummary access = guard.access(withheldKeys);
-since.requireNotRewritten(run.id(), entry);
+        since.requireNotRewritten(run.id(), entry, guard::isUndone);
         List<PlannedCommand> commands = new ArrayList<>(commands(run, entry));
         commands.addAll(LegacyFail2ban.commands(entry, stateDirectory(run, entry), session));
         return Optional.of(new Steps(files, commands, reloads(entry), Optional.empty(), access));
@@ -520,8 +522,8 @@ since.requireNotRewritten(run.id(), entry);
         kept.addAll(backups.values());
         Map<String, RemoteFiles.RemoteFile> looks = RemoteFiles.inspect(session, shown, kept);
         List<PlannedFile> files = new ArrayList<>();
-UndoConflicts conflicts = new UndoConflicts(run.id());
-for (Entry.FileChange file : entry.files()) {
+        UndoConflicts conflicts = new UndoConflicts(run.id());
+        for (Entry.FileChange file : entry.files()) {
             RemoteFiles.RemoteFile look = looks.get(file.path());
             if (look == null) {
                 throw new PlanException("%s could not be read".formatted(file.path()), "try again");
@@ -576,9 +578,10 @@ for (Entry.FileChange file : entry.files()) {
             }
             String former = file.beforeDigest().orElse(PlannedFile.ABSENT);
             if (!look.digest().equals(former)) {
-                conflicts.compare(file, look.text(), /* isAsWritten= */ look.digest().equals(expected));
+                conflicts.compare(
+                        file, look.text(), /* isAsWritten= */ look.digest().equals(expected));
             }
-files.add(new PlannedFile(
+            files.add(new PlannedFile(
                     look.real(),
                     file.path(),
                     look.text(),
@@ -590,9 +593,9 @@ files.add(new PlannedFile(
                             .flatMap(RemoteFiles.RemoteFile::mode)
                             .orElse("0644"),
                     false));
-}
-conflicts.requireNone(ReleaseChange.since(entry, since, session));
-return files;
+        }
+        conflicts.requireNone(ReleaseChange.since(entry, since, session));
+        return files;
     }
 
     /** The directory on the node with the backup of one file. */

@@ -1,9 +1,9 @@
 package holdfast.output.store;
 
-import holdfast.model.access.AccessEvent;
-import holdfast.remote.cached.AccessLedger;
 import holdfast.output.report.json.JsonParts;
 import holdfast.output.report.json.JsonReader;
+import holdfast.remote.cached.AccessEvent;
+import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigIdentity;
 import holdfast.remote.cached.ConfigItem;
@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Stores the versions of each cluster's configuration, so that a scan can compare it with that of any approved run. */
@@ -219,9 +220,11 @@ public final class Configurations {
     /**
      * Stores the changes of the fix or undo that is added next, in order.
      *
+     * @param isAccessEvent selects the changes that {@link #accessLedger} returns, which are never pruned
+     *
      * @throws StoreException if the database cannot be written
      */
-    public void addChanges(List<ConfigChange> changes) throws StoreException {
+    public void addChanges(List<ConfigChange> changes, Predicate<ConfigChange> isAccessEvent) throws StoreException {
         transactions.writing("written", () -> {
             long next = nextSeq();
             for (int i = 0; i < changes.size(); i++) {
@@ -229,7 +232,7 @@ public final class Configurations {
                 if (!AccessEvent.isOnlyEvent(change)) {
                     insert(CHANGES + prefix(group(change)), change, i, next);
                 }
-                if (AccessEvent.of(change).isPresent()) {
+                if (isAccessEvent.test(change)) {
                     insert(ACCESS, change, i, next);
                 }
             }
@@ -237,12 +240,19 @@ public final class Configurations {
         });
     }
 
-    private void insert(String prefix, ConfigChange change, int position, long since) throws SQLException, StoreException {
+    private void insert(String prefix, ConfigChange change, int position, long since)
+            throws SQLException, StoreException {
         Sql.update(
                 connection,
                 "INSERT INTO configuration VALUES (?, ?, ?, ?, ?)",
                 prefix + change.cluster(),
-                "%s %09d %s %s %s".formatted(change.run(), position, change.kind().name().toLowerCase(Locale.ROOT), change.before(), change.item()),
+                "%s %09d %s %s %s"
+                        .formatted(
+                                change.run(),
+                                position,
+                                change.kind().name().toLowerCase(Locale.ROOT),
+                                change.before(),
+                                change.item()),
                 since,
                 change.after().isPresent() ? 1 : 0,
                 change.after().orElse(""));
@@ -267,8 +277,12 @@ public final class Configurations {
                     "SELECT item, present, content FROM configuration WHERE (cluster IN (%s) AND item LIKE ?) OR cluster = ? ORDER BY since, item"
                             .formatted(placeholders(parameters.size() - 2)),
                     parameters,
-                    row -> changes.add(ofRun(cluster, row.getString(1), row.getInt(2) == 1 ? Optional.of(row.getString(3)) : Optional.empty())));
-            return new AccessLedger(cluster, changes, items(List.of(SETTLED), Long.MAX_VALUE).keySet());
+                    row -> changes.add(ofRun(
+                            cluster,
+                            row.getString(1),
+                            row.getInt(2) == 1 ? Optional.of(row.getString(3)) : Optional.empty())));
+            return new AccessLedger(
+                    cluster, changes, items(List.of(SETTLED), Long.MAX_VALUE).keySet());
         });
     }
 

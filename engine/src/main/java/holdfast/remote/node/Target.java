@@ -100,7 +100,19 @@ public record Target(
 
     /** Returns the same login at another address. */
     public Target at(String other) {
-        return new Target(name, other, port, user, privateKey, become, local, sshArguments, secretArguments, unusable, sudoPassword, keysOnly);
+        return new Target(
+                name,
+                other,
+                port,
+                user,
+                privateKey,
+                become,
+                local,
+                sshArguments,
+                secretArguments,
+                unusable,
+                sudoPassword,
+                keysOnly);
     }
 
     public Target onPort(int other) {

@@ -1,12 +1,12 @@
 package holdfast.model.accounts;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.text.Cidr;
 import holdfast.model.accounts.AccessRule.Layer;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class AccessComparisonTest {
@@ -79,7 +79,9 @@ final class AccessComparisonTest {
     void loginThatTheFirewallAdmitsBeforeAndAfterIsNotCalledBlocked() {
         AccessEffect login = sshd(SourceAddresses.NONE, TOOL);
         SshFilter filter = new SshFilter(TOOL, TOOL, SourceAddresses.NONE);
-        AccessEffect admitted = AccessEffect.of(Stream.of(login, firewall(TOOL, TOOL)).flatMap(effect -> effect.rules().stream()).toList());
+        AccessEffect admitted = AccessEffect.of(Stream.of(login, firewall(TOOL, TOOL))
+                .flatMap(effect -> effect.rules().stream())
+                .toList());
 
         assertThat(compared(login, filter).notes(false)).anyMatch(note -> note.contains("does not work yet"));
         assertThat(compared(login, filter).within(admitted).notes(false)).isEmpty();

@@ -1,34 +1,37 @@
 package holdfast.model.policy;
 
-import holdfast.base.text.PublicKeyLine;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import java.util.Objects;
-import java.util.Map;
-import holdfast.base.problem.Problems;
-import holdfast.testkit.Property;
-import java.util.stream.Stream;
-import holdfast.testkit.Gen;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.base.problem.Problems;
+import holdfast.base.text.PublicKeyLine;
 import holdfast.model.policy.PolicyEntry.Operation;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 final class PolicyEditorTest {
 
-    private static final List<List<String>> HOSTS = List.of(List.of("a1", "all", "a"), List.of("a2", "all", "a"), List.of("b1", "all", "b"));
+    private static final List<List<String>> HOSTS =
+            List.of(List.of("a1", "all", "a"), List.of("a2", "all", "a"), List.of("b1", "all", "b"));
 
-    private static final Gen<PolicyTarget> TARGETS = Gen.of(PolicyTarget.ALL, PolicyTarget.group("a"), PolicyTarget.hosts(List.of("b1")));
+    private static final Gen<PolicyTarget> TARGETS =
+            Gen.of(PolicyTarget.ALL, PolicyTarget.group("a"), PolicyTarget.hosts(List.of("b1")));
 
     /** Items with different numbers grant different accesses, but can be for the same user, port or source. */
     private static final Map<String, IntFunction<String>> MAPS = Map.of(
             "sshd.password_logins", n -> "{user: u%d, from: [10.0.%d.1, 10.1.%2$d.0/24]}".formatted(n % 2, n),
-            "firewall.private_services", n -> "{protocol: tcp, ports: [%d, 80], from: [10.0.%d.1, 10.1.%2$d.1]}".formatted(9100 + n % 2, n),
+            "firewall.private_services",
+                    n -> "{protocol: tcp, ports: [%d, 80], from: [10.0.%d.1, 10.1.%2$d.1]}".formatted(9100 + n % 2, n),
             "host.admins", n -> "{name: u%d, keys: ['%s']}".formatted(n % 2, key(n)),
             "access.tenants", n -> "{name: t%d, members: [u%1$d@pve], pools: [p%1$d]}".formatted(n),
             "access.lists", n -> "{cluster: c%d, users: [{id: u%1$d@pve}]}".formatted(n));
@@ -43,31 +46,46 @@ final class PolicyEditorTest {
             n -> PublicKeyLine.parse(key(n)).orElseThrow().fingerprint(),
             n -> "/usr/bin/tool" + n,
             n -> "%040X".formatted(n),
- n -> "4a:5b:6c:7d:8e:9f:a0:b" + n);
+            n -> "4a:5b:6c:7d:8e:9f:a0:b" + n);
 
     private static String key(int number) {
-        ByteBuffer blob = ByteBuffer.allocate(51).putInt(11).put("ssh-ed25519".getBytes(StandardCharsets.US_ASCII)).putInt(32).putInt(number);
+        ByteBuffer blob = ByteBuffer.allocate(51)
+                .putInt(11)
+                .put("ssh-ed25519".getBytes(StandardCharsets.US_ASCII))
+                .putInt(32)
+                .putInt(number);
         return "ssh-ed25519 " + Base64.getEncoder().encodeToString(blob.array()) + " key" + number;
     }
 
     static Stream<String> lists() {
-        return PolicyKeys.all().stream().map(PolicyKeys.Key::path).filter(key -> PolicyEntry.set(key, "").isList());
+        return PolicyKeys.all().stream()
+                .map(PolicyKeys.Key::path)
+                .filter(key -> PolicyEntry.set(key, "").isList());
     }
 
     private static IntFunction<String> itemsOf(String key) {
         if (PolicyEntry.set(key, "").definition().orElseThrow().type() instanceof PolicyKeys.Type.ListOf(var item)) {
-            return TEXTS.stream().filter(text -> item.validationError(text.apply(1)).isEmpty()).findFirst().orElseThrow();
+            return TEXTS.stream()
+                    .filter(text -> item.validationError(text.apply(1)).isEmpty())
+                    .findFirst()
+                    .orElseThrow();
         }
         return Objects.requireNonNull(MAPS.get(key), key);
     }
 
-    private static PolicyFiles apply(PolicyFiles files, Operation operation, String key, String item, PolicyTarget target) {
-        return new PolicyEditor(HOSTS).apply(files, new PolicyEntry(operation, key, List.of(item), target)).orElseThrow();
+    private static PolicyFiles apply(
+            PolicyFiles files, Operation operation, String key, String item, PolicyTarget target) {
+        return new PolicyEditor(HOSTS)
+                .apply(files, new PolicyEntry(operation, key, List.of(item), target))
+                .orElseThrow();
     }
 
     private static List<List<String>> effective(PolicyFiles files) {
         Policies policies = files.read(new Problems());
-        return HOSTS.stream().map(host -> Policies.canonical(policies.forHost(host.getFirst(), host.subList(1, 3)).base())).toList();
+        return HOSTS.stream()
+                .map(host -> Policies.canonical(
+                        policies.forHost(host.getFirst(), host.subList(1, 3)).base()))
+                .toList();
     }
 
     private record Case(List<PolicyTarget> present, PolicyTarget target, String text) {}
@@ -76,28 +94,43 @@ final class PolicyEditorTest {
     @MethodSource("lists")
     void removalAfterTheAdditionOfAnAbsentItemRestoresThePolicy(String key) {
         IntFunction<String> items = itemsOf(key);
-        Gen<Case> cases = TARGETS.list(0, 3).flatMap(present -> TARGETS.flatMap(target -> Gen.of("", "# top\nlogging: {days: 40}\n", "---\nsshd:\n  max_auth_tries: 3\n...\n")
-                .map(text -> new Case(present, target, text))));
+        Gen<Case> cases = TARGETS.list(0, 3)
+                .flatMap(present -> TARGETS.flatMap(
+                        target -> Gen.of("", "# top\nlogging: {days: 40}\n", "---\nsshd:\n  max_auth_tries: 3\n...\n")
+                                .map(text -> new Case(present, target, text))));
         Property.tries(12).forAll(cases, sample -> {
             PolicyFiles before = new PolicyFiles(List.of("policy.yml"), List.of(sample.text()));
             for (int i = 0; i < sample.present().size(); i++) {
-                before = apply(before, Operation.ADD, key, items.apply(i + 1), sample.present().get(i));
+                before = apply(
+                        before,
+                        Operation.ADD,
+                        key,
+                        items.apply(i + 1),
+                        sample.present().get(i));
             }
 
             PolicyFiles added = apply(before, Operation.ADD, key, items.apply(9), sample.target());
 
             assertThat(effective(added)).isNotEqualTo(effective(before));
-            assertThat(effective(apply(added, Operation.REMOVE, key, items.apply(9), sample.target()))).isEqualTo(effective(before));
+            assertThat(effective(apply(added, Operation.REMOVE, key, items.apply(9), sample.target())))
+                    .isEqualTo(effective(before));
         });
     }
 
     @Test
     void keyOfAnAdministratorIsRotatedInPlace() {
-        String text = "host:\n  admins:\n    - name: bob # ops\n      keys:\n        - %s\n    - name: eve\n      keys: ['%s']\n";
+        String text =
+                "host:\n  admins:\n    - name: bob # ops\n      keys:\n        - %s\n    - name: eve\n      keys: ['%s']\n";
         PolicyFiles files = new PolicyFiles(List.of("policy.yml"), List.of(text.formatted(key(1), key(3))));
 
-        files = apply(files, Operation.ADD, "host.admins", "{name: bob, keys: ['%s']}".formatted(key(2)), PolicyTarget.ALL);
-        files = apply(files, Operation.REMOVE, "host.admins", "{name: bob, keys: ['%s laptop']}".formatted(key(1)), PolicyTarget.ALL);
+        files = apply(
+                files, Operation.ADD, "host.admins", "{name: bob, keys: ['%s']}".formatted(key(2)), PolicyTarget.ALL);
+        files = apply(
+                files,
+                Operation.REMOVE,
+                "host.admins",
+                "{name: bob, keys: ['%s laptop']}".formatted(key(1)),
+                PolicyTarget.ALL);
 
         assertThat(files.texts()).containsExactly(text.formatted('"' + key(2) + '"', key(3)));
     }
@@ -105,9 +138,13 @@ final class PolicyEditorTest {
     @Test
     void oneSourceLeavesOnePortOfAService() {
         String key = PrivateService.KEY;
-        PolicyFiles files = new PolicyFiles(List.of("policy.yml"), List.of("firewall:\n  private_services:\n    - {protocol: tcp, ports: [80, 81], from: [10.0.0.1, 10.0.0.2]}\n"));
+        PolicyFiles files = new PolicyFiles(
+                List.of("policy.yml"),
+                List.of(
+                        "firewall:\n  private_services:\n    - {protocol: tcp, ports: [80, 81], from: [10.0.0.1, 10.0.0.2]}\n"));
 
-        files = apply(files, Operation.REMOVE, key, "{protocol: 6, ports: [81], from: [10.0.0.2/32]}", PolicyTarget.ALL);
+        files = apply(
+                files, Operation.REMOVE, key, "{protocol: 6, ports: [81], from: [10.0.0.2/32]}", PolicyTarget.ALL);
 
         assertThat(ApprovedAccess.of(files.read(new Problems()).base()))
                 .filteredOn(access -> access.key().equals(key))

@@ -38,7 +38,13 @@ class WaiverEditorTest {
     void refusesLayoutsThatItCannotEdit() {
 
         assertThat(WaiverEditor.add("{\"profile\": \"enhanced\"}\n", WAIVER)).isEmpty();
-        assertThat(WaiverEditor.add("profile: enhanced\n...\n", WAIVER)).isEmpty();
+    }
+
+    @Test
+    void addsBeforeTheEndOfTheDocument() {
+        assertThat(WaiverEditor.add("profile: enhanced\n...\n", WAIVER).orElseThrow())
+                .contains("\nwaivers:\n")
+                .endsWith("\n...\n");
     }
 
     @ParameterizedTest

@@ -309,7 +309,7 @@ abstract class StoreContract {
                 new ConfigChange("one", "run", ConfigChange.Kind.UNDO, "/a", "digest", Optional.empty()));
         try (Store store = open()) {
             for (int day = 1; day <= days.size(); day++) {
-                store.configurations().addChanges(day == 2 ? fixed : List.of());
+                store.configurations().addChanges(day == 2 ? fixed : List.of(), change -> false);
                 store.configurations()
                         .add(Map.of("one", new ConfigSnapshot(new TreeMap<>(days.get(day - 1)), Set.of())));
                 Run run = SampleRuns.empty(day, "scan", "fleet");
