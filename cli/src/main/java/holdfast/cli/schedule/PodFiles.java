@@ -8,6 +8,7 @@ import holdfast.cli.schedule.ScanInputs.Role;
 import holdfast.cli.settings.SettingKey;
 import holdfast.output.schedule.CronJob;
 import holdfast.output.schedule.Schedule;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,6 +31,9 @@ final class PodFiles {
 
     /** Kubernetes limits the size of a Secret. */
     private static final long MAX_SIZE = 1 << 20;
+
+    /** A notification command outside the directories that an image provides. */
+    private static final Pattern OWN_PROGRAM = Pattern.compile("command=\\s*(/(?!usr/|bin/|opt/)\\S+)");
 
     private final Map<String, Path> secrets = new TreeMap<>();
     private final Map<String, Path> sshDirectory = new TreeMap<>();
@@ -54,7 +58,8 @@ final class PodFiles {
             put(secrets, credential.id(), credential.file());
         }
         arguments.addAll(scan.mapped(file -> switch (file.use()) {
-            case INVENTORY, CONFIGURATION, CHECKS, SECRET -> inSecret(file.file());
+            case INVENTORY -> CronJob.INVENTORIES.resolve(name(inSecret(file.file())));
+            case CONFIGURATION, CHECKS, SECRET -> inSecret(file.file());
             case REPORT -> CronJob.REPORTS.resolve(name(file.file()));
             case STORE -> CronJob.STATE.resolve("holdfast").resolve(name(file.file()));
         }));
@@ -62,6 +67,8 @@ final class PodFiles {
         placeKeys(references);
         inputs.all().forEach(input -> place(input, references));
         requireLogin();
+        requireDatabasePassword();
+        refuseOwnPrograms();
         requireSize();
         if (!refusals.isEmpty()) {
             throw new UsageError("the pod could not run this scan: " + String.join("; ", refusals));
@@ -201,6 +208,28 @@ final class PodFiles {
         }
         if (inputs.of(Role.HOST_KEYS).isEmpty() && !scan.has(SettingKey.KNOWN_HOSTS.option())) {
             refusals.add("it has no host keys, so add those of the nodes to ~/.ssh/known_hosts");
+        }
+    }
+
+    private void requireDatabasePassword() {
+        Path file = Path.of(System.getenv()
+                .getOrDefault(
+                        "PGPASSFILE",
+                        ScanInputs.sshDirectory().resolveSibling(".pgpass").toString()));
+        boolean usesDatabase = arguments.stream().anyMatch(word -> word.before().startsWith("jdbc:postgresql:"));
+        if (usesDatabase && Files.exists(file) && !secrets.containsKey("pgpass")) {
+            refusals.add("it lacks %1$s, so add --credential pgpass=%1$s".formatted(file));
+        }
+    }
+
+    private void refuseOwnPrograms() {
+        for (UnitArgument word : arguments) {
+            Matcher command = OWN_PROGRAM.matcher(word.before());
+            if (command.lookingAt() && new File(command.group(1)).exists()) {
+                refusals.add(
+                        "%s is a program on this machine, so add it to the image below /usr/local/bin, and name that path"
+                                .formatted(command.group(1)));
+            }
         }
     }
 

@@ -381,6 +381,10 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         return new Argument.Text(value);
     }
 
+    /** A secret that is written out, and not read from a variable or a file. */
+    private static final Pattern SECRET_IN_COMMAND =
+            Pattern.compile("(?i)\\b(?:bearer +|basic +|token=)[\\w.~+/-]{8}| (?:-u|--user) +['\"]?[\\w.@-]*:\\w");
+
     private static Argument notifyArgument(String value) {
         if (value.startsWith("webhook=@")) {
             return file(FileUse.SECRET, "webhook=@", value.substring("webhook=@".length()));
@@ -388,6 +392,11 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         if (value.startsWith("webhook=")) {
             throw new UsageError(
                     "webhook URLs often contain secrets, and unit files are world-readable; put the URL in a file and use --notify webhook=@FILE");
+        }
+        if (value.startsWith("command=") && SECRET_IN_COMMAND.matcher(value).find()) {
+            // Do not echo the value.
+            throw new UsageError(
+                    "--notify command= appears to contain a token or a password, but unit files and manifests are not secret; put it in a file, as in curl -H @FILE");
         }
         if (value.startsWith("command=")) {
             String program = value.substring("command=".length()).strip().split("\\s", 2)[0];

@@ -47,8 +47,12 @@ record ScanInputs(Set<Input> all) {
         }
     }
 
-    /** One file or directory, with its absolute path. */
-    record Input(Path file, Role role) {
+    /**
+     * One file or directory, with its absolute path.
+     *
+     * @param isRelative whether the scan looks for it in its working directory
+     */
+    record Input(Path file, Role role, boolean isRelative) {
 
         /** Whether the scan's user finds this file in that user's own {@code ~/.ssh}. */
         boolean isInSshDirectory() {
@@ -109,7 +113,10 @@ record ScanInputs(Set<Input> all) {
                                 .scanner()
                                 .map(scanner -> scanner.filesOf(target))
                                 .orElse(SshFiles.NONE);
-                target.privateKey().ifPresent(key -> add(key, Role.NAMED_KEY));
+                // The schedule has the key of the option with its absolute path.
+                target.privateKey()
+                        .ifPresent(key ->
+                                add(ssh.key().equals(Optional.of(key)) ? key.toAbsolutePath() : key, Role.NAMED_KEY));
                 if (target.privateKey().isEmpty() && !hasKeyOption) {
                     files.keys().forEach(key -> add(key, Role.OFFERED_KEY));
                 }
@@ -120,7 +127,10 @@ record ScanInputs(Set<Input> all) {
     }
 
     private void add(Path file, Role role) {
-        all.add(new Input(file.toAbsolutePath().normalize(), role));
+        all.add(new Input(
+                file.toAbsolutePath().normalize(),
+                role,
+                !file.isAbsolute() && (role == Role.NAMED_KEY || role == Role.DATABASE)));
     }
 
     List<Path> of(Role... roles) {

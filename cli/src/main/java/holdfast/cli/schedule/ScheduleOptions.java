@@ -329,7 +329,15 @@ final class ScheduleOptions {
             errors.add(
                     "a local connection needs root, which the timer's sandbox denies; schedule this scan on another machine");
         }
+        for (ScanInputs.Input input : planned.needs().inputs().all()) {
+            if (input.isRelative()) {
+                errors.add(
+                        "%s has a relative path, but the scheduled scan runs in another directory; write its absolute path"
+                                .formatted(input.file()));
+            }
+        }
         FilePermissionCheck who = reader.get();
+
         who.reading(schedule.program()).ifPresent(errors::add);
         schedule.javaHome()
                 .flatMap(home -> who.reading(home.resolve("bin/java")))

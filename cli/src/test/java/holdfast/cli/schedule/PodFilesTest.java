@@ -99,6 +99,27 @@ final class PodFilesTest {
     }
 
     @Test
+    void inventoryKeepsThePathThatNamesItsSeries() {
+        assertThat(manifest("").out()).contains("/etc/holdfast/config/fleet.yml", "mountPath: /etc/holdfast/config");
+    }
+
+    @Test
+    void notificationCommandThatWouldFailOrLeakIsRefused() throws IOException {
+        write("chat.sh", "");
+        assertThat(manifest("--notify command=DIR/chat.sh").err()).contains("chat.sh is a program on this machine");
+
+        Invocation refused = manifest("--notify command=notify-chat?token=zzqx47110815");
+        assertThat(refused.code()).isEqualTo(2);
+        assertThat(refused.out() + refused.err()).doesNotContain("zzqx");
+    }
+
+    @Test
+    void relativeKeyIsReportedForCron() throws IOException {
+        hosts("ansible_ssh_private_key_file: pom.xml");
+        assertThat(print("--format cron", "").err()).contains("pom.xml has a relative path");
+    }
+
+    @Test
     void userUnitRefusesAnEncryptedCredential() {
         Invocation refused = print("--user-unit --encrypted-credential holdfast.sudo-password=DIR/key", "");
 

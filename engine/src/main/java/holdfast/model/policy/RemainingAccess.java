@@ -142,9 +142,9 @@ public final class RemainingAccess {
         String first = one.toString();
         String second = other.toString();
         return isPorts(first) && isPorts(second)
-                ? PrivateService.first(first) <= PrivateService.last(second)
-                        && PrivateService.first(second) <= PrivateService.last(first)
-                : includes(one, other) || includes(other, one);
+                ? (PrivateService.first(first) <= PrivateService.last(second)
+                        && PrivateService.first(second) <= PrivateService.last(first))
+                : (includes(one, other) || includes(other, one));
     }
 
     private static boolean isPorts(String text) {

@@ -15,7 +15,8 @@ public record CommandChannel(String command, Duration limit) implements Channel 
 
     /**
      * Runs its argument so that a pipeline fails if any of its programs does. Debian 12's sh cannot do that, so bash stands in,
-     * with the same echo. Status 141 only means that a program such as head has stopped reading.
+     * with the same echo. Status 141 means that a program such as head has stopped reading. That is no failure of a single
+     * pipeline, but it makes a list of commands skip a step.
      */
     private static final String WITH_PIPEFAIL = """
             if (set -o pipefail) 2>/dev/null; then /bin/sh -o pipefail -c "$1"
@@ -23,6 +24,7 @@ public record CommandChannel(String command, Duration limit) implements Channel 
             else /bin/sh -c "$1"
             fi
             status=$?
+            case $1 in *'&&'* | *'set -e'*) exit "$status" ;; esac
             [ "$status" = 141 ] || exit "$status"
             """;
 
@@ -36,7 +38,7 @@ public record CommandChannel(String command, Duration limit) implements Channel 
     @Override
     public void checkConnection() throws NotifyException, InterruptedException {
         DeliveryProcess.run(List.of("/bin/sh", "-n", "-c", command), "", limit, name());
-        String first = command.strip().split("[\\s;&|<>()]", 2)[0];
+        String first = command.strip().replaceFirst("^\\w+=\\$\\(\\s*", "").split("[\\s;&|<>()]", 2)[0];
         if (PROGRAM.matcher(first).matches()) {
             DeliveryProcess.run(
                     List.of(

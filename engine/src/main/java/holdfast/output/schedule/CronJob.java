@@ -34,6 +34,9 @@ public record CronJob(
     /** The mount point of the Secret, which holdfast uses as its credentials directory. */
     public static final Path SECRETS = Path.of("/etc/holdfast/secrets");
 
+    /** A second mount point of that Secret. The path of an inventory names its series in the history, so it must not change. */
+    public static final Path INVENTORIES = Path.of("/etc/holdfast/config");
+
     /** The persistent volume. */
     public static final Path STATE = Path.of("/var/lib/holdfast");
 
@@ -188,6 +191,7 @@ public record CronJob(
         if (!secrets.isEmpty()) {
             volumes.add(map("name", "secrets", "secret", map("secretName", name(), "defaultMode", GROUP_READABLE)));
             mounts.add(map("name", "secrets", "mountPath", SECRETS.toString(), "readOnly", true));
+            mounts.add(map("name", "secrets", "mountPath", INVENTORIES.toString(), "readOnly", true));
         }
         if (!sshDirectory.isEmpty()) {
             volumes.add(

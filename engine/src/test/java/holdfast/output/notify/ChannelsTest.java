@@ -439,6 +439,10 @@ class ChannelsTest {
         assertThatThrownBy(() -> new CommandChannel("no-such-jq .text | cat", SOON).send(notice()))
                 .hasMessageContaining("status 127");
         new CommandChannel("yes | head -c 1", SOON).send(notice());
+        assertThatThrownBy(() -> new CommandChannel("t=$(yes | head -c 1) && echo sent", SOON).send(notice()))
+                .isInstanceOf(NotifyException.class);
+        assertThatThrownBy(new CommandChannel("t=$(zzqx -r .text) && echo sent", SOON)::checkConnection)
+                .hasMessageContaining("zzqx not found");
     }
 
     @Test

@@ -105,7 +105,9 @@ final class CronJobTest {
     void mountedVolumesExistAndStateIsPersistent() {
         String yaml = job(new TimerSpec.Daily(4, 30)).yaml();
         JsonNode pod = pod(job(new TimerSpec.Daily(4, 30)));
-        assertThat(names(pod.at("/containers/0/volumeMounts"))).isNotEmpty().isEqualTo(names(pod.at("/volumes")));
+        assertThat(names(pod.at("/containers/0/volumeMounts")))
+                .isNotEmpty()
+                .hasSameElementsAs(names(pod.at("/volumes")));
         assertThat(documents(yaml).getFirst().at("/kind").asString()).isEqualTo("PersistentVolumeClaim");
         assertThat(documents(yaml).getFirst().at("/metadata/name").asString()).isEqualTo("holdfast-nightly");
         assertThat(yaml)

@@ -231,7 +231,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
                 others.addAll(host.revokedHostKeys());
                 for (HostSettings jump : JumpHosts.chain(host, configs)) {
                     knownHosts.addAll(jump.userKnownHosts());
-                    others.addAll(jump.identitiesConfigured() ? jump.identityFiles() : List.of());
+                    others.addAll(jump.identityFiles());
                     others.addAll(jump.certificateFiles());
                 }
                 return new SshFiles(existing(host.identityFiles()), existing(knownHosts), existing(others));
