@@ -47,6 +47,7 @@ final class NodeDirectory {
             "id",
             "ip",
             "ipset",
+            "iptables",
             "iptables-legacy-save",
             "iptables-nft-save",
             "journalctl",
