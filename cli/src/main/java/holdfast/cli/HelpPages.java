@@ -5,6 +5,7 @@ import holdfast.cli.console.Text;
 import java.lang.reflect.Member;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,8 @@ final class HelpPages {
     private static final Map<String, String> HEADINGS = Map.ofEntries(
             Map.entry("InventoryOptions", "Inventory and policy"),
             Map.entry("AnsibleOptions", "Ansible compatibility"),
+            Map.entry("VaultOptions", "Ansible compatibility"),
+            Map.entry("FrameworkOption", "Check selection"),
             Map.entry("CheckSelection", "Check selection"),
             Map.entry("CheckSources", "Check selection"),
             Map.entry("VulnerabilityOptions", "Vulnerability data"),
@@ -75,6 +78,21 @@ final class HelpPages {
             "token drill",
             "token trace",
             "token verify");
+
+    /** The options that open the list of any command that has them. */
+    private static final List<String> FIRST_OPTIONS = List.of("--check", "--diff", "--yes");
+
+    /** Of the commands' own options, those that short help leaves out. */
+    private static final Set<String> RARE_OPTIONS = Set.of(
+            "--overwrite",
+            "--detailed-exitcode",
+            "--revoke",
+            "--restore-key",
+            "--deep",
+            "--extra-vars",
+            "--assume-starts",
+            "--assume-mounted",
+            "--shutdown-timeout");
 
     /** Of the options that commands share, those that short help shows. */
     private static final Set<String> DAILY_OPTIONS = Set.of(
@@ -138,6 +156,7 @@ final class HelpPages {
         return isComplete || all.size() < MIN_OPTIONS_FOR_HEADINGS
                 ? all
                 : all.stream()
+                        .filter(option -> Stream.of(option.names()).noneMatch(RARE_OPTIONS::contains))
                         .filter(option -> heading(option).isEmpty()
                                 || (help.commandSpec().name().equals("vulnerabilities")
                                         && Stream.of(option.names()).anyMatch(Set.of("--data", "--download")::contains))
@@ -169,7 +188,9 @@ final class HelpPages {
     }
 
     private String options(Help help) {
-        List<OptionSpec> shown = shownOptions(help);
+        List<OptionSpec> shown = shownOptions(help).stream()
+                .sorted(Comparator.comparingInt(HelpPages::rank))
+                .toList();
         if (allOptions(help).size() < MIN_OPTIONS_FOR_HEADINGS) {
             return help.optionListExcludingGroups(shown);
         }
@@ -205,8 +226,13 @@ final class HelpPages {
                 .collect(Collectors.joining());
     }
 
+    private static int rank(OptionSpec option) {
+        int position = FIRST_OPTIONS.indexOf(option.longestName());
+        return position < 0 ? FIRST_OPTIONS.size() : position;
+    }
+
     private static String heading(OptionSpec option) {
-        return option.userObject() instanceof Member field
+        return !FIRST_OPTIONS.contains(option.longestName()) && option.userObject() instanceof Member field
                 ? HEADINGS.getOrDefault(field.getDeclaringClass().getSimpleName(), "")
                 : "";
     }

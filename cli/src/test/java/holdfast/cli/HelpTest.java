@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,6 +124,29 @@ final class HelpTest {
                 .contains("  status ", "holdfast --help-all")
                 .doesNotContain("templates");
         assertThat(Invocation.of("token", "--help").out()).doesNotContain("  drill ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fix, --check --diff --yes", "maintain, --check --yes --upgrade", "quorum, --without"})
+    void shortHelpOpensWithTheDailyOptions(String command, String first) {
+        List<String> options = Pattern.compile("(?m)^ {2}(?:-\\w, | {4})(--[a-z-]+)")
+                .matcher(Invocation.of(command, "--help").out())
+                .results()
+                .map(option -> option.group(1))
+                .toList();
+
+        assertThat(options).startsWith(first.split(" "));
+    }
+
+    @ParameterizedTest
+    @MethodSource("verbs")
+    void noLongListOfOptionsOpensWithRareOnes(String verb) {
+        String help = find(verb).commandLine().getUsageMessage(CommandLine.Help.Ansi.OFF);
+        if (help.contains("--help-all")) {
+            assertThat(help.split("\n\n", -1)[0])
+                    .doesNotContainPattern(
+                            "(?m)^ +(-\\w, )?--(vault-|ask-vault|overwrite|restore-key|framework|extra-vars)");
+        }
     }
 
     @Test
