@@ -45,7 +45,16 @@ final class StoredRunsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1.309, 4", "0.1.636, 4", "0.1.1058, 5", "0.1.1218, 5", "0.1.1449, 4", "0.1.1586, 2", "0.1.1762, 2"})
+    @CsvSource({
+        "0.1.309, 4",
+        "0.1.636, 4",
+        "0.1.1058, 5",
+        "0.1.1218, 5",
+        "0.1.1449, 4",
+        "0.1.1586, 2",
+        "0.1.1762, 2",
+        "0.1.1877, 3"
+    })
     void everyRunIsIntactAndCanBeShown(String release, int journals) throws IOException {
         StoredState.unpack(release + ".zip", directory);
         assertThat(out("history", "verify")).contains("intact");
@@ -79,7 +88,8 @@ final class StoredRunsTest {
         "0.1.1218, 20261230T124332Z-ed2cc3",
         "0.1.1449, 20270101T000741Z-8911c1",
         "0.1.1586, 20270101T201710Z-23c1bb",
-        "0.1.1762, 20270102T121915Z-6e954b"
+        "0.1.1762, 20270102T121915Z-6e954b",
+        "0.1.1877, 20270103T134931Z-f9c4a2"
     })
     void undoOrRedoCanBePlanned(String release, String fix) throws IOException, JournalException {
         StoredState.unpack(release + ".zip", directory);
@@ -212,6 +222,37 @@ final class StoredRunsTest {
             assertThat(fix.out())
                     .contains("0.1.1762", "host.admin-account", "firewall.enabled")
                     .doesNotContain("sshd.root-login", "sshd.password-authentication");
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void editedPolicyAndSavedPlanWithFail2banOpen() throws IOException, InterruptedException {
+        Path project = directory.resolve("state");
+        StoredState.unpack("0.1.1877.zip", project);
+        Launched status = Launched.in(directory, "cd state; ", "status", "--format", "json");
+        assertThat(status.code()).as(status.output()).isZero();
+        assertThat(status.output()).contains("holdfast-compat-ae504c3d", "20270103T135027Z-78e4a9");
+
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            Path inventory = project.resolve("fleet.yml");
+            Files.writeString(inventory, Files.readString(inventory).replace("172.17.0.2", "pve1"));
+            Invocation fix = Program.in(project)
+                    .run(
+                            "fix",
+                            "--plan",
+                            project.resolve("plan.json").toString(),
+                            "--checks=sshd.root-login",
+                            "--yes",
+                            "-i",
+                            inventory.toString(),
+                            "--policy",
+                            project.resolve("policy.yml").toString(),
+                            "-F",
+                            cluster.sshConfig().toString());
+            // The saved plan has more checks, so the comparison names them and changes nothing.
+            assertThat(fix.code()).as(fix.out() + fix.err()).isEqualTo(1);
+            assertThat(fix.out()).contains("0.1.1877", "host.brute-force", "firewall.enabled");
         }
     }
 }
