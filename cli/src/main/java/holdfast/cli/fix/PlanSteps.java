@@ -10,6 +10,7 @@ import holdfast.operation.fix.TargetPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 
 /** Describes the plan of one target, briefly or with the exact commands. */
 final class PlanSteps {
@@ -109,21 +110,17 @@ final class PlanSteps {
     }
 
     static String risk(List<TargetPlan> targets, Duration confirm) {
-        long extension = targets.stream()
-                .mapToLong(target -> target.timerExtension().toSeconds())
-                .max()
-                .orElse(0);
         boolean revokes =
                 targets.stream().flatMap(target -> target.commands().stream()).anyMatch(PlannedCommand::revokesToken);
         String irreversible = "irreversible: revoked tokens cannot be restored; ";
         if (targets.stream().anyMatch(TargetPlan::guarded)) {
             return (revokes ? irreversible : "")
-                    + "guarded: %s; a timer on the node rolls back after %d s unless the change is verified"
+                    + "guarded: %s; a timer on the node rolls back after %s s unless the change is verified"
                             .formatted(
                                     targets.stream().anyMatch(TargetPlan::canLockOut)
                                             ? "could lock you out"
                                             : "does not affect node logins",
-                                    confirm.toSeconds() + extension);
+                                    timers(targets, confirm));
         }
         if (!revokes && targets.stream().anyMatch(target -> !ends(target).isEmpty())) {
             return "affects others: see 'ends'; a timer rolls back if holdfast loses the connection";
@@ -131,6 +128,18 @@ final class PlanSteps {
         return revokes
                 ? irreversible + "a timer rolls back the rest if holdfast loses the connection"
                 : "safe: does not affect node logins; a timer still rolls back if holdfast loses the connection";
+    }
+
+    /** Returns the seconds of the timers that matter most: those of the changes that can lock the operator out. */
+    private static String timers(List<TargetPlan> targets, Duration confirm) {
+        boolean canLockOut = targets.stream().anyMatch(TargetPlan::canLockOut);
+        LongSummaryStatistics seconds = targets.stream()
+                .filter(target -> target.guarded() && (target.canLockOut() || !canLockOut))
+                .mapToLong(target -> confirm.plus(target.timerExtension()).toSeconds())
+                .summaryStatistics();
+        return seconds.getMin() >= seconds.getMax()
+                ? String.valueOf(Math.max(seconds.getMax(), confirm.toSeconds()))
+                : seconds.getMin() + " to " + seconds.getMax();
     }
 
     /** Returns the ids of the checks that the plan fixes. */
