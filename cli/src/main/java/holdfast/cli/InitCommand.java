@@ -17,6 +17,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Baseline;
 import holdfast.cli.init.BackupTrial;
 import holdfast.cli.init.ClusterDiscovery;
+import holdfast.cli.init.Dialog;
 import holdfast.cli.init.FirstScan;
 import holdfast.cli.init.Fleet;
 import holdfast.cli.init.InventoryChoice;
@@ -51,6 +52,8 @@ import holdfast.inventory.discovery.Discovered;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -178,11 +181,13 @@ final class InitCommand implements Callable<Integer> {
 
     private final Environment environment;
     private final Terminal terminal;
+    private final Instant started;
 
     InitCommand(Environment environment) {
         this.environment = environment.with(new LoginPrompts());
         this.ssh = new SshOptionGroup(this.environment);
         this.terminal = environment.terminal();
+        this.started = environment.now();
         inventory.ansible.vault.promptIn(this.environment);
     }
 
@@ -479,13 +484,17 @@ final class InitCommand implements Callable<Integer> {
             survey.errors().forEach(error -> println(Clean.line(error, 1000)));
             return;
         }
-        PolicyOptions.Chosen chosen = policy.policy(
-                fleet,
-                survey,
-                file.map(EditedFile::text),
-                isNew,
+        boolean offersSummary = file.isEmpty() && mail.leavesSummaryOpen();
+        Dialog dialog = new Dialog(
                 prompts,
-                LocalDate.ofInstant(environment.now(), ZoneOffset.UTC));
+                LocalDate.ofInstant(environment.now(), ZoneOffset.UTC),
+                Duration.between(started, environment.now()),
+                new BackupTrial(ssh, new Notices(environment, false), terminal)::isUsable,
+                offersSummary);
+        PolicyOptions.Chosen chosen = policy.policy(fleet, survey, file.map(EditedFile::text), isNew, dialog);
+        if (offersSummary && chosen.acceptsRecommendations()) {
+            mail.acceptSummary();
+        }
         if (file.isEmpty()) {
             writer().write(project.policy(), chosen.text());
         } else if (file.get().text().equals(chosen.text())) {

@@ -4,6 +4,7 @@ import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -21,6 +22,11 @@ public record DestinationAccess(BackupTarget target) {
     static final PolicyEntry OTHER = PolicyEntry.set("backup.to", "USER@HOST:/DIRECTORY");
 
     private static final String SCRIPT = ScriptFile.beside(DestinationAccess.class, "destination-access.sh");
+
+    /** Reads why a scan would refuse the place of a directory on the node. */
+    public Probe<Optional<Remedy>> place() {
+        return target.isRemote() ? Probe.constant(Optional.empty()) : Destination.probe(directory());
+    }
 
     /** Returns the read-only command for the node. */
     public String query() {

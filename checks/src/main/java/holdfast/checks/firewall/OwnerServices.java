@@ -7,6 +7,7 @@ import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.access.AccessLog;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.Reachability;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
@@ -64,7 +65,15 @@ public final class OwnerServices {
     private final ReachModel reach;
     private final Policy policy;
 
-    private OwnerServices(RequiredAccess access, PacketFilter filter, InputPolicy configured) {
+    /** The rules that accept a connection before the Proxmox VE firewall sees it. */
+    private final List<String> acceptedFirst;
+
+    private OwnerServices(RequiredAccess access, PacketFilter filter, Enabled.Facts firewall) {
+        InputPolicy configured = firewall.configured();
+        this.acceptedFirst = firewall.kernel().stream()
+                .flatMap(Reading::stream)
+                .flatMap(chains -> chains.acceptedFirst().stream())
+                .toList();
         this.access = access;
         this.filter = filter;
         this.policy = access.policy();
@@ -86,9 +95,7 @@ public final class OwnerServices {
             return Closed.NONE;
         }
         Reading<OwnerServices> node = read.then(facts -> RequiredAccess.of(facts.firewall(), policy)
-                .then(access -> facts.filter()
-                        .map(filter -> new OwnerServices(
-                                access, filter, facts.firewall().configured()))));
+                .then(access -> facts.filter().map(filter -> new OwnerServices(access, filter, facts.firewall()))));
         Reading<Traffic> connections = read.then(facts -> facts.firewall().traffic());
         return new Closed(
                 node.then(one -> connections.then(traffic -> clients.then(lines -> one.services(traffic, lines)))),
@@ -210,7 +217,7 @@ public final class OwnerServices {
                         && (port < DYNAMIC || !listener.program().matches("|kvm|rpc\\..*"));
     }
 
-    /** Returns who reaches a port now, for each address family. A container's port is forwarded, and stays open. */
+    /** Returns who reaches a port now and would meet the firewall, for each address family. A container's port is forwarded, and stays open. */
     private List<AddressSet> callers(String protocol, int port) {
         return Stream.of(false, true)
                 .map(ipv6 -> filter.sockets().stream()
@@ -218,9 +225,20 @@ public final class OwnerServices {
                                 && socket.port() == port
                                 && !socket.publishesContainer())
                         .flatMap(socket -> filter.callers(socket, ipv6).stream())
-                        .map(callers -> callers.possible())
+                        .map(this::subjectToFirewall)
                         .reduce(AddressSet.none(ipv6), AddressSet::or))
                 .toList();
+    }
+
+    private AddressSet subjectToFirewall(Reachability callers) {
+        AddressSet rest = callers.possible();
+        for (Reachability.Decision decision : callers.decisions()) {
+            boolean isFirst = acceptedFirst.containsAll(decision.texts());
+            if (isFirst && decision.effect() == Reachability.Effect.ACCEPTED) {
+                rest = rest.minus(decision.addresses());
+            }
+        }
+        return rest;
     }
 
     private boolean reaches(Cidr source, List<AddressSet> callers) {

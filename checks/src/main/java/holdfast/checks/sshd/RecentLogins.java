@@ -7,7 +7,10 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** The probes of sshd's log. */
 public final class RecentLogins {
@@ -36,20 +39,38 @@ public final class RecentLogins {
      * The latest login of one kind.
      *
      * @param key the fingerprint, {@code password}, or {@code -} for another method
+     * @param sinceFirst the time since the first login of this kind; empty if the log was not read completely
      */
-    public record Login(String user, Cidr source, String key, LocalDate last) {
+    public record Login(String user, Cidr source, String key, LocalDate last, Optional<Duration> sinceFirst) {
+        public Login(String user, Cidr source, String key, LocalDate last) {
+            this(user, source, key, last, Optional.empty());
+        }
+
         public boolean byPassword() {
             return key.equals("password");
         }
     }
 
     private static List<Login> logins(Sections sections) {
+        Map<List<Object>, Duration> ages = new HashMap<>();
+        for (String row : sections.text("ages").orElse("").lines().toList()) {
+            String[] fields = row.split("\t", -1);
+            if (fields.length == 4 && fields[3].matches("\\d{1,11}")) {
+                Cidr.parse(fields[1])
+                        .ifPresent(source -> ages.put(
+                                List.of(fields[0], source, fields[2]), Duration.ofSeconds(Long.parseLong(fields[3]))));
+            }
+        }
         return NodeUse.logins(sections).stream()
                 .map(client -> new Login(
                         client.path().user(),
                         client.from(),
                         client.path().method(),
-                        client.last().orElseThrow()))
+                        client.last().orElseThrow(),
+                        Optional.ofNullable(ages.get(List.of(
+                                client.path().user(),
+                                client.from(),
+                                client.path().method())))))
                 .toList();
     }
 }

@@ -13,6 +13,7 @@ import holdfast.model.policy.Policies;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
+import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.session.Parallel;
@@ -47,11 +48,27 @@ public record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal
                             .to())
                     .ifPresent(target -> targets.put(host.name(), target));
         }
+        passes(survey, targets);
+    }
+
+    /** Tests a destination that the operator has entered. */
+    public boolean isUsable(Survey survey, BackupTarget target) {
+        Map<String, BackupTarget> targets = new HashMap<>();
+        survey.hosts().forEach(host -> targets.put(host.name(), target));
+        try {
+            return passes(survey, targets);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    private boolean passes(Survey survey, Map<String, BackupTarget> targets) throws InterruptedException {
         List<Host> hosts = survey.hosts().stream()
                 .filter(host -> targets.containsKey(host.name()))
                 .toList();
         if (hosts.isEmpty()) {
-            return;
+            return true;
         }
         List<Optional<Remedy.Refused>> results = ssh.on(
                 hosts,
@@ -71,11 +88,19 @@ public record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal
                             .add(name));
         }
         refusals.forEach(this::print);
+        return refusals.isEmpty();
     }
 
     private static Optional<Remedy.Refused> test(Sessions sessions, Target node, BackupTarget target) {
         DestinationAccess access = new DestinationAccess(target);
         try (RootSession session = sessions.open(node)) {
+            Probe<Optional<Remedy>> place = access.place();
+            if (place.read(session.read(place.commands().toList()))
+                            .orElse(Optional.empty())
+                            .orElse(null)
+                    instanceof Remedy.Refused refused) {
+                return Optional.of(refused);
+            }
             return access.refusal(session.query(access.query(), LIMIT, 1 << 16)
                     .output()
                     .lines()

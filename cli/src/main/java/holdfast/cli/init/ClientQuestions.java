@@ -15,6 +15,7 @@ import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.RootLogin;
 import holdfast.remote.probe.Reading;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -35,15 +36,16 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
      * Offers to keep the recent logins as root, and those with a password.
      *
      * @param isOwnKeyDecided whether root's login with a key from this machine had its own prompt
+     * @param elapsed how long this command had run when it read the logs
      */
-    void recentLogins(boolean isOwnKeyDecided) {
+    void recentLogins(boolean isOwnKeyDecided, Duration elapsed) {
         cluster.nodes()
                 .forEach(node ->
                         reportUnknown(node, "recent logins", node.clients().logins()));
         Set<List<?>> seen = new HashSet<>();
         List<RecentLogins.Login> open = cluster.nodes().stream()
                 .flatMap(node -> node.clients().logins().orElse(List.of()).stream())
-                .filter(login -> !login.source().isLoopback() && !isKept(login))
+                .filter(login -> !login.source().isLoopback() && !isKept(login) && !isOnlyOfThisRun(login, elapsed))
                 .filter(login ->
                         login.byPassword() ? needsPasswordEntry(login) : needsRootEntry(login, isOwnKeyDecided))
                 .sorted(Comparator.comparing(RecentLogins.Login::last).reversed())
@@ -80,6 +82,14 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
             println("To show the %d older ones, run on a node: journalctl -g '^Accepted '"
                     .formatted(open.size() - MAX_LOGINS));
         }
+    }
+
+    /** Ansible on this machine has the same key and address, so only the time of the first login proves that it was holdfast. */
+    private boolean isOnlyOfThisRun(RecentLogins.Login login, Duration elapsed) {
+        boolean isOwnKey = key(login).filter(cluster::isLoginKey).isPresent();
+        return isOwn(login)
+                && isOwnKey
+                && login.sinceFirst().filter(age -> age.compareTo(elapsed) <= 0).isPresent();
     }
 
     /** The log also has the login of this run, which the administrator's key replaces. */
@@ -157,8 +167,22 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
                 Map.of());
     }
 
+    /** Whether nothing but the operator's own key has root access or administers the cluster, and the policy does not say so yet. */
+    boolean showsOnlyTheOperator() {
+        return cluster.errors().isEmpty()
+                && cluster.users().isEmpty()
+                && cluster.keys().stream().allMatch(cluster::isLoginKey)
+                && api().anyMatch(accounts ->
+                        accounts.named().isEmpty() && accounts.administrators().isEmpty())
+                && !draft.has(cluster, policy -> policy.access().singleAdministrator());
+    }
+
     /** In a new cluster, the only named administrator may still turn out to be a tool. */
-    void singleAdministrator(boolean isNew) {
+    void singleAdministrator(boolean isNew, boolean isRecommendationAccepted) {
+        if (isRecommendationAccepted && showsOnlyTheOperator()) {
+            draft.approve(cluster, "access.single_administrator", true, Map.of());
+            return;
+        }
         if (api().noneMatch(accounts -> accounts.named().size() <= (isNew ? 1 : 0))
                 || draft.has(cluster, policy -> policy.access().singleAdministrator())) {
             return;

@@ -1,5 +1,6 @@
 package holdfast.cli.init;
 
+import holdfast.base.problem.Problem;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.process.Subprocess;
 import holdfast.base.text.Clean;
@@ -150,7 +151,13 @@ public final class InventoryChoice {
                         groups.keySet().stream()
                                 .filter(USUAL_GROUP.asMatchPredicate())
                                 .findFirst()
-                                .orElse(""),
+                                .orElse(
+                                        inventory.hosts().size() == 1
+                                                ? Clean.line(inventory
+                                                        .hosts()
+                                                        .getFirst()
+                                                        .name())
+                                                : ""),
                         answer -> select(inventory, answer));
         if (prompts.enabled()
                 && !prompts.confirm(
@@ -176,7 +183,9 @@ public final class InventoryChoice {
             limit = pattern;
             return hosts;
         } catch (ProblemsException e) {
-            throw limit != null ? e : new UsageError(String.valueOf(e.getMessage()));
+            throw limit != null
+                    ? e
+                    : new UsageError(e.problems().stream().map(Problem::message).collect(Collectors.joining("; ")));
         }
     }
 

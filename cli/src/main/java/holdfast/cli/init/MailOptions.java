@@ -47,6 +47,16 @@ public final class MailOptions {
 
     private @Nullable Boolean summary;
 
+    /** Whether a prompt may decide on the summary. */
+    public boolean leavesSummaryOpen() {
+        return summary == null && !Prompts.NONE.equalsIgnoreCase(address);
+    }
+
+    /** Records that the operator has accepted the recommended summary. */
+    public void acceptSummary() {
+        summary = true;
+    }
+
     public boolean isGiven() {
         return address != null;
     }

@@ -20,7 +20,6 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -132,7 +131,12 @@ public final class PolicyOptions {
      * @param administrator the operator's new account in it
      * @param isRecorded whether the file has every decision
      */
-    public record Chosen(String text, Optional<String> administrator, List<Waived> waivers, boolean isRecorded) {}
+    public record Chosen(
+            String text,
+            Optional<String> administrator,
+            List<Waived> waivers,
+            boolean isRecorded,
+            boolean acceptsRecommendations) {}
 
     /**
      * Decides what the policy leaves open, by option or by prompt.
@@ -140,8 +144,9 @@ public final class PolicyOptions {
      * @param present the existing policy, if there is one
      * @param isNew whether the surveyed hosts are new to the project
      */
-    public Chosen policy(
-            Fleet fleet, Survey found, Optional<String> present, boolean isNew, Prompts prompts, LocalDate today) {
+    public Chosen policy(Fleet fleet, Survey found, Optional<String> present, boolean isNew, Dialog dialog) {
+        Prompts prompts = dialog.prompts();
+        LocalDate today = dialog.today();
         PrintStream out = prompts.terminal().out();
         PolicyDraft draft = new PolicyDraft(
                 fleet,
@@ -162,31 +167,40 @@ public final class PolicyOptions {
         List<AccessQuestions.Approved> approved = access.decide();
         new NetworkQuestion(draft, prompts, networks, Boolean.TRUE.equals(approveAccess)).decide(found, isCommon);
         boolean isOwnDecided = rootLogin(found, draft, fleet.isAdopted(), isCommon, prompts);
-        Optional<String> administrator = withoutAccount(found, draft)
-                .flatMap(part -> account(
-                        part,
-                        approved.stream().anyMatch(one -> !one.keys().isEmpty()),
-                        draft,
-                        isCommon.test(part),
-                        prompts));
+        boolean hasApprovedKeys = approved.stream().anyMatch(one -> !one.keys().isEmpty());
+        Optional<Survey> lackingAccount = withoutAccount(found, draft);
+        Optional<String> safeAccount =
+                lackingAccount.flatMap(part -> safeAccount(part, hasApprovedKeys, accounts(part, draft), prompts));
+        boolean isRecommended =
+                isNew && recommend(found, draft, safeAccount, dialog).confirm();
+        Optional<String> administrator = lackingAccount.flatMap(part -> isRecommended && safeAccount.isPresent()
+                ? safeAccount
+                : administrator(part, hasApprovedKeys, accounts(part, draft), prompts));
+        administrator.ifPresent(
+                name -> addAccount(lackingAccount.get(), name, draft, isCommon.test(lackingAccount.get()), prompts));
         draft.lacking(found, policy -> hasOwnAccount(found, policy))
                 .filter(part -> part.usesRootKey() && !accounts(part, draft).isEmpty())
                 .ifPresent(
                         part -> out.println(
                                 "warning: no account in host.admins has your SSH key, so holdfast fix cannot harden SSH with it. To add one, run init with --admin-user and a new name."));
         approved.forEach(access::write);
-        setEach(
-                found,
-                draft.lacking(found, policy -> policy.backup().to().isPresent()),
-                Survey::backupTarget,
-                prompts,
-                part -> backup(part, prompts).ifPresent(target -> draft.add(part, "backup.to", target.text())));
-        setEach(
-                found,
-                draft.lacking(found, policy -> policy.updates().channel().isPresent()),
-                Survey::channel,
-                prompts,
-                part -> channel(part, prompts).ifPresent(name -> draft.add(part, "updates.channel", name)));
+        for (Survey part : lackingBackup(found, draft, prompts)) {
+            if (!isRecommended) {
+                announce(part, found, prompts);
+            }
+            Optional<BackupTarget> target = backupTo != null
+                    ? Prompts.unlessNone(backupTo, BackupTarget::new)
+                    : new BackupQuestion(part, dialog).decide(isRecommended);
+            target.ifPresent(chosen -> draft.add(part, "backup.to", chosen.text()));
+        }
+        for (Survey part : lackingChannel(found, draft, prompts)) {
+            Optional<String> name = part.channel();
+            if (!isRecommended || name.isEmpty() || channel != null) {
+                announce(part, found, prompts);
+                name = channel(part, prompts);
+            }
+            name.ifPresent(chosen -> draft.add(part, "updates.channel", chosen));
+        }
         List<Waived> waivers = new ArrayList<>();
         for (Survey cluster : found.clusters()) {
             ClientQuestions clients = new ClientQuestions(cluster, draft, prompts);
@@ -194,10 +208,10 @@ public final class PolicyOptions {
                 clients.ansiblePasswords();
             }
             if (prompts.enabled() && cluster.errors().isEmpty()) {
-                clients.recentLogins(isOwnDecided);
+                clients.recentLogins(isOwnDecided, dialog.elapsed());
                 new ServiceQuestions(cluster, draft, prompts).ask();
                 clients.apiAdministrators();
-                clients.singleAdministrator(isNew);
+                clients.singleAdministrator(isNew, isRecommended);
                 if (clients.waivesTokenExpiry(today)) {
                     waivers.add(new Waived(
                             new Waiver(
@@ -220,22 +234,65 @@ public final class PolicyOptions {
                 draft.text() + (present.isEmpty() ? PolicyDraft.FOOTER : ""),
                 administrator,
                 waivers,
-                draft.manual().isEmpty());
+                draft.manual().isEmpty(),
+                isRecommended);
     }
 
-    /** Decides once for the clusters that have the same proposal. */
-    private static void setEach(
-            Survey found,
-            Optional<Survey> open,
-            Function<Survey, ?> proposal,
-            Prompts prompts,
-            Consumer<Survey> decision) {
-        for (Survey part : open.map(all -> all.groupedBy(cluster -> prompts.enabled() ? proposal.apply(cluster) : ""))
-                .orElse(List.of())) {
-            if (prompts.enabled() && part.nodes().size() < found.nodes().size()) {
-                prompts.terminal().say("For %s:".formatted(part.name()));
+    /** Lists the open decisions that have a safe answer, and that no option has made. */
+    private Recommendations recommend(Survey found, PolicyDraft draft, Optional<String> account, Dialog dialog) {
+        Prompts prompts = dialog.prompts();
+        Recommendations list = new Recommendations(prompts);
+        account.ifPresent(
+                name -> list.add(
+                        "Administrator account",
+                        name
+                                + ", with your SSH key and sudo without a password. holdfast fix creates it, and then disables root's SSH login from outside the cluster"));
+        for (Survey part : backupTo == null ? lackingBackup(found, draft, prompts) : List.<Survey>of()) {
+            list.add(
+                    topic("Configuration backup", part, found),
+                    part.backupTarget()
+                            .map("daily, to "::concat)
+                            .orElse("none for now, because no other disk or network storage is mounted"));
+        }
+        for (Survey part : channel == null ? lackingChannel(found, draft, prompts) : List.<Survey>of()) {
+            part.channel()
+                    .ifPresent(name -> list.add(topic("Update channel", part, found), name + ", which is enabled now"));
+        }
+        for (Survey cluster : found.clusters()) {
+            if (new ClientQuestions(cluster, draft, prompts).showsOnlyTheOperator()) {
+                list.add(
+                        topic("Administrators", cluster, found),
+                        "only you, because no other key or account has root access. A team would need personal accounts in Proxmox VE");
             }
-            decision.accept(part);
+        }
+        if (dialog.offersSummary()) {
+            list.add("Summary mail", "after seven days without mail, as a sign that scans still run");
+        }
+        return list;
+    }
+
+    private static String topic(String name, Survey part, Survey found) {
+        return part.nodes().size() < found.nodes().size() ? "%s of %s".formatted(name, part.name()) : name;
+    }
+
+    private static List<Survey> lackingBackup(Survey found, PolicyDraft draft, Prompts prompts) {
+        return grouped(draft.lacking(found, policy -> policy.backup().to().isPresent()), Survey::backupTarget, prompts);
+    }
+
+    private static List<Survey> lackingChannel(Survey found, PolicyDraft draft, Prompts prompts) {
+        return grouped(
+                draft.lacking(found, policy -> policy.updates().channel().isPresent()), Survey::channel, prompts);
+    }
+
+    /** The clusters that have the same proposal share a decision. */
+    private static List<Survey> grouped(Optional<Survey> open, Function<Survey, ?> proposal, Prompts prompts) {
+        return open.map(all -> all.groupedBy(cluster -> prompts.enabled() ? proposal.apply(cluster) : ""))
+                .orElse(List.of());
+    }
+
+    private static void announce(Survey part, Survey found, Prompts prompts) {
+        if (prompts.enabled() && part.nodes().size() < found.nodes().size()) {
+            prompts.terminal().say("For %s:".formatted(part.name()));
         }
     }
 
@@ -312,28 +369,33 @@ public final class PolicyOptions {
         return open.isPresent();
     }
 
-    private Optional<String> account(
-            Survey found, boolean approved, PolicyDraft draft, boolean isCommon, Prompts prompts) {
-        Optional<String> name = administrator(found, approved, accounts(found, draft), prompts);
-        name.ifPresent(user -> AccessQuestions.addAdmins(
-                draft,
-                found,
-                List.of(new Admin(
-                        user,
-                        found.publicKeys().isEmpty()
-                                ? List.of(chooseKey(found.ownKeys(), prompts))
-                                : PublicKeyLine.in(String.join("\n", found.publicKeys())))),
-                isCommon));
-        return name;
+    private static void addAccount(Survey found, String name, PolicyDraft draft, boolean isCommon, Prompts prompts) {
+        List<PublicKeyLine> keys = found.publicKeys().isEmpty()
+                ? List.of(chooseKey(found.ownKeys(), prompts))
+                : PublicKeyLine.in(String.join("\n", found.publicKeys()));
+        AccessQuestions.addAdmins(draft, found, List.of(new Admin(name, keys)), isCommon);
     }
 
-    private Optional<BackupTarget> backup(Survey found, Prompts prompts) {
-        return backupTo != null
-                ? Prompts.unlessNone(backupTo, BackupTarget::new)
-                : prompts.optional(
-                        "Destination of the configuration backups (DIRECTORY on another disk or storage, or USER@HOST:DIRECTORY)",
-                        found.backupTarget(),
-                        answer -> target("", answer));
+    /** Returns the proposed account, unless it would end another key's access or change an account's sudo password. */
+    private Optional<String> safeAccount(Survey found, boolean approved, List<String> taken, Prompts prompts) {
+        boolean hasKey = !found.publicKeys().isEmpty() || !found.ownKeys().isEmpty();
+        boolean isOpen = adminUser == null && wantsAccount(found, prompts) && hasKey;
+        return proposedAccount(found, approved, taken)
+                .filter(name -> isOpen
+                        && found.errors().isEmpty()
+                        && found.keys().stream().allMatch(found::isLoginKey)
+                        && ExistingAccounts.passwordLoss(found, name).isEmpty());
+    }
+
+    /** Prefers an account that already accepts the operator's key. */
+    private static Optional<String> proposedAccount(Survey found, boolean approved, List<String> taken) {
+        return Stream.concat(
+                        found.keys().stream()
+                                .filter(key -> approved && found.isLoginKey(key))
+                                .map(RootAccess.Key::user),
+                        Stream.of(Operator.name(), "pveadmin"))
+                .filter(name -> Names.isLinuxUser(name) && !name.equals("root") && !taken.contains(name))
+                .findFirst();
     }
 
     private boolean wantsAccount(Survey found, Prompts prompts) {
@@ -348,11 +410,11 @@ public final class PolicyOptions {
         for (int i = 0; i < keys.size(); i++) {
             out.println("  %d  %s".formatted(i + 1, keys.get(i).describe()));
         }
-        if (!prompts.enabled()) {
-            if (keys.size() > 1) {
-                throw new UsageError("--admin-user: you have several SSH keys; select one with --private-key FILE");
-            }
+        if (keys.size() == 1) {
             return keys.getFirst();
+        }
+        if (!prompts.enabled()) {
+            throw new UsageError("--admin-user: you have several SSH keys; select one with --private-key FILE");
         }
         return prompts.value("Key of the administrator account", "1", answer -> {
             if (!answer.matches("[1-9]\\d?") || Integer.parseInt(answer) > keys.size()) {
@@ -418,14 +480,7 @@ public final class PolicyOptions {
         if (!wantsAccount(found, prompts) || !hasKey) {
             return Optional.empty();
         }
-        // Prefer an account that already accepts the operator's key.
-        Optional<String> proposed = Stream.concat(
-                        found.keys().stream()
-                                .filter(key -> approved && found.isLoginKey(key))
-                                .map(RootAccess.Key::user),
-                        Stream.of(Operator.name(), "pveadmin"))
-                .filter(name -> Names.isLinuxUser(name) && !name.equals("root") && !taken.contains(name))
-                .findFirst();
+        Optional<String> proposed = proposedAccount(found, approved, taken);
         prompts.terminal()
                 .say(
                         "Before holdfast fix restricts root's SSH login, it sets up an account with your key and sudo without a password.");
@@ -500,7 +555,7 @@ public final class PolicyOptions {
         return sources;
     }
 
-    private static BackupTarget target(String option, String text) {
+    static BackupTarget target(String option, String text) {
         return BackupTarget.parse(text)
                 .orElseThrow(() -> new UsageError(
                         "%s'%s' is not a valid backup destination; use a form such as /mnt/pve/nas/holdfast or root@backup.example.com:/srv/pve"

@@ -32,7 +32,11 @@ record ServiceQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
     private static final int HTTPS = 443;
 
     /** A line of the list, and the entry that keeps it. */
-    private record Offer(String text, String protocol, int port, List<Cidr> from) {}
+    private record Offer(String text, String protocol, int port, List<Cidr> from, boolean isPublic) {
+        Offer(String text, String protocol, int port, List<Cidr> from) {
+            this(text, protocol, port, from, false);
+        }
+    }
 
     private record OnHost(String host, Service service) {}
 
@@ -67,15 +71,24 @@ record ServiceQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
         }
         println(
                 "A number keeps only the listed sources. To name others, type for example: 1=192.0.2.0/24,198.51.100.7");
+        println("For a service that is meant for the entire internet, type for example: 1=public");
         List<Offer> kept =
                 prompts.value("Numbers to keep, 'all' or 'none'", Prompts.NONE, answer -> chosen(offers, answer));
+        List<Offer> limited = kept.stream().filter(offer -> !offer.isPublic()).toList();
         draft.approve(
                 cluster,
                 PrivateService.KEY,
-                grouped(kept, offer -> List.of(offer.protocol(), offer.port())).stream()
+                grouped(limited, offer -> List.of(offer.protocol(), offer.port())).stream()
                         .map(ServiceQuestions::entry)
                         .toList(),
                 Map.of());
+        List<Integer> publicPorts =
+                kept.stream().filter(Offer::isPublic).map(Offer::port).toList();
+        draft.approve(cluster, "firewall.public_ports", publicPorts, Map.of());
+        if (!publicPorts.isEmpty()) {
+            println(
+                    "holdfast never opens a port to every address itself. holdfast fix prints the rule that you must add before it enables the firewall.");
+        }
     }
 
     private static Offer client(List<ApiClient> uses) {
@@ -143,22 +156,27 @@ record ServiceQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
             } else {
                 int number = Integer.parseInt(parts[0]);
                 Offer offer = offers.get(number - 1);
-                chosen.put(
-                        number,
-                        parts.length == 1
-                                ? offer
-                                : new Offer(
-                                        offer.text(), offer.protocol(), offer.port(), PolicyOptions.sources(parts[1])));
+                chosen.put(number, parts.length == 1 ? offer : withSources(offer, parts[1]));
             }
         }
         chosen.forEach((number, offer) -> {
-            if (offer.from().isEmpty()) {
+            if (offer.from().isEmpty() && !offer.isPublic()) {
                 throw new UsageError(
                         "line %1$d lists no source; repeat your answer, and add its clients as in %1$d=192.0.2.0/24"
                                 .formatted(number));
             }
         });
         return List.copyOf(chosen.values());
+    }
+
+    private static Offer withSources(Offer offer, String sources) {
+        if (!sources.equalsIgnoreCase("public")) {
+            return new Offer(offer.text(), offer.protocol(), offer.port(), PolicyOptions.sources(sources));
+        }
+        if (offer.port() == OwnerServices.API) {
+            throw new UsageError("the API must not be public; name the networks of its clients");
+        }
+        return new Offer(offer.text(), offer.protocol(), offer.port(), List.of(), /* isPublic= */ true);
     }
 
     private static Map<String, Object> entry(List<Offer> same) {

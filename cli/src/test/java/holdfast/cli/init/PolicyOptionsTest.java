@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.audit.scan.ClusterKey;
 import holdfast.base.problem.Problems;
+import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.checks.access.ApiAccounts;
@@ -28,16 +29,21 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 final class PolicyOptionsTest {
@@ -65,9 +71,12 @@ final class PolicyOptionsTest {
     private boolean isAdopted;
     private List<String> down = List.of();
     private Optional<String> present = Optional.empty();
-    private PolicyOptions.Chosen chosen = new PolicyOptions.Chosen("", Optional.empty(), List.of(), true);
+    private PolicyOptions.Chosen chosen = new PolicyOptions.Chosen("", Optional.empty(), List.of(), true, false);
 
     private String routineAnswer = "n";
+    private String listAnswer = "n";
+    private final List<String> prompts = new ArrayList<>();
+    private Predicate<BackupTarget> isUsable = target -> true;
 
     @TempDir
     private Path directory;
@@ -129,9 +138,13 @@ final class PolicyOptionsTest {
     private String policy(Survey survey, List<String> answers, String... options) throws IOException {
         Iterator<String> remaining = answers.iterator();
         PrintStream out = new PrintStream(screen, true, StandardCharsets.UTF_8);
-        Terminal terminal = new Terminal(out, out, false, false, false, true, 100)
-                .withInput(
-                        prompt -> Optional.of(prompt.contains("routine changes") ? routineAnswer : remaining.next()));
+        Terminal terminal = new Terminal(out, out, false, false, false, true, 100).withInput(prompt -> {
+            prompts.add(prompt);
+            if (prompt.contains("Accept these settings")) {
+                return Optional.of(listAnswer);
+            }
+            return Optional.of(prompt.contains("routine changes") ? routineAnswer : remaining.next());
+        });
         Fleet fleet = new Fleet(
                 List.of(),
                 List.of(directory.resolve("policy.yml")),
@@ -141,7 +154,17 @@ final class PolicyOptionsTest {
                         .toList(),
                 isAdopted);
         chosen = CommandLine.populateCommand(new PolicyOptions(), options)
-                .policy(fleet, survey, present, present.isEmpty(), Prompts.of(terminal, answers.isEmpty()), DAY);
+                .policy(
+                        fleet,
+                        survey,
+                        present,
+                        present.isEmpty(),
+                        new Dialog(
+                                Prompts.of(terminal, answers.isEmpty()),
+                                DAY,
+                                Duration.ofSeconds(30),
+                                (nodes, target) -> isUsable.test(target),
+                                false));
         String text = chosen.text();
         assertThat(remaining).isExhausted();
         Problems problems = new Problems();
@@ -461,12 +484,92 @@ final class PolicyOptionsTest {
 
     @Test
     void passwordLoginProposesOwnKeyAndEnabledChannel() throws IOException {
-        assertThat(policy(installation(PUBLIC_KEY, "enterprise"), List.of("", "anna", "", "", "")))
+        assertThat(policy(installation(PUBLIC_KEY, "enterprise"), List.of("", "anna", "", "")))
                 .contains("name: anna", PUBLIC_KEY, "channel: enterprise");
         assertThat(policy(installation(PUBLIC_KEY, "enterprise"), List.of(), "--approve-access"))
                 .doesNotContain("admins:", "channel");
         assertThat(policy(installation(PUBLIC_KEY), List.of(), "--admin-user", "anna"))
                 .contains(PUBLIC_KEY);
+    }
+
+    @Test
+    void oneAnswerAcceptsTheRecommendations() throws IOException {
+        listAnswer = "";
+
+        assertThat(policy(installation(PUBLIC_KEY, "enterprise"), List.of("")))
+                .contains("admins:", PUBLIC_KEY, "channel: enterprise")
+                .doesNotContain("backup:");
+        assertThat(prompts).hasSize(3);
+    }
+
+    @Test
+    void accountThatEndsTheAccessOfAnotherKeyKeepsItsOwnPrompt() throws IOException {
+        listAnswer = "";
+        Survey survey = survey(List.of(node("root", "")), List.of());
+
+        assertThat(policy(survey, List.of("", "", "none", "", "none"))).doesNotContain("admins:");
+        assertThat(prompts).anyMatch(prompt -> prompt.startsWith("Administrator account"));
+    }
+
+    @Test
+    void unusableBackupDestinationIsPromptedAgainAndKeptOnlyIfRepeated() throws IOException {
+        isUsable = target -> target.text().startsWith("/mnt");
+        Survey survey = survey(List.of(node("anna", "")), List.of());
+
+        assertThat(policy(survey, List.of("", "", "/var/backups/pve", "/mnt/nas/pve", "none")))
+                .contains("to: /mnt/nas/pve");
+        assertThat(policy(survey, List.of("", "", "/var/backups/pve", "/var/backups/pve", "none")))
+                .contains("to: /var/backups/pve");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, false", "31, true", ", true"})
+    void ownLoginIsOfferedUnlessEveryOneBelongsToThisRun(Integer secondsSinceFirst, boolean isOffered)
+            throws IOException {
+        RecentLogins.Login login = new RecentLogins.Login(
+                "root",
+                Cidr.parse("203.0.113.7").orElseThrow(),
+                OWN,
+                DAY,
+                Optional.ofNullable(secondsSinceFirst).map(Duration::ofSeconds));
+        Survey.Clients clients = new Survey.Clients(
+                Reading.known(List.of(login)), NO_CLIENTS.api(), NO_CLIENTS.closedBy(), ExistingAccounts.NONE);
+        Survey.Node node = node("pve1", "root", "", EarlierSetup.NONE, clients);
+        RootAccess access = new RootAccess(
+                List.of(new RootAccess.Key(OWN, "me@desk", "root", false)), List.of(), Cidr.parse("203.0.113.7"));
+        Survey.Node fresh = new Survey.Node(
+                node.place(),
+                node.login(),
+                node.publicKey(),
+                Reading.known(access),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                EarlierSetup.NONE,
+                clients);
+
+        policy(
+                survey(List.of(fresh), List.of()),
+                isOffered ? List.of("none", "n") : List.of("none"),
+                "--admin-network",
+                "192.0.2.0/24",
+                "--approve-access",
+                "--backup-to",
+                "none",
+                "--admin-user",
+                "none");
+
+        assertThat(prompts.stream().anyMatch(prompt -> prompt.startsWith("Keep root's login")))
+                .isEqualTo(isOffered);
+    }
+
+    @Test
+    void serviceCanBePublicButTheApiCannot() throws IOException {
+        policy(withServices("ams1"), List.of("1=public", "2=public"), DECIDED);
+
+        assertThat(of("ams1").firewall().publicPorts()).containsExactly(443);
+        assertThat(services("ams1")).isEmpty();
     }
 
     @Test

@@ -6,11 +6,12 @@ my $most = $kind eq "accepted" ? 400_000 : 20_000;
 local $time_limit = $seconds;
 # Any user can log a line as sshd, so only those of root count. The newest come first, in case time runs out.
 my ($log, $status) = output(@journal, "-r", "-n", $most, qw(_UID=0 -t sshd -t sshd-session));
-my ($lines, $oldest, %newest) = (0, time);
+my ($lines, $oldest, %newest, %first) = (0, time);
 while ($log =~ /^(\d+)\.\d+ \S+ sshd\S*: (.*)\n/mg) {
     ($lines, $oldest, my $message) = ($lines + 1, $1, $2);
     my $login = login_in($message);
     $newest{$login} //= $oldest if defined $login && keys %newest < 1000;
+    $first{$login} = $oldest if defined $login && $newest{$login};
 }
 sub login_in {
     my ($message) = @_;
@@ -30,5 +31,7 @@ sub first_entry {
 }
 my $failed = $status && !$lines ? $status : 0;
 section("logins", join("", map { $kind eq "accepted" ? "$_\t$newest{$_}\n" : "$_\n" } sort keys %newest), $failed);
+# The seconds since the first login of each kind. Only a complete log has that login.
+section("ages", join "", map { "$_\t" . (time - $first{$_}) . "\n" } sort keys %first) if $kind eq "accepted" && !$status && $lines < $most;
 section("since", (sort { $a <=> $b } $oldest, $status || $lines >= $most ? () : first_entry())[0]) if $kind eq "accepted";
 section("finished");

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  *
  * @param hooked whether incoming packets enter these chains
  * @param bypass the rules before the hook, or where Proxmox VE would append it, that accept any address on a management port
+ * @param acceptedFirst like {@code bypass}, for any port
  * @param hostChain whether the host's rules are reached; with iptables they are not while host.fw has {@code enable: 0}
  * @param open the rules in these chains that accept any address on every port, so that the policy never applies
  * @param policy what happens to packets that match no rule; empty if the last rule is not recognized
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 public record ProxmoxChains(
         boolean hooked,
         List<String> bypass,
+        List<String> acceptedFirst,
         boolean hostChain,
         List<String> open,
         Optional<InputPolicy> policy,
@@ -29,7 +31,7 @@ public record ProxmoxChains(
 
     /** No chains are loaded. */
     public static final ProxmoxChains NONE =
-            new ProxmoxChains(false, List.of(), false, List.of(), Optional.empty(), List.of());
+            new ProxmoxChains(false, List.of(), List.of(), false, List.of(), Optional.empty(), List.of());
 
     /** SSH, the API, SPICE and a console. */
     private static final List<Integer> MANAGEMENT = List.of(22, 8006, 3128, 5900);
@@ -51,6 +53,7 @@ public record ProxmoxChains(
 
     public ProxmoxChains {
         bypass = List.copyOf(bypass);
+        acceptedFirst = List.copyOf(acceptedFirst);
         open = List.copyOf(open);
         unrecognized = List.copyOf(unrecognized);
     }
@@ -67,12 +70,13 @@ public record ProxmoxChains(
         Ruleset any = rulesets.getFirst();
         List<Rule> host = rules(any, HOST);
         Function<Search, Stream<String>> bypass =
-                search -> Stream.concat(search.bypass("filter INPUT", 0), search.bypass(HOOK, 0));
+                search -> search.bypass(ports -> MANAGEMENT.stream().anyMatch(ports::has));
         Function<Search, Stream<String>> open =
                 search -> search.open(withoutPolicy(rules(search.ruleset(), HOST)), true);
         return new ProxmoxChains(
                 rules(any, "filter INPUT").stream().anyMatch(leadsTo(HOOK)),
                 all(rulesets, false, bypass),
+                all(rulesets, false, search -> search.bypass(ports -> true)),
                 rules(any, HOOK).stream().anyMatch(leadsTo(HOST)),
                 all(rulesets, false, open),
                 host.isEmpty() ? Optional.empty() : policy(host.getLast()),
@@ -99,6 +103,7 @@ public record ProxmoxChains(
         return new ProxmoxChains(
                 !hooks.isEmpty(),
                 List.of(),
+                List.of(),
                 !hooks.isEmpty()
                         && !rules(rulesets.getFirst(), NFT + "cluster-in").isEmpty(),
                 all(rulesets, false, open),
@@ -123,8 +128,12 @@ public record ProxmoxChains(
      */
     private record Search(Ruleset ruleset, boolean suspicious) {
 
+        Stream<String> bypass(Predicate<Condition.Ports> relevant) {
+            return Stream.concat(bypass("filter INPUT", 0, relevant), bypass(HOOK, 0, relevant));
+        }
+
         /** Searches a chain up to the jump into the firewall's next chain. */
-        Stream<String> bypass(String chain, int depth) {
+        private Stream<String> bypass(String chain, int depth, Predicate<Condition.Ports> relevant) {
             List<String> found = new ArrayList<>();
             for (Rule rule : rules(ruleset, chain)) {
                 if (depth > DEPTH || Set.of(HOOK, HOST).contains(target(rule))) {
@@ -134,8 +143,7 @@ public record ProxmoxChains(
                     }
                     break;
                 }
-                Optional<String> text =
-                        matchingAnyAddress(rule, ports -> MANAGEMENT.stream().anyMatch(ports::has));
+                Optional<String> text = matchingAnyAddress(rule, relevant);
                 if (text.isEmpty()) {
                     continue;
                 }
@@ -144,7 +152,7 @@ public record ProxmoxChains(
                 } else if (endsChain(rule)) {
                     break;
                 } else {
-                    bypass(target(rule), depth + 1).forEach(found::add);
+                    bypass(target(rule), depth + 1, relevant).forEach(found::add);
                 }
             }
             return found.stream().distinct();

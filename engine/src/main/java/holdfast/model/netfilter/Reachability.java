@@ -36,6 +36,11 @@ public record Reachability(AddressSet in, AddressSet uncertain, List<Decision> d
      * @param addresses the affected addresses
      */
     public record Decision(List<Rule.Text> rules, AddressSet addresses, Effect effect) {
+        /** Returns the rules as the kernel lists them. */
+        public List<String> texts() {
+            return rules.stream().map(rule -> rule.text().strip()).toList();
+        }
+
         String about(InetAddress sender) {
             return rules.stream()
                     .filter(rule -> rule.who().stream().allMatch(set -> set.contains(sender)))
