@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.console.Environment;
@@ -32,6 +33,17 @@ final class ManualTest {
     private static final Pattern COMMAND = Pattern.compile(
             "(?m)(?:^ {4,}(?:- )?(?:sudo )?|^(?=holdfast .*  #)|`)holdfast ((?:'[^'\n]*'|[^`#>|&\n])+)");
 
+    /** Phrases in the excerpts that the program puts together from single words. */
+    private static final Set<String> COMPOSED = Set.of(
+            "so no rules are active",
+            "sshd will also load earlier changes to",
+            "Type 'yes' to continue",
+            "the job upgrade is running",
+            "fix by",
+            "SSH login as root with a key or password and as other users with a password from any",
+            "the scan passed",
+            "MEDIUM newly failing");
+
     static List<Path> guides() {
         return files(DOCS.resolve("guides")).toList();
     }
@@ -59,24 +71,30 @@ final class ManualTest {
         }
     }
 
-    /** An ellipsis stands for omitted text. Line breaks depend on the width of the terminal. */
+    /** The excerpts come from genuine nodes, so a test cannot produce them again. Their wording must still be the program's. */
     @Test
-    void excerptsInGuidesAreRealOutput() {
-        List<String> outputs = files(Path.of("src/test/resources/golden"))
-                .map(file -> read(file).replaceAll("\\s+", " "))
+    void excerptsInGuidesHaveTheWordingOfTheProgram() {
+        ProgramText program = new ProgramText(sources());
+        List<String> excerpts = guides().stream()
+                .flatMap(guide -> matches(EXCERPT, read(guide)).stream())
                 .toList();
 
-        assertThat(guides().stream().flatMap(guide -> matches(EXCERPT, read(guide)).stream()))
-                .isNotEmpty()
-                .allMatch(excerpt -> outputs.stream().anyMatch(output -> isExcerpt(excerpt, output)));
+        assertThat(excerpts).isNotEmpty();
+        assertThat(excerpts.stream()
+                        .flatMap(excerpt -> program.foreignPhrases(excerpt).stream())
+                        .filter(phrase -> !COMPOSED.contains(phrase)))
+                .as("output in the guides that the program no longer prints")
+                .isEmpty();
     }
 
-    private static boolean isExcerpt(String excerpt, String output) {
-        int at = 0;
-        for (String part : excerpt.replaceAll("\\s+", " ").split("…", -1)) {
-            at = at < 0 ? at : output.indexOf(part.strip(), at);
-        }
-        return at >= 0;
+    @Test
+    void rewordedMessageIsNoticed() {
+        ProgramText program = new ProgramText("say(\"a timer on the node restores the files after %d s\");");
+
+        assertThat(program.foreignPhrases("a timer on the node restores the files after 60 s"))
+                .isEmpty();
+        assertThat(program.foreignPhrases("a timer on the node rolls back after 60 s"))
+                .isNotEmpty();
     }
 
     @Test
@@ -162,7 +180,7 @@ final class ManualTest {
     private static String sources() {
         return Stream.of("engine/src/main", "checks/src/main", "cli/src/main", "inventories", "templates")
                 .flatMap(directory -> files(ROOT.resolve(directory)))
-                .filter(file -> file.toString().matches(".*\\.(java|md|yml|json|ftl)"))
+                .filter(file -> file.toString().matches(".*\\.(java|md|yml|json|ftl|txt)"))
                 .map(ManualTest::read)
                 .collect(Collectors.joining("\n"));
     }

@@ -14,7 +14,6 @@ import holdfast.model.proxmox.ConfigFiles;
 import holdfast.model.record.AccessEvents;
 import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.AccessEvent.Access;
-import holdfast.remote.cached.AccessEvent.Type;
 import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigSnapshot;
@@ -64,8 +63,9 @@ final class ReturnedAccess {
         Map<UserEntry, String> users = UserEntry.all(items.getOrDefault(ConfigSnapshot.USERS, ""));
         for (AccessEvent ending : endings) {
             String name = ending.access().name();
-            List<String> nodes =
-                    ending.access().type() == Type.KEY ? accepting(ending.access()) : List.of(ending.node());
+            List<String> nodes = ending.access().type() == AccessEvent.Type.KEY
+                    ? accepting(ending.access())
+                    : List.of(ending.node());
             boolean isBack = switch (ending.access().type()) {
                 case TOKEN -> users.containsKey(new UserEntry(UserEntry.Kind.TOKEN, name, ""));
                 case USER -> "1".equals(users.get(new UserEntry(UserEntry.Kind.USER, name, UserEntry.ENABLE)));
@@ -106,7 +106,7 @@ final class ReturnedAccess {
     private List<String> accepting(Access key) {
         List<String> nodes = new ArrayList<>();
         // A former member can join again with the same key pair.
-        Access ofMember = new Access(Type.KEY, ConfigFiles.OWN_KEY, key.fingerprint());
+        Access ofMember = new Access(AccessEvent.Type.KEY, ConfigFiles.OWN_KEY, key.fingerprint());
         if (key.name().equals("root")
                 && members.stream().anyMatch(member -> member.access().keys().contains(ofMember))) {
             return nodes;
@@ -165,7 +165,7 @@ final class ReturnedAccess {
 
     private static FaultId fault(AccessEvent ending) {
         Access access = ending.access();
-        String detail = access.type() == Type.ACCOUNT ? ending.node() : access.fingerprint();
+        String detail = access.type() == AccessEvent.Type.ACCOUNT ? ending.node() : access.fingerprint();
         return FaultId.of(Waiver.RETURNED_ACCESS, (access.name() + " " + detail).strip(), ending.run());
     }
 
@@ -192,7 +192,7 @@ final class ReturnedAccess {
         String name = Shell.word(ending.access().name());
         Optional<String> offboarding = events.stream()
                 .filter(event -> event.run().equals(ending.run()) && event.cause() == ConfigChange.Kind.ACCESS)
-                .filter(event -> event.hasEnded() && event.access().type() == Type.USER)
+                .filter(event -> event.hasEnded() && event.access().type() == AccessEvent.Type.USER)
                 .map(event -> "access offboard " + Shell.word(event.access().name()))
                 .findFirst();
         return switch (ending.access().type()) {

@@ -10,7 +10,6 @@ import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.ConfigFiles;
 import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.AccessEvent.Access;
-import holdfast.remote.cached.AccessEvent.Type;
 import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigChange.Kind;
@@ -29,9 +28,9 @@ final class ReturnedAccessTest {
 
     private static final String FIRST = "20270101T100000Z-aaaaaa";
     private static final String LATER = "20270102T100000Z-bbbbbb";
-    private static final Access TOKEN = new Access(Type.TOKEN, "ci@pve!deploy");
-    private static final Access USER = new Access(Type.USER, "ci@pve");
-    private static final Access KEY = new Access(Type.KEY, "ann", "SHA256:lost");
+    private static final Access TOKEN = new Access(AccessEvent.Type.TOKEN, "ci@pve!deploy");
+    private static final Access USER = new Access(AccessEvent.Type.USER, "ci@pve");
+    private static final Access KEY = new Access(AccessEvent.Type.KEY, "ann", "SHA256:lost");
 
     /** The approved run already has every access, as after an automatic approval. */
     private final DriftBench node = new DriftBench(Map.of(
@@ -78,7 +77,7 @@ final class ReturnedAccessTest {
         assertThat(advice(after(
                         ended(FIRST, Kind.ACCESS, USER),
                         ended(FIRST, Kind.ACCESS, KEY),
-                        ended(FIRST, Kind.ACCESS, new Access(Type.ACCOUNT, "ann")))))
+                        ended(FIRST, Kind.ACCESS, new Access(AccessEvent.Type.ACCOUNT, "ann")))))
                 .anyMatch(step -> step.endsWith("access offboard ci@pve"))
                 .anyMatch(step -> step.endsWith("access offboard ci@pve --ssh-key SHA256:lost"))
                 .anyMatch(step -> step.endsWith("access offboard ci@pve --linux-user ann"));
@@ -86,12 +85,14 @@ final class ReturnedAccessTest {
 
     @Test
     void keyOfARejoinedMemberAndAnAccountThatExpiredOtherwiseAreNoFailure() {
-        Access root = new Access(Type.KEY, "root", "SHA256:member");
-        node.keys = Set.of(root, new Access(Type.KEY, ConfigFiles.OWN_KEY, root.fingerprint()));
+        Access root = new Access(AccessEvent.Type.KEY, "root", "SHA256:member");
+        node.keys = Set.of(root, new Access(AccessEvent.Type.KEY, ConfigFiles.OWN_KEY, root.fingerprint()));
         node.approved.put("pve1:/etc/passwd/ann", "expires 19000\n");
         node.now.putAll(node.approved);
 
-        assertThat(after(ended(FIRST, Kind.FIX, root), ended(FIRST, Kind.ACCESS, new Access(Type.ACCOUNT, "ann"))))
+        assertThat(after(
+                        ended(FIRST, Kind.FIX, root),
+                        ended(FIRST, Kind.ACCESS, new Access(AccessEvent.Type.ACCOUNT, "ann"))))
                 .isInstanceOf(Verdict.Pass.class);
     }
 
@@ -105,7 +106,7 @@ final class ReturnedAccessTest {
 
     @Test
     void keyCountsOnlyForItsAccountAndNotAfterTheUndoOfItsInstallation() {
-        node.keys = Set.of(new Access(Type.KEY, "bob", KEY.fingerprint()));
+        node.keys = Set.of(new Access(AccessEvent.Type.KEY, "bob", KEY.fingerprint()));
         assertThat(after(ended(FIRST, Kind.FIX, KEY))).isInstanceOf(Verdict.Pass.class);
 
         node.keys = Set.of(KEY);

@@ -24,6 +24,7 @@ import holdfast.operation.fix.Rollout;
 import holdfast.operation.fix.RolloutListener;
 import holdfast.operation.fix.Serial;
 import holdfast.operation.fix.Share;
+import holdfast.operation.fix.SinceRun;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
 import holdfast.remote.node.Connector;
@@ -210,7 +211,7 @@ final class RealFix {
         entries.addAll(run.journal);
         try (SshConnector connector = connector()) {
             return new holdfast.operation.fix.Undoer(
-                            sessions(connector), InventoryLogins.READ_ONLY, List::of, note -> {})
+                            sessions(connector), InventoryLogins.READ_ONLY, List::of, SinceRun.UNKNOWN, note -> {})
                     .plan(
                             new holdfast.operation.journal.RecordedRun(run.id, entries, false),
                             Set.of(),

@@ -141,7 +141,7 @@ public final class RemainingAccess {
         }
         String first = one.toString();
         String second = other.toString();
-        return isPorts(first) && isPorts(second)
+        return (isPorts(first) && isPorts(second))
                 ? (PrivateService.first(first) <= PrivateService.last(second)
                         && PrivateService.first(second) <= PrivateService.last(first))
                 : (includes(one, other) || includes(other, one));

@@ -5,7 +5,6 @@ import holdfast.model.access.UserEntry;
 import holdfast.model.policy.Policy;
 import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.AccessEvent.Access;
-import holdfast.remote.cached.AccessEvent.Type;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Sections;
@@ -100,16 +99,17 @@ public final class AccessEvents {
             boolean wasActive = YES.equals(old.get(ACTIVE));
             boolean isSwitched = wasActive != YES.equals(now.get(ACTIVE));
             if (subject.startsWith(TOKEN) && old.isEmpty() != now.isEmpty()) {
-                hasEnded.put(new Access(Type.TOKEN, subject.substring(TOKEN.length())), now.isEmpty());
+                hasEnded.put(new Access(AccessEvent.Type.TOKEN, subject.substring(TOKEN.length())), now.isEmpty());
             } else if (subject.startsWith(USER) && isSwitched) {
-                hasEnded.put(new Access(Type.USER, subject.substring(USER.length())), wasActive);
+                hasEnded.put(new Access(AccessEvent.Type.USER, subject.substring(USER.length())), wasActive);
             } else if (subject.startsWith(ACCOUNT)) {
                 String account = subject.substring(ACCOUNT.length());
                 if (isSwitched) {
-                    hasEnded.put(new Access(Type.ACCOUNT, account), wasActive);
+                    hasEnded.put(new Access(AccessEvent.Type.ACCOUNT, account), wasActive);
                 }
-                keysOnlyIn(old, now).forEach(key -> hasEnded.put(new Access(Type.KEY, account, key), true));
-                keysOnlyIn(now, old).forEach(key -> hasEnded.put(new Access(Type.KEY, account, key), false));
+                keysOnlyIn(old, now).forEach(key -> hasEnded.put(new Access(AccessEvent.Type.KEY, account, key), true));
+                keysOnlyIn(now, old)
+                        .forEach(key -> hasEnded.put(new Access(AccessEvent.Type.KEY, account, key), false));
             }
         }
         List<AccessEvent> events = new ArrayList<>();
@@ -133,7 +133,7 @@ public final class AccessEvents {
             return UserEntry.ofKey(change.item()).flatMap(entry -> ofEntry(change, entry));
         }
         String[] fields = change.item().split("\t", 5);
-        return Stream.of(Type.values())
+        return Stream.of(AccessEvent.Type.values())
                 .filter(type -> fields.length == 5 && type.name().equals(fields[1]))
                 .findFirst()
                 .map(type -> event(
@@ -147,13 +147,13 @@ public final class AccessEvents {
         if (entry.kind() == UserEntry.Kind.TOKEN && entry.part().isEmpty()) {
             return Optional.of(event(
                     change,
-                    new Access(Type.TOKEN, entry.subject()),
+                    new Access(AccessEvent.Type.TOKEN, entry.subject()),
                     change.after().isEmpty()));
         }
         boolean wasEnabled = change.before().equals(ConfigChange.digest("1"));
         boolean isEnabled = change.after().equals(Optional.of("1"));
         return entry.kind() == UserEntry.Kind.USER && entry.part().equals(UserEntry.ENABLE) && wasEnabled != isEnabled
-                ? Optional.of(event(change, new Access(Type.USER, entry.subject()), wasEnabled))
+                ? Optional.of(event(change, new Access(AccessEvent.Type.USER, entry.subject()), wasEnabled))
                 : Optional.empty();
     }
 
@@ -167,10 +167,11 @@ public final class AccessEvents {
         Set<List<Object>> everEnded = new HashSet<>();
         for (AccessEvent event : events) {
             // Each node has its own Linux accounts. Anything else counts for the entire cluster.
-            List<Object> key = List.of(event.access(), event.access().type() == Type.ACCOUNT ? event.node() : "");
+            List<Object> key =
+                    List.of(event.access(), event.access().type() == AccessEvent.Type.ACCOUNT ? event.node() : "");
             // The undo of a fix only returns to the state before holdfast, but a deleted token's secret must stay dead.
             boolean isDeliberate = event.cause() != ConfigChange.Kind.UNDO
-                    || event.access().type() == Type.TOKEN
+                    || event.access().type() == AccessEvent.Type.TOKEN
                     || everEnded.contains(key);
             if (event.hasEnded() && isDeliberate) {
                 endings.put(key, event);
@@ -186,7 +187,7 @@ public final class AccessEvents {
     public static boolean hasInstalled(List<AccessEvent> events, String account, String fingerprint) {
         boolean isInstalled = false;
         for (AccessEvent event : events) {
-            if (event.access().equals(new Access(Type.KEY, account, fingerprint))) {
+            if (event.access().equals(new Access(AccessEvent.Type.KEY, account, fingerprint))) {
                 isInstalled = event.hasEnded()
                         ? isInstalled && event.cause() != ConfigChange.Kind.UNDO
                         : isInstalled || event.cause() == ConfigChange.Kind.FIX;
