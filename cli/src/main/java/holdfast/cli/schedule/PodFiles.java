@@ -35,6 +35,9 @@ final class PodFiles {
     /** A notification command outside the directories that an image provides. */
     private static final Pattern OWN_PROGRAM = Pattern.compile("command=\\s*(/(?!usr/|bin/|opt/)\\S+)");
 
+    private static final Pattern LOCAL_SERVER =
+            Pattern.compile("(?:^|=)smtp[+\\w]*://(?:\\S+@)?(?:localhost|127\\.0\\.0\\.1)(?::\\d+)?$");
+
     private final Map<String, Path> secrets = new TreeMap<>();
     private final Map<String, Path> sshDirectory = new TreeMap<>();
     private final List<UnitArgument> arguments = new ArrayList<>();
@@ -69,6 +72,7 @@ final class PodFiles {
         requireLogin();
         requireDatabasePassword();
         refuseOwnPrograms();
+        refuseLocalMailServer();
         requireSize();
         if (!refusals.isEmpty()) {
             throw new UsageError("the pod could not run this scan: " + String.join("; ", refusals));
@@ -230,6 +234,13 @@ final class PodFiles {
                         "%s is a program on this machine, so add it to the image below /usr/local/bin, and name that path"
                                 .formatted(command.group(1)));
             }
+        }
+    }
+
+    private void refuseLocalMailServer() {
+        if (arguments.stream()
+                .anyMatch(word -> LOCAL_SERVER.matcher(word.before()).find())) {
+            refusals.add("it has no mail server on localhost, so add --notify-smtp SERVER after the --");
         }
     }
 

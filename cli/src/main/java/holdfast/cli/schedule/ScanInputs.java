@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -120,10 +121,29 @@ record ScanInputs(Set<Input> all) {
                 if (target.privateKey().isEmpty() && !hasKeyOption) {
                     files.keys().forEach(key -> add(key, Role.OFFERED_KEY));
                 }
+                missingAmong(target.sshArguments()).forEach(file -> add(file, Role.SSH));
                 files.knownHosts().forEach(file -> add(file, Role.HOST_KEYS));
                 files.others().forEach(file -> add(file, Role.SSH));
             }
         }
+    }
+
+    /** The SSH client's own list has only the files that exist. */
+    private static List<Path> missingAmong(List<String> sshArguments) {
+        List<Path> missing = new ArrayList<>();
+        for (int i = 1; i < sshArguments.size(); i++) {
+            boolean isFile = List.of("-F", "-i").contains(sshArguments.get(i - 1))
+                    && !sshArguments.get(i).equals("none");
+            if (isFile) {
+                Path file = Path.of(sshArguments
+                        .get(i)
+                        .replaceFirst("^~(?=/)", Matcher.quoteReplacement(System.getProperty("user.home", "/"))));
+                if (!Files.exists(file)) {
+                    missing.add(file);
+                }
+            }
+        }
+        return missing;
     }
 
     private void add(Path file, Role role) {

@@ -155,18 +155,21 @@ final class CheckSourcesTest {
     @Test
     void scheduledScansNameTheChecks() throws IOException {
         Path file = write(checks, "sub/a.yml", check("site.a"));
-        String scan = "-- -i 127.0.0.1, --checks site.a --checks-dir";
+        String scan = "-- -i 127.0.0.1, -F %s --private-key %s  --checks site.a --checks-dir"
+                .formatted(
+                        write(home, "ssh_config", "UserKnownHostsFile " + write(home, "hosts", "")),
+                        write(home, "key", "a key"));
         for (String kind : List.of("systemd", "cron", "kubernetes --image holdfast")) {
             List<String> words = new ArrayList<>(
                     List.of(("schedule print --program /bin/true --format " + kind + " " + scan).split(" ")));
             words.add(checks.toString());
-            Invocation printed = run(words.toArray(String[]::new));
+            Invocation printed = Program.in(home).run(words);
             assertThat(printed.out())
                     .as(printed.err())
                     .contains("--checks-dir")
                     .contains(
                             kind.startsWith("kubernetes")
-                                    ? List.of("/etc/holdfast/config/a.yml", file.toString())
+                                    ? List.of("/etc/holdfast/secrets/a.yml", file.toString())
                                     : List.of(checks.toString()));
         }
     }

@@ -180,7 +180,7 @@ final class AnsibleFilesTest {
                 directory.resolve("hosts").toString());
 
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains("uses a group_vars directory").doesNotContain("ansible-inventory");
+        assertThat(run.err()).contains("group_vars is a directory").doesNotContain("ansible-inventory");
     }
 
     @ParameterizedTest

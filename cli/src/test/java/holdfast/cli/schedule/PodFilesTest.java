@@ -105,6 +105,9 @@ final class PodFilesTest {
 
     @Test
     void notificationCommandThatWouldFailOrLeakIsRefused() throws IOException {
+        assertThat(manifest("--notify mail=ops@example.com --notify-smtp smtp+plain://localhost")
+                        .err())
+                .contains("no mail server on localhost");
         write("chat.sh", "");
         assertThat(manifest("--notify command=DIR/chat.sh").err()).contains("chat.sh is a program on this machine");
 
