@@ -1,6 +1,5 @@
 package holdfast.cli;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.console.Environment;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +35,7 @@ final class ManualTest {
 
     /** Phrases in the excerpts that the program puts together from single words. */
     private static final Set<String> COMPOSED = Set.of(
+            "but pve-firewall is inactive",
             "so no rules are active",
             "sshd will also load earlier changes to",
             "Type 'yes' to continue",

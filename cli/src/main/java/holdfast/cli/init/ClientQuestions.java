@@ -169,9 +169,8 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
 
     /** Whether nothing but the operator's own key has root access or administers the cluster, and the policy does not say so yet. */
     boolean showsOnlyTheOperator() {
-        return cluster.errors().isEmpty()
+        return cluster.showsOnlyOwnLogins()
                 && cluster.users().isEmpty()
-                && cluster.keys().stream().allMatch(cluster::isLoginKey)
                 && api().anyMatch(accounts ->
                         accounts.named().isEmpty() && accounts.administrators().isEmpty())
                 && !draft.has(cluster, policy -> policy.access().singleAdministrator());
@@ -234,8 +233,7 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
     }
 
     private boolean isOwn(RecentLogins.Login login) {
-        return cluster.clients()
-                .contains(login.source().shortest() + "/" + login.source().prefix());
+        return cluster.isFromThisMachine(login);
     }
 
     private static boolean keeps(Policy policy, String user, Cidr source, boolean byPassword) {

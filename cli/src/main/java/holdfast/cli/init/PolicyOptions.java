@@ -170,7 +170,7 @@ public final class PolicyOptions {
         boolean hasApprovedKeys = approved.stream().anyMatch(one -> !one.keys().isEmpty());
         Optional<Survey> lackingAccount = withoutAccount(found, draft);
         Optional<String> safeAccount =
-                lackingAccount.flatMap(part -> safeAccount(part, hasApprovedKeys, accounts(part, draft), prompts));
+                lackingAccount.flatMap(part -> safeAccount(part, hasApprovedKeys, draft, prompts));
         boolean isRecommended =
                 isNew && recommend(found, draft, safeAccount, dialog).confirm();
         Optional<String> administrator = lackingAccount.flatMap(part -> isRecommended && safeAccount.isPresent()
@@ -256,7 +256,12 @@ public final class PolicyOptions {
         }
         for (Survey part : channel == null ? lackingChannel(found, draft, prompts) : List.<Survey>of()) {
             part.channel()
-                    .ifPresent(name -> list.add(topic("Update channel", part, found), name + ", which is enabled now"));
+                    .ifPresent(name -> list.add(
+                            topic("Update channel", part, found),
+                            name
+                                    + (name.equals("enterprise")
+                                            ? ", which is enabled now"
+                                            : ", which is free but less tested. holdfast fix configures it")));
         }
         for (Survey cluster : found.clusters()) {
             if (new ClientQuestions(cluster, draft, prompts).showsOnlyTheOperator()) {
@@ -376,15 +381,16 @@ public final class PolicyOptions {
         AccessQuestions.addAdmins(draft, found, List.of(new Admin(name, keys)), isCommon);
     }
 
-    /** Returns the proposed account, unless it would end another key's access or change an account's sudo password. */
-    private Optional<String> safeAccount(Survey found, boolean approved, List<String> taken, Prompts prompts) {
+    /** Returns the proposed account if it is new, and nothing shows that another person's login would end. */
+    private Optional<String> safeAccount(Survey found, boolean approved, PolicyDraft draft, Prompts prompts) {
         boolean hasKey = !found.publicKeys().isEmpty() || !found.ownKeys().isEmpty();
         boolean isOpen = adminUser == null && wantsAccount(found, prompts) && hasKey;
-        return proposedAccount(found, approved, taken)
-                .filter(name -> isOpen
-                        && found.errors().isEmpty()
-                        && found.keys().stream().allMatch(found::isLoginKey)
-                        && ExistingAccounts.passwordLoss(found, name).isEmpty());
+        if (!isOpen || !found.showsOnlyOwnLogins()) {
+            return Optional.empty();
+        }
+        return proposedAccount(found, approved, accounts(found, draft))
+                .filter(name -> found.nodes().stream()
+                        .noneMatch(node -> node.clients().accounts().names().contains(name)));
     }
 
     /** Prefers an account that already accepts the operator's key. */

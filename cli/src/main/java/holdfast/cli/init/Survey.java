@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -413,6 +414,25 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
         return nodes.stream()
                 .map(Node::login)
                 .anyMatch(login -> login.byKey() && login.user().equals("root"));
+    }
+
+    boolean isFromThisMachine(RecentLogins.Login login) {
+        return clients()
+                .contains(login.source().shortest() + "/" + login.source().prefix());
+    }
+
+    /** Whether only the operator's key has root access, and the logs show no login from another machine with a password or that key. */
+    boolean showsOnlyOwnLogins() {
+        Predicate<RecentLogins.Login> isOwnOrMembers = login -> login.source().isLoopback()
+                || isFromThisMachine(login)
+                || (!login.byPassword()
+                        && keys().stream().noneMatch(key -> key.fingerprint().equals(login.key())));
+        return errors.isEmpty()
+                && keys().stream().allMatch(this::isLoginKey)
+                && nodes.stream()
+                        .allMatch(node -> node.clients()
+                                .logins()
+                                .matches(logins -> logins.stream().allMatch(isOwnOrMembers)));
     }
 
     boolean isLoginKey(RootAccess.Key key) {

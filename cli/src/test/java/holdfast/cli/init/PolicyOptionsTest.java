@@ -512,6 +512,32 @@ final class PolicyOptionsTest {
     }
 
     @Test
+    void passwordLoginFromAnotherMachineKeepsTheQuestionsAboutAccess() throws IOException {
+        listAnswer = "";
+        Survey.Node node = installation(PUBLIC_KEY, "enterprise").nodes().getFirst();
+        Survey.Clients shared = new Survey.Clients(
+                Reading.known(List.of(
+                        new RecentLogins.Login("root", Cidr.parse("192.0.2.9").orElseThrow(), "password", DAY))),
+                Reading.known(new ApiAccounts(List.of(), List.of(), List.of())),
+                NO_CLIENTS.closedBy(),
+                ExistingAccounts.NONE);
+        Survey.Node used = new Survey.Node(
+                node.place(),
+                node.login(),
+                node.publicKey(),
+                node.access(),
+                List.of(),
+                List.of(),
+                node.ownKeys(),
+                node.channels(),
+                EarlierSetup.NONE,
+                shared);
+
+        assertThat(policy(survey(List.of(used), List.of()), List.of("", "none", "", "")))
+                .doesNotContain("admins:", "single_administrator");
+    }
+
+    @Test
     void unusableBackupDestinationIsPromptedAgainAndKeptOnlyIfRepeated() throws IOException {
         isUsable = target -> target.text().startsWith("/mnt");
         Survey survey = survey(List.of(node("anna", "")), List.of());

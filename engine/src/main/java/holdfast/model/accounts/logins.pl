@@ -31,7 +31,12 @@ sub first_entry {
 }
 my $failed = $status && !$lines ? $status : 0;
 section("logins", join("", map { $kind eq "accepted" ? "$_\t$newest{$_}\n" : "$_\n" } sort keys %newest), $failed);
-# The seconds since the first login of each kind. Only a complete log has that login.
-section("ages", join "", map { "$_\t" . (time - $first{$_}) . "\n" } sort keys %first) if $kind eq "accepted" && !$status && $lines < $most;
-section("since", (sort { $a <=> $b } $oldest, $status || $lines >= $most ? () : first_entry())[0]) if $kind eq "accepted";
+if ($kind eq "accepted") {
+    my $is_cut = $status || $lines >= $most;
+    my ($since) = sort { $a <=> $b } $oldest, $is_cut ? () : first_entry();
+    # The seconds since the first login of each kind. Only a log that covers the period, or begins with the installation, has that login.
+    my $is_complete = !$is_cut && ($since <= time - ($days - 1) * 86_400 || $since <= ((stat "/etc/machine-id")[9] // 0) + 3600);
+    section("ages", join "", map { "$_\t" . (time - $first{$_}) . "\n" } sort keys %first) if $is_complete;
+    section("since", $since);
+}
 section("finished");
