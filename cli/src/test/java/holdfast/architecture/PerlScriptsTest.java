@@ -60,7 +60,7 @@ final class PerlScriptsTest {
 
     /** The first three scripts use Proxmox VE's own modules, and the others compute digests or decode JSON. */
     private static final Pattern NEEDS_MODULES = Pattern.compile(
-            "/(api-login|pveproxy-trial|guest-start|config-(files|cluster|packages)|corosync-start|readers/interfaces)\\.pl:.*ProhibitEvilModules");
+            "/(api-login|pveproxy-trial|guest-start|config-(files|cluster|logins|packages)|corosync-start|readers/interfaces)\\.pl:.*ProhibitEvilModules");
 
     @TempDir
     private Path directory;

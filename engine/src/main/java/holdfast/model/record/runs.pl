@@ -18,7 +18,9 @@ sub access_rows {
     my ($text) = (slurp("$run/access") // "") =~ /\Aversion 1\n(.*)/s or return;
     my ($id) = $run =~ m{/(\w+-[0-9a-f]{6})[^/]*$} or return;
     my ($command) = (slurp("$run/holder") // "") =~ /^command=([\w ]*)/m;
-    my @lines = map { /^(.\t(?:(?:account|user) [^\t]+\tactive\t\w+|account [^\t]+\tkey \S+|token [^\t]+\texpiry date))/ } split /\n/, $text;
+    my $active = qr/(?:account|user) [^\t]+\tactive\t\w+/;
+    my $key_or_token = qr/account [^\t]+\tkey \S+|token [^\t]+\texpiry date/;
+    my @lines = map { /^(.\t(?:$active|$key_or_token))/ } split /\n/, $text;
     my %count;
     $count{ substr $_, 1 }++ for @lines;
     return join "", map { join("\t", $id, $command // "", $_) . "\n" } grep { $count{ substr $_, 1 } == 1 } @lines;
