@@ -118,9 +118,11 @@ class InitTest extends OwnState {
                             List.of(
                                     "perhaps",
                                     "",
+                                    "n",
                                     "root",
                                     "anna",
                                     "nas",
+                                    "/mnt/pve/nas/holdfast",
                                     "/mnt/pve/nas/holdfast",
                                     "none",
                                     "n",

@@ -78,7 +78,7 @@ final class TutorialTest {
             Map<String, Launched> runs = new LinkedHashMap<>();
             for (String line : commands()) {
                 String name = line.replaceFirst("^(schedule \\w+|\\w+).*", "$1");
-                Stream<String> words = WORD.matcher(line.replace("pve1.example.com", "pve1"))
+                Stream<String> words = WORD.matcher(line.replace("pve.example.com", "pve1"))
                         .results()
                         .map(word -> word.group(1) == null ? word.group() : word.group(1));
                 Launched run = Launched.in(
@@ -110,8 +110,8 @@ final class TutorialTest {
 
     private static List<String> commands() throws IOException {
         return Files.readAllLines(Path.of("../docs/guides/tutorial.md")).stream()
-                .filter(line -> line.startsWith("    holdfast "))
-                .map(line -> line.substring("    holdfast ".length()))
+                .filter(line -> line.startsWith("    holdfast ") || line.startsWith("$ holdfast "))
+                .map(line -> line.split("holdfast ", 2)[1])
                 .toList();
     }
 }

@@ -55,7 +55,7 @@ final class StoredOnNodesTest {
     void everyRecordIsListed(String release, int runs) throws IOException, InterruptedException {
         try (SimulatedCluster cluster = start(release)) {
             assertThat(run(cluster, 0, "history --from-nodes").lines())
-                    .filteredOn(line -> line.matches(".*root@vm.*(applied|undone).*"))
+                    .filteredOn(line -> line.matches(".*(root|ops)@vm.*(applied|undone).*"))
                     .hasSize(runs);
         }
     }

@@ -55,7 +55,6 @@ final class NodeDirectoryTest {
                 "groupadd",
                 "usermod",
                 "chpasswd",
-                "iptables",
                 "ip6tables",
                 "mount",
                 "umount",
