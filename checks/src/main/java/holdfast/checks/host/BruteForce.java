@@ -148,7 +148,9 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
         if (unblocked.isEmpty()) {
             Optional<String> uncounted = LogPath.whyUncounted(facts.path());
             if (uncounted.isPresent()) {
-                return unknown("failed logins cannot be counted: %s", uncounted.get());
+                Verdict.Unknown result = unknown("failed logins cannot be counted: %s", uncounted.get());
+                boolean isOnlyCause = facts.path() instanceof Reading.Known<?> && !(jails instanceof Verdict.Unknown);
+                return isOnlyCause ? result.causedBy(LogPath.CHECK) : result;
             }
             return jails instanceof Verdict.Unknown
                     ? jails

@@ -133,9 +133,15 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
                             "block brute-force attempts: see host.brute-force",
                             REMAINS);
         }
-        return unread.isEmpty()
-                ? passed(all, limit)
-                : unknown("the failed logins could not be read on every member: %s", unread.getFirst());
+        if (unread.isEmpty()) {
+            return passed(all, limit);
+        }
+        Verdict.Unknown result = unknown("the failed logins could not be read on every member: %s", unread.getFirst());
+        return members.stream().allMatch(AuthFailures::wasRead) ? result.causedBy(LogPath.CHECK) : result;
+    }
+
+    private static boolean wasRead(Member<Facts> member) {
+        return member.reading() instanceof Reading.Known<Facts>(var facts) && facts.path() instanceof Reading.Known<?>;
     }
 
     private static Verdict passed(List<Group> all, int limit) {

@@ -50,6 +50,13 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
         boolean isOpen() {
             return finding.status() == Finding.Status.FAIL || finding.status() == Finding.Status.UNKNOWN;
         }
+
+        /** Whether this result is unknown because of a failure on the same node, or on a member of this cluster. */
+        boolean isCausedBy(Found failure) {
+            String node = failure.place.name();
+            return finding.gap().concerns().contains(failure.finding.check())
+                    && (place.name().equals(node) || place.members().contains(node));
+        }
     }
 
     static boolean isOffered(Finding finding) {
@@ -76,7 +83,7 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
 
     /** Lists the failures that are offered, and returns the chosen ones by check. */
     Map<String, List<Place>> choose() {
-        List<List<Found>> offered = byCheck(OpenFailures::isOffered);
+        List<List<Found>> offered = byCheck(one -> isOffered(one.finding()));
         Map<String, List<Place>> chosen = new LinkedHashMap<>();
         if (offered.isEmpty()) {
             return chosen;
@@ -90,9 +97,16 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
                         Optional.empty(),
                         answer -> selected(answer, offered))
                 .orElse(List.of())
+                .stream()
+                .flatMap(same -> Stream.concat(Stream.of(same), consequences(same).stream()))
                 .forEach(same ->
                         chosen.put(check(same), same.stream().map(Found::place).toList()));
         return chosen;
+    }
+
+    /** Returns the results that are unknown only because of these failures, by check. */
+    private List<List<Found>> consequences(List<Found> same) {
+        return byCheck(one -> same.stream().anyMatch(one::isCausedBy));
     }
 
     private void show(int number, List<Found> same) {
@@ -113,6 +127,7 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
                         Collectors.groupingBy(one -> one.finding().message(), LinkedHashMap::new, Collectors.toList()));
         // The number accepts all of these, so none is omitted.
         byMessage.forEach((message, found) -> print("     ", where(found) + ": " + message));
+        consequences(same).forEach(found -> print("     ", where(found) + ": unknown because of this failure, and accepted with it"));
     }
 
     private static List<List<Found>> selected(String answer, List<List<Found>> offered) {
@@ -131,7 +146,7 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
 
     /** Lists the results that must be named explicitly, and returns their checks. */
     List<String> showOthers() {
-        List<List<Found>> others = byCheck(finding -> !isOffered(finding));
+        List<List<Found>> others = byCheck(one -> !isOffered(one.finding()) && !isOfferedWithItsCause(one));
         if (!others.isEmpty()) {
             print("", "Still open, because this list does not offer them:");
         }
@@ -144,10 +159,14 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
         return others.stream().map(OpenFailures::check).toList();
     }
 
+    private boolean isOfferedWithItsCause(Found result) {
+        return open.stream().anyMatch(failure -> isOffered(failure.finding()) && result.isCausedBy(failure));
+    }
+
     /** The worst come first. */
-    private List<List<Found>> byCheck(Predicate<Finding> wanted) {
+    private List<List<Found>> byCheck(Predicate<Found> wanted) {
         return List.copyOf(open.stream()
-                .filter(one -> wanted.test(one.finding()))
+                .filter(wanted)
                 .sorted(Comparator.comparing((Found one) -> one.finding().severity())
                         .reversed())
                 .collect(Collectors.groupingBy(one -> one.finding().check(), LinkedHashMap::new, Collectors.toList()))

@@ -161,6 +161,34 @@ final class WaiveCommandTest {
     }
 
     @Test
+    void promptAcceptsUnknownResultsWithTheFailureThatCausesThem() throws IOException {
+        cluster.edit("pve1", "logging.path", output -> output.replace("#: state\n", "#: state\nMaxLevelStore warning /etc/systemd/journald.conf\n"));
+        String scan = "scan --checks logging.retention,logging.auth-failures,host.brute-force";
+        assertThat(run(scan + " --format json").with("unknown")).hasSize(2);
+
+        Invocation waived = choose("all", "30d", "ticket");
+
+        assertThat(waived.out())
+                .contains("host.brute-force on pve1: unknown because of this failure")
+                .doesNotContain("the result is unknown");
+        assertThat(WaiverEditor.waivers(Files.readString(policy))).noneMatch(Waiver::isEntire);
+        assertThat(run(scan).code()).isZero();
+    }
+
+    @Test
+    void promptDoesNotAcceptAnUnknownResultWithAnotherCause() throws IOException {
+        cluster.edit("pve1", "logging.path", output -> output.replace("#: state\n", "#: state\nMaxLevelStore warning /etc/systemd/journald.conf\n"));
+        cluster.edit("pve2", "logging.path", output -> "");
+
+        assertThat(choose("all", "30d", "ticket").out()).contains("logging.auth-failures on recorded: the result is unknown");
+        assertThat(WaiverEditor.waivers(Files.readString(policy)))
+                .filteredOn(waiver -> waiver.covers(Waiver.UNKNOWN))
+                .singleElement()
+                .returns("host.brute-force", Waiver::check)
+                .returns(List.of("pve1"), Waiver::nodes);
+    }
+
+    @Test
     void nothingIsWaivedWithoutACompleteChoice() {
         assertThat(choose("").code()).isZero();
         assertThat(choose("1", "30d").code()).isEqualTo(2);

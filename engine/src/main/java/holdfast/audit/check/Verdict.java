@@ -235,14 +235,15 @@ public sealed interface Verdict {
      *
      * @param evidence the input that was not recognized, line by line
      * @param loads what the message advises to reload or restart
+     * @param cause the check whose failure is the only reason for this result
      */
-    record Unknown(String because, List<String> evidence, ServiceLoads loads) implements Verdict {
+    record Unknown(String because, List<String> evidence, ServiceLoads loads, Optional<String> cause) implements Verdict {
         public Unknown {
             evidence = List.copyOf(evidence);
         }
 
         public Unknown(String because, List<String> evidence) {
-            this(because, evidence, ServiceLoads.NONE);
+            this(because, evidence, ServiceLoads.NONE, Optional.empty());
         }
 
         public Unknown(String because) {
@@ -250,11 +251,15 @@ public sealed interface Verdict {
         }
 
         public Unknown evidence(List<String> lines) {
-            return new Unknown(because, lines, loads);
+            return new Unknown(because, lines, loads, cause);
         }
 
         public Unknown loading(ServiceLoads services) {
-            return new Unknown(because, evidence, services);
+            return new Unknown(because, evidence, services, cause);
+        }
+
+        public Unknown causedBy(String check) {
+            return new Unknown(because, evidence, loads, Optional.of(check));
         }
     }
 

@@ -86,7 +86,10 @@ final class Findings {
         boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
         DataGap gap = gap(check, verdict, evaluated);
         if (verdict instanceof Verdict.Unknown && evaluated.stream().anyMatch(node -> node.lacksClusterFiles(check))) {
-            gap = gap.lackingClusterFiles();
+            gap = gap.concerning(DataGap.CLUSTER_FILES);
+        }
+        if (verdict instanceof Verdict.Unknown unknown && unknown.cause().isPresent()) {
+            gap = gap.concerning(unknown.cause().get());
         }
         String suffix = (isCurrent ? "" : asOf(check, evaluated))
                 .concat(

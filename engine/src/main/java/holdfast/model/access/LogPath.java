@@ -41,6 +41,9 @@ public record LogPath(Map<String, List<String>> rows, String login, String acces
 
     public static final String ACCESS_LOG = "/var/log/pveproxy/access.log";
 
+    /** The check that reports the gaps. */
+    public static final String CHECK = "logging.retention";
+
     private static final String NAME = "logging.path";
     private static final String YES = "(?i:1|y|yes|t|true|on)";
     private static final String RESTART = "systemctl restart systemd-journald";
@@ -99,7 +102,7 @@ public record LogPath(Map<String, List<String>> rows, String login, String acces
     public static Optional<String> whyUncounted(Reading<LogPath> reading) {
         return switch (reading) {
             case Reading.Known<LogPath>(var path) ->
-                path.journalGap().map(gap -> gap.text() + "; see logging.retention");
+                path.journalGap().map(gap -> gap.text() + "; see " + CHECK);
             case Reading.Unknown<LogPath>(var why) -> Optional.of(why);
         };
     }
