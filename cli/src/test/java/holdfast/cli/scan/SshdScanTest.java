@@ -27,7 +27,7 @@ final class SshdScanTest {
             node -> node.without("/etc/pve/datacenter.cfg").file("/etc/pve/datacenter.cfg/is-a-directory", ""),
             "the users cannot be listed",
             node -> node.file("/etc/ssh/sshd_config.d/staff.conf", MATCH).file("/bin/getent", "#!/bin/sh\nexit 1\n"),
-            "when the sshd configuration changed",
+            "when sshd last loaded its configuration",
             node -> node.without("/proc/uptime"));
 
     @Test
