@@ -92,7 +92,8 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
         for (int i = 0; i < offered.size(); i++) {
             show(i + 1, offered.get(i));
         }
-        prompts.optional(
+        prompts
+                .optional(
                         "Accept which (numbers such as 1,3, or 'all')",
                         Optional.empty(),
                         answer -> selected(answer, offered))
@@ -127,7 +128,9 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
                         Collectors.groupingBy(one -> one.finding().message(), LinkedHashMap::new, Collectors.toList()));
         // The number accepts all of these, so none is omitted.
         byMessage.forEach((message, found) -> print("     ", where(found) + ": " + message));
-        consequences(same).forEach(found -> print("     ", where(found) + ": unknown because of this failure, and accepted with it"));
+        consequences(same)
+                .forEach(found ->
+                        print("     ", where(found) + ": unknown because of this failure, and accepted with it"));
     }
 
     private static List<List<Found>> selected(String answer, List<List<Found>> offered) {

@@ -162,7 +162,10 @@ final class WaiveCommandTest {
 
     @Test
     void promptAcceptsUnknownResultsWithTheFailureThatCausesThem() throws IOException {
-        cluster.edit("pve1", "logging.path", output -> output.replace("#: state\n", "#: state\nMaxLevelStore warning /etc/systemd/journald.conf\n"));
+        cluster.edit(
+                "pve1",
+                "logging.path",
+                output -> output.replace("#: state\n", "#: state\nMaxLevelStore warning /etc/systemd/journald.conf\n"));
         String scan = "scan --checks logging.retention,logging.auth-failures,host.brute-force";
         assertThat(run(scan + " --format json").with("unknown")).hasSize(2);
 
@@ -177,10 +180,14 @@ final class WaiveCommandTest {
 
     @Test
     void promptDoesNotAcceptAnUnknownResultWithAnotherCause() throws IOException {
-        cluster.edit("pve1", "logging.path", output -> output.replace("#: state\n", "#: state\nMaxLevelStore warning /etc/systemd/journald.conf\n"));
+        cluster.edit(
+                "pve1",
+                "logging.path",
+                output -> output.replace("#: state\n", "#: state\nMaxLevelStore warning /etc/systemd/journald.conf\n"));
         cluster.edit("pve2", "logging.path", output -> "");
 
-        assertThat(choose("all", "30d", "ticket").out()).contains("logging.auth-failures on recorded: the result is unknown");
+        assertThat(choose("all", "30d", "ticket").out())
+                .contains("logging.auth-failures on recorded: the result is unknown");
         assertThat(WaiverEditor.waivers(Files.readString(policy)))
                 .filteredOn(waiver -> waiver.covers(Waiver.UNKNOWN))
                 .singleElement()

@@ -237,7 +237,8 @@ public sealed interface Verdict {
      * @param loads what the message advises to reload or restart
      * @param cause the check whose failure is the only reason for this result
      */
-    record Unknown(String because, List<String> evidence, ServiceLoads loads, Optional<String> cause) implements Verdict {
+    record Unknown(String because, List<String> evidence, ServiceLoads loads, Optional<String> cause)
+            implements Verdict {
         public Unknown {
             evidence = List.copyOf(evidence);
         }

@@ -101,8 +101,7 @@ public record LogPath(Map<String, List<String>> rows, String login, String acces
     /** Returns why a count of the journal's failed logins may be too low. */
     public static Optional<String> whyUncounted(Reading<LogPath> reading) {
         return switch (reading) {
-            case Reading.Known<LogPath>(var path) ->
-                path.journalGap().map(gap -> gap.text() + "; see " + CHECK);
+            case Reading.Known<LogPath>(var path) -> path.journalGap().map(gap -> gap.text() + "; see " + CHECK);
             case Reading.Unknown<LogPath>(var why) -> Optional.of(why);
         };
     }
