@@ -221,7 +221,8 @@ record Rules(
         List<String> messages = result.messages().stream().distinct().toList();
         String because = sentence(messages);
         // The result of a rule is only text, which can have the command that reloads a service.
-        return new Verdict.Unknown(because, messages.size() > 1 ? messages : List.of(), ServiceLoads.foundIn(because));
+        return new Verdict.Unknown(because, messages.size() > 1 ? messages : List.of())
+                .loading(ServiceLoads.foundIn(because));
     }
 
     static String sentence(List<String> messages) {
