@@ -71,8 +71,8 @@
     - command: 'apt-get -o Dir::Cache=/proc/none -o Dir::Cache::pkgcache=none -o Dir::Cache::srcpkgcache=/var/cache/apt/srcpkgcache.bin indextargets --format "\$(COMPONENT)" "Component: non-free-firmware"'
       timeout: 30s
       matches: {pattern: '^non-free-firmware$', meaning: the component non-free-firmware}
-      failure: no source of apt has the component non-free-firmware
-  advice: "add non-free-firmware to the components of Debian's repositories, then run: apt-get update"
+      failure: apt has no package list of the component non-free-firmware
+  advice: "add non-free-firmware to the components of Debian's repositories if it is missing, then run: apt-get update"
 
 - id: hse.secure-boot
   title: The node has booted with Secure Boot
