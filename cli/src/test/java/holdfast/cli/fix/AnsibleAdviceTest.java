@@ -194,10 +194,20 @@ final class AnsibleAdviceTest {
         assertThat(Launched.in(project, setting, "inventory", "list").output())
                 .contains("alice@pve1", "Ansible uses root");
         assertThat(Launched.in(project, setting, words(ALL, "--check")).output())
-                .containsIgnoringWhitespaces("ansible_user to root");
+                .containsIgnoringWhitespaces("holdfast inventory sync --restored pve1");
+        String[] sync = {
+            "inventory",
+            "sync",
+            "--restored",
+            "pve1",
+            "--yes",
+            "-F",
+            cluster.sshConfig().toString()
+        };
+        Launched synced = Launched.in(project, setting + "chgrp $(id -g) hosts.ini; ", sync);
+        assertThat(synced.code()).as(synced.output()).isZero();
 
         cluster.node(1).without("/state/refuse-alice");
-        given("ansible_user=root", "remote_user = root", "");
         Launched fixed = Launched.in(project, setting + "chgrp $(id -g) hosts.ini; ", words(ALL, "--yes"));
 
         assertThat(fixed.output())
