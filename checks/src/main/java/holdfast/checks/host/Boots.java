@@ -170,6 +170,9 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
             return notApplicable(
                     "this machine uses neither GRUB nor proxmox-boot-tool, and other boot loaders are not checked");
         }
+        String examined = host.isContainer()
+                ? "no interface is missing; the mounts of a container are not checked"
+                : "no required mount or interface is missing";
         return pass(
                         "%s%s, and no fault was found in the configuration for the next boot",
                         kernel.summary(),
@@ -178,7 +181,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                                         .formatted(host.name().text(), SetupFaults.addresses(host.name()))
                                 : "")
                 .evidence(kernel.summary(), "ls /boot; proxmox-boot-tool kernel list")
-                .evidence("no required mount or interface is missing", "/etc/fstab; /etc/network/interfaces")
+                .evidence(examined, "/etc/fstab; /etc/network/interfaces")
                 .evidence("systemd would start the node's services", "systemd-analyze verify");
     }
 

@@ -85,7 +85,9 @@ final class BootsTest {
     @Test
     void containerSkipsKernelChecks() {
         on(node().with("container", "lxc").with("boot", "").with("grub", ""))
-                .passes("a container uses its host's kernel");
+                .passes("a container uses its host's kernel")
+                .observed(
+                        "no interface is missing; the mounts of a container are not checked (/etc/fstab; /etc/network/interfaces)");
     }
 
     // ------------------------------------------------------------------ fail

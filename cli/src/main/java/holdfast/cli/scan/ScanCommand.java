@@ -196,6 +196,10 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         since.validate();
         shards.validate();
         summary.validate(notify);
+        if (store.none() && notify.isConfigured()) {
+            throw new UsageError(
+                    "notifications report what changed since earlier runs, but --store none disables the history; omit --store none, or scan without --notify and outside a project that has the notify setting");
+        }
         List<RunOptions.ReportFile> files = options.files();
         ssh.validate();
         vulnerabilities.update(notices);

@@ -160,6 +160,7 @@ record EventLines(List<Event> events, Map<Event, Event> causes, TextFormat forma
         String message = event.news().isEmpty() ? event.message() : event.news().firstLine();
         boolean isComplete =
                 event.change() == Notification.Change.CHANGED || !event.news().isEmpty();
+        String relation = event.isWorse() ? "; also causes: " : "; for the same reason: ";
         return "%s%s: %s%s%s%s"
                 .formatted(
                         severity(event),
@@ -170,7 +171,7 @@ record EventLines(List<Event> events, Map<Event, Event> causes, TextFormat forma
                                 ? ""
                                 : (isExample ? ": on %s: ".formatted(Clean.line(names.getFirst(), 80)) : ": ")
                                         + Clean.line(message, isComplete ? 900 : 300),
-                        consequences.isEmpty() ? "" : "; also causes: " + Plural.list(consequences, 12));
+                        consequences.isEmpty() ? "" : relation + Plural.list(consequences, 12));
     }
 
     static String severity(Event event) {
