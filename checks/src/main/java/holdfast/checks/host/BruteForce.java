@@ -150,7 +150,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
             if (uncounted.isPresent()) {
                 Verdict.Unknown result = unknown("failed logins cannot be counted: %s", uncounted.get());
                 boolean isOnlyCause = facts.path() instanceof Reading.Known<?> && !(jails instanceof Verdict.Unknown);
-                return isOnlyCause ? result.causedBy(LogPath.CHECK) : result;
+                return isOnlyCause ? result.causedBy(LogPath.CHECK, List.of()) : result;
             }
             return jails instanceof Verdict.Unknown
                     ? jails

@@ -137,11 +137,17 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
             return passed(all, limit);
         }
         Verdict.Unknown result = unknown("the failed logins could not be read on every member: %s", unread.getFirst());
-        return members.stream().allMatch(AuthFailures::wasRead) ? result.causedBy(LogPath.CHECK) : result;
+        List<String> withGap = members.stream()
+                .filter(AuthFailures::hasJournalGap)
+                .map(Member::node)
+                .toList();
+        return withGap.size() == unread.size() ? result.causedBy(LogPath.CHECK, withGap) : result;
     }
 
-    private static boolean wasRead(Member<Facts> member) {
-        return member.reading() instanceof Reading.Known<Facts>(var facts) && facts.path() instanceof Reading.Known<?>;
+    private static boolean hasJournalGap(Member<Facts> member) {
+        return member.reading() instanceof Reading.Known<Facts>(var facts)
+                && facts.path() instanceof Reading.Known<LogPath>(var path)
+                && path.journalGap().isPresent();
     }
 
     private static Verdict passed(List<Group> all, int limit) {

@@ -13,11 +13,14 @@ import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
 import holdfast.model.policy.Waiver;
 import holdfast.model.policy.WaiverRequest.Place;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,11 +54,16 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
             return finding.status() == Finding.Status.FAIL || finding.status() == Finding.Status.UNKNOWN;
         }
 
-        /** Whether this result is unknown because of a failure on the same node, or on a member of this cluster. */
-        boolean isCausedBy(Found failure) {
-            String node = failure.place.name();
-            return finding.gap().concerns().contains(failure.finding.check())
-                    && (place.name().equals(node) || place.members().contains(node));
+        /** Whether these failures of one check are the only reason why this result is unknown. */
+        boolean isCausedBy(List<Found> failures) {
+            List<String> concerns = new ArrayList<>(finding.gap().concerns());
+            if (!concerns.remove(check(failures))) {
+                return false;
+            }
+            List<String> failing =
+                    failures.stream().map(failure -> failure.place.name()).toList();
+            // The other concerns of a cluster's result are the members with the fault.
+            return failing.containsAll(concerns.isEmpty() ? List.of(place.name()) : concerns);
         }
     }
 
@@ -81,33 +89,32 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
                 : Optional.empty();
     }
 
-    /** Lists the failures that are offered, and returns the chosen ones by check. */
-    Map<String, List<Place>> choose() {
+    /** Lists the failures that are offered, and returns the chosen ones and their consequences, each by check. */
+    List<List<Found>> choose() {
         List<List<Found>> offered = byCheck(one -> isOffered(one.finding()));
-        Map<String, List<Place>> chosen = new LinkedHashMap<>();
         if (offered.isEmpty()) {
-            return chosen;
+            return List.of();
         }
         print("", "Open failures. A waiver accepts the present faults, and repairs nothing.");
         for (int i = 0; i < offered.size(); i++) {
             show(i + 1, offered.get(i));
         }
-        prompts
-                .optional(
+        List<List<Found>> selected = prompts.optional(
                         "Accept which (numbers such as 1,3, or 'all')",
                         Optional.empty(),
                         answer -> selected(answer, offered))
-                .orElse(List.of())
-                .stream()
-                .flatMap(same -> Stream.concat(Stream.of(same), consequences(same).stream()))
-                .forEach(same ->
-                        chosen.put(check(same), same.stream().map(Found::place).toList()));
-        return chosen;
+                .orElse(List.of());
+        Set<List<Found>> chosen = new LinkedHashSet<>();
+        for (List<Found> same : selected) {
+            chosen.add(same);
+            chosen.addAll(consequences(same));
+        }
+        return List.copyOf(chosen);
     }
 
     /** Returns the results that are unknown only because of these failures, by check. */
     private List<List<Found>> consequences(List<Found> same) {
-        return byCheck(one -> same.stream().anyMatch(one::isCausedBy));
+        return byCheck(one -> one.isCausedBy(same));
     }
 
     private void show(int number, List<Found> same) {
@@ -163,7 +170,7 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
     }
 
     private boolean isOfferedWithItsCause(Found result) {
-        return open.stream().anyMatch(failure -> isOffered(failure.finding()) && result.isCausedBy(failure));
+        return byCheck(one -> isOffered(one.finding())).stream().anyMatch(result::isCausedBy);
     }
 
     /** The worst come first. */
@@ -176,7 +183,7 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
                 .values());
     }
 
-    private static String check(List<Found> same) {
+    static String check(List<Found> same) {
         return same.getFirst().finding().check();
     }
 

@@ -198,7 +198,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         summary.validate(notify);
         if (store.none() && notify.isConfigured()) {
             throw new UsageError(
-                    "notifications report what changed since earlier runs, but --store none disables the history; omit --store none, or scan without --notify and outside a project that has the notify setting");
+                    "notifications report what changed since earlier runs, but --store none disables the history; omit --store none, or scan without --notify and without the notify setting ('holdfast config' shows where it is set)");
         }
         List<RunOptions.ReportFile> files = options.files();
         ssh.validate();

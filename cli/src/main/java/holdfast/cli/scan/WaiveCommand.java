@@ -45,7 +45,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -70,7 +69,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Without CHECK, lists the open failures and prompts for those to accept, and offers to approve drift. Critical, unknown and fixable results, and checks whose faults change by themselves must be named.",
+            "Without CHECK, lists the open failures and prompts for those to accept, and offers to approve drift. Critical, unknown and fixable results, and checks whose faults change by themselves must be named, except for an unknown result that is listed with its cause.",
             "",
             "Runs the checks, and records their faults in the policy file; any other fault still fails. A renewal keeps the nodes and subjects. Changes nothing on the nodes and preserves comments in the policy file.",
             "",
@@ -306,19 +305,18 @@ public final class WaiveCommand implements Callable<Integer> {
     }
 
     private void chooseAndWrite(OpenFailures failures, List<Host> hosts) {
-        Map<String, List<Place>> chosen = failures.choose();
+        List<List<Found>> chosen = failures.choose();
         if (chosen.isEmpty()) {
             println(failures.open().isEmpty() ? "no open failure was found" : "nothing was waived");
         } else {
             Function<String, WaiverRequest> terms = terms(failures.prompts());
             List<Waiver> inFile = WaiverEditor.waivers(policyFile().text());
-            write(
-                    chosen.entrySet().stream()
-                            .map(one ->
-                                    WaiverChanges.ofOpen(terms.apply(one.getKey()), inFile, one.getValue(), today()))
-                            .toList(),
-                    failures.registry(),
-                    hosts);
+            List<WaiverChanges> changes = new ArrayList<>();
+            for (List<Found> same : chosen) {
+                List<Place> places = same.stream().map(Found::place).toList();
+                changes.add(WaiverChanges.ofOpen(terms.apply(OpenFailures.check(same)), inFile, places, today()));
+            }
+            write(changes, failures.registry(), hosts);
         }
     }
 

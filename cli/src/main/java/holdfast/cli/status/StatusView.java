@@ -83,7 +83,7 @@ record StatusView(Terminal terminal, Status status) {
                                 .formatted(
                                         waiver.check(),
                                         Plural.list(waiver.nodes(), NAMES),
-                                        waiver.expiredOn(status.today()) ? "EXPIRED after" : "ends soon, after",
+                                        waiver.expiredOn(status.today()) ? "EXPIRED after" : "is valid only until",
                                         waiver.expires(),
                                         waiver.owner()))
                         .distinct()

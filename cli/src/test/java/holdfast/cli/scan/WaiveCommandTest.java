@@ -25,6 +25,8 @@ final class WaiveCommandTest {
 
     private static final String ORIGINAL = "# our policy\nprofile: baseline # for now\n";
 
+    private static final String DISCARDS_LOGINS = "MaxLevelStore warning /etc/systemd/journald.conf";
+
     private Replay cluster;
     private Path policy;
 
@@ -140,6 +142,10 @@ final class WaiveCommandTest {
         cluster.section("access.files", "users", "user:root@pam:1:0::::::\ntoken:root@pam!all:0:0::\n");
     }
 
+    private void addLogSetting(String node, String line) {
+        cluster.edit(node, "logging.path", output -> output.replace("#: state\n", "#: state\n" + line + "\n"));
+    }
+
     private Invocation choose(String... answers) {
         return cluster.program().answering(List.of(answers), cluster.words("waive", "--policy", policy.toString()));
     }
@@ -162,10 +168,7 @@ final class WaiveCommandTest {
 
     @Test
     void promptAcceptsUnknownResultsWithTheFailureThatCausesThem() throws IOException {
-        cluster.edit(
-                "pve1",
-                "logging.path",
-                output -> output.replace("#: state\n", "#: state\nMaxLevelStore warning /etc/systemd/journald.conf\n"));
+        addLogSetting("pve1", DISCARDS_LOGINS);
         String scan = "scan --checks logging.retention,logging.auth-failures,host.brute-force";
         assertThat(run(scan + " --format json").with("unknown")).hasSize(2);
 
@@ -180,10 +183,7 @@ final class WaiveCommandTest {
 
     @Test
     void promptDoesNotAcceptAnUnknownResultWithAnotherCause() throws IOException {
-        cluster.edit(
-                "pve1",
-                "logging.path",
-                output -> output.replace("#: state\n", "#: state\nMaxLevelStore warning /etc/systemd/journald.conf\n"));
+        addLogSetting("pve1", DISCARDS_LOGINS);
         cluster.edit("pve2", "logging.path", output -> "");
 
         assertThat(choose("all", "30d", "ticket").out())
@@ -193,6 +193,34 @@ final class WaiveCommandTest {
                 .singleElement()
                 .returns("host.brute-force", Waiver::check)
                 .returns(List.of("pve1"), Waiver::nodes);
+    }
+
+    @Test
+    void promptDoesNotAcceptAnUnknownResultWithAnotherNodesFailure() throws IOException {
+        cluster.edit("pve1", "logging.logs", output -> output.replace("stored disk", "stored memory"));
+        addLogSetting("pve1", "Storage none /etc/systemd/journald.conf");
+        addLogSetting("pve2", "journal-memory /var/log log2ram");
+
+        assertThat(choose("all", "30d", "ticket").out())
+                .contains("logging.retention on pve2", "logging.auth-failures on recorded: the result is unknown");
+        assertThat(WaiverEditor.waivers(Files.readString(policy))).noneMatch(waiver -> waiver.covers(Waiver.UNKNOWN));
+    }
+
+    @Test
+    void promptAcceptsAFailureAndAnUnknownResultOfOneCheck() throws IOException {
+        addLogSetting("pve1", DISCARDS_LOGINS);
+        cluster.edit(
+                "pve2",
+                "access.failed-logins",
+                output -> output.replace("#: unstopped\n", "#: unstopped\nssh\t10.200.1.9\t1899000000"));
+        String scan = "scan --checks host.brute-force";
+        Invocation before = run(scan + " --format json");
+        assertThat(before.with("unknown")).containsExactly("pve1 host.brute-force");
+        assertThat(before.with("fail")).containsExactly("pve2 host.brute-force");
+
+        Invocation waived = choose("all", "30d", "ticket");
+
+        assertThat(run(scan).code()).as(waived.out()).isZero();
     }
 
     @Test

@@ -235,16 +235,16 @@ public sealed interface Verdict {
      *
      * @param evidence the input that was not recognized, line by line
      * @param loads what the message advises to reload or restart
-     * @param cause the check whose failure is the only reason for this result
+     * @param causes the check whose failure is the only reason for this result, and the members on which it fails
      */
-    record Unknown(String because, List<String> evidence, ServiceLoads loads, Optional<String> cause)
-            implements Verdict {
+    record Unknown(String because, List<String> evidence, ServiceLoads loads, List<String> causes) implements Verdict {
         public Unknown {
             evidence = List.copyOf(evidence);
+            causes = List.copyOf(causes);
         }
 
         public Unknown(String because, List<String> evidence) {
-            this(because, evidence, ServiceLoads.NONE, Optional.empty());
+            this(because, evidence, ServiceLoads.NONE, List.of());
         }
 
         public Unknown(String because) {
@@ -252,15 +252,20 @@ public sealed interface Verdict {
         }
 
         public Unknown evidence(List<String> lines) {
-            return new Unknown(because, lines, loads, cause);
+            return new Unknown(because, lines, loads, causes);
         }
 
         public Unknown loading(ServiceLoads services) {
-            return new Unknown(because, evidence, services, cause);
+            return new Unknown(because, evidence, services, causes);
         }
 
-        public Unknown causedBy(String check) {
-            return new Unknown(because, evidence, loads, Optional.of(check));
+        /** Names the only cause. A check of one node passes no members. */
+        public Unknown causedBy(String check, List<String> members) {
+            return new Unknown(
+                    because,
+                    evidence,
+                    loads,
+                    Stream.concat(Stream.of(check), members.stream()).toList());
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * @param membersRead how many members a cluster's pass or skip is based on; 0 if all were read
  * @param membersTotal the size of that cluster; 0 if all members were read
  * @param concerns the members that an unknown or skipped result of a partly read cluster is about, {@link
- *     #CLUSTER_FILES}, and the id of a check whose failure made the result unknown
+ *     #CLUSTER_FILES}, and the id of a check whose failure made the result unknown, with the members on which it fails
  */
 public record DataGap(boolean timedOut, int membersRead, int membersTotal, List<String> concerns) {
 
@@ -26,12 +26,12 @@ public record DataGap(boolean timedOut, int membersRead, int membersTotal, List<
         concerns = List.copyOf(concerns);
     }
 
-    public DataGap concerning(String subject) {
+    public DataGap concerning(List<String> subjects) {
         return new DataGap(
                 timedOut,
                 membersRead,
                 membersTotal,
-                Stream.concat(concerns.stream(), Stream.of(subject)).toList());
+                Stream.concat(concerns.stream(), subjects.stream()).toList());
     }
 
     public boolean isPartial() {

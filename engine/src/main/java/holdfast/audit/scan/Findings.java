@@ -86,10 +86,10 @@ final class Findings {
         boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
         DataGap gap = gap(check, verdict, evaluated);
         if (verdict instanceof Verdict.Unknown && evaluated.stream().anyMatch(node -> node.lacksClusterFiles(check))) {
-            gap = gap.concerning(DataGap.CLUSTER_FILES);
+            gap = gap.concerning(List.of(DataGap.CLUSTER_FILES));
         }
-        if (verdict instanceof Verdict.Unknown unknown && unknown.cause().isPresent()) {
-            gap = gap.concerning(unknown.cause().get());
+        if (verdict instanceof Verdict.Unknown unknown && !unknown.causes().isEmpty()) {
+            gap = gap.concerning(unknown.causes());
         }
         String suffix = (isCurrent ? "" : asOf(check, evaluated))
                 .concat(

@@ -375,7 +375,7 @@ final class ChangeVerifier {
                     var fix,
                     var identity) ->
                 Optional.of("%s still fails on %s: %s".formatted(check.id(), where, Clean.line(because, 500)));
-            case Verdict.Unknown(var because, var evidence, var loads, var cause) ->
+            case Verdict.Unknown(var because, var evidence, var loads, var causes) ->
                 Optional.of(
                         "%s could not be evaluated on %s: %s".formatted(check.id(), where, Clean.line(because, 500)));
         };

@@ -63,7 +63,7 @@
 
 - id: hse.firmware-repository
   title: Debian's firmware repository is enabled
-  problem: The component non-free-firmware is not enabled
+  problem: The component non-free-firmware is not available to apt
   severity: low
   why: It contains the updates of CPU microcode.
   require:
