@@ -22,7 +22,8 @@ import java.util.function.Function;
  * </ol>
  *
  * <p>A failed check proposes a remedy, which is a part of its finding. The stages before the plan add remedies to the
- * findings, or replace them with refusals. The {@link Planner} then plans whatever remedies remain.
+ * findings, or withhold them. To withhold is to refuse a remedy, or to derive it again without the part in question.
+ * The {@link Planner} then plans the remaining remedies, and refuses those that the node's state does not permit.
  *
  * @param scan runs the selected checks
  * @param logins switches the inventory to the administrator account, if the fix creates one
@@ -141,7 +142,7 @@ public record FixWorkflow(
         }
 
         // An outdated policy must not restore a Proxmox VE user, an account or a key that an earlier run has removed.
-        // This comes last, so that it also covers the remedies that the steps above have added.
+        // Only the remedies that create those are examined. This comes last, because the steps above can replace them.
         findings = new OffboardedUsers(sessions, request.changeForks()).withheld(findings);
         List<Refusal> ended = new ArrayList<>();
         findings = new EndedAccess(
