@@ -192,7 +192,37 @@
           <artifactId>testcontainers</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <!-- The acceptance suite starts its scenarios itself. -->
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-launcher</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <!-- The class path with which ./verify starts the acceptance suite. -->
+      <id>acceptance</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <version>3.8.1</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/test-classpath</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- The list of libraries and their licenses, which ./package needs in addition to the JAR. -->

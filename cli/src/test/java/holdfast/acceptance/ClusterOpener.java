@@ -1,0 +1,102 @@
+package holdfast.acceptance;
+
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.inventory.Login;
+import holdfast.lab.container.ExecOutcome;
+import holdfast.remote.node.Target;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.testkit.Await;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Connects to the hosts of an inventory, and refuses them unless they are one marked test cluster. */
+final class ClusterOpener {
+
+    private final Workspace workspace;
+    private final RestartCommand restart;
+    private final List<String> refusals = new CopyOnWriteArrayList<>();
+
+    private ClusterOpener(Workspace workspace, RestartCommand restart) {
+        this.workspace = workspace;
+        this.restart = restart;
+    }
+
+    /** @throws RefusedException with all reasons */
+    static TestCluster open(String inventory, Workspace workspace, RestartCommand restart) {
+        List<Target> targets = new ArrayList<>();
+        for (Host host : Inventory.load(List.of(inventory)).select()) {
+            targets.add(host.target(Login.NONE));
+        }
+        return new ClusterOpener(workspace, restart).open(targets);
+    }
+
+    private TestCluster open(List<Target> targets) {
+        List<Node> nodes = new ArrayList<>();
+        for (Optional<Node> node : TestCluster.inParallel(targets, this::connect)) {
+            node.ifPresent(nodes::add);
+        }
+        refusals.addAll(Admission.refusals(nodes.stream().map(Node::survey).toList()));
+        if (!refusals.isEmpty()) {
+            nodes.forEach(node -> node.session().close());
+            throw new RefusedException(refusals);
+        }
+        Path key = targets.getFirst().privateKey().orElseThrow().toAbsolutePath();
+        return new TestCluster(nodes, key, workspace, restart);
+    }
+
+    private Optional<Node> connect(Target target) {
+        if (!hasRootLoginWithKey(target)) {
+            refusals.add("The inventory has no login as root with a key file for %s. Set ansible_user to root, and ansible_ssh_private_key_file."
+                    .formatted(target.name()));
+            return Optional.empty();
+        }
+        RootSession session = new RootSession(target);
+        Optional<String> failure = logIn(session);
+        if (failure.isPresent()) {
+            refusals.add("The login to %s failed: %s. Make sure that ssh logs in as root without a prompt, and that no other run is active."
+                    .formatted(target.name(), failure.get().replaceAll("\\s+", " ").replaceFirst("\\.$", "")));
+            session.close();
+            return Optional.empty();
+        }
+        ExecOutcome survey = workspace.logged(
+                target.name() + "# survey.sh",
+                () -> session.run(ScriptFile.beside(Survey.class, "survey.sh") + "survey", ""));
+        if (survey.exit() != 0) {
+            refusals.add("%s could not be read: %s. Make sure that it is a working Proxmox VE node."
+                    .formatted(target.name(), survey.err().strip()));
+            session.close();
+            return Optional.empty();
+        }
+        return Optional.of(new Node(session, new Survey(survey.out()), workspace));
+    }
+
+    private static boolean hasRootLoginWithKey(Target target) {
+        return target.user().orElse("root").equals("root") && target.privateKey().isPresent();
+    }
+
+    /** A killed run can have left the node off, or root's login closed. */
+    private Optional<String> logIn(RootSession session) {
+        Optional<String> failure = session.open();
+        if (failure.isEmpty()) {
+            return failure;
+        }
+        boolean mayBeOff = RootSession.isUnreachable(failure.get()) && restart.isGiven();
+        if (mayBeOff) {
+            Await.within(Node.PATIENCE, session.inventoryName() + " is running", () -> restart.watch(session));
+            awaitBoot(session);
+        }
+        boolean mayBeHardened = failure.get().contains("Permission denied");
+        if (mayBeHardened && session.runAs(CleanUp.ADMINISTRATOR, CleanUp.RESTORE_LOGINS).exit() == 0) {
+            Await.within(Node.PATIENCE, "root can log in to " + session.inventoryName(), () -> restart.watch(session));
+        }
+        return session.open();
+    }
+
+    private static void awaitBoot(RootSession session) {
+        session.run("systemctl is-system-running --wait", "");
+    }
+}

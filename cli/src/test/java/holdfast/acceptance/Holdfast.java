@@ -1,0 +1,199 @@
+package holdfast.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.Program;
+import holdfast.lab.container.ExecOutcome;
+import holdfast.testkit.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs holdfast as a process without a terminal, in a project directory of the scenario. Its history, settings and SSH
+ * configuration are in the workspace, so the owner's are neither read nor changed.
+ */
+public final class Holdfast implements AutoCloseable {
+
+    /** The launcher of this clone. It needs the JAR, which {@code ./verify --against} builds. */
+    static final String LAUNCHER_PROPERTY = "holdfast.acceptance.launcher";
+
+    private static final Duration LIMIT = Duration.ofMinutes(45);
+
+    /** A test machine is often overloaded, which delays corosync and makes clock measurements imprecise. */
+    private static final String TOLERANCES = "cluster: { max_latency_ms: 60000 }\ntime: { max_skew_ms: 20000 }\n";
+
+    private final TestCluster cluster;
+    private final Client client;
+    private final Workspace home;
+    private final List<Process> started = new ArrayList<>();
+    private boolean usesProject;
+
+    Holdfast(TestCluster cluster, Client client, Path directory) {
+        this.cluster = cluster;
+        this.client = client;
+        home = new Workspace(directory);
+        home.write("project/.keep", "");
+        home.write("inventory.yml", inventory());
+        usePolicy("");
+    }
+
+    private String inventory() {
+        StringBuilder yaml = new StringBuilder("all:\n  vars: { ansible_user: root }\n  hosts:\n");
+        for (Node node : cluster.nodes()) {
+            yaml.append("    '%s': { ansible_host: '%s' }\n".formatted(node.name(), node.address()));
+        }
+        return yaml.toString();
+    }
+
+    /** The directory of this scenario, for files that it gives to holdfast. */
+    public Workspace files() {
+        return home;
+    }
+
+    /** Sets the policy of the following commands. It must not have the keys {@code cluster} and {@code time}. */
+    public void usePolicy(String yaml) {
+        home.write("policy.yml", TOLERANCES + yaml + "\n");
+    }
+
+    /** Runs {@code init}. The following commands use the inventory and the policy that it has written. */
+    public Invocation init(String... options) {
+        usesProject = true;
+        List<String> words = new ArrayList<>(List.of("init", "root@" + cluster.first().address(), "--yes", "--trust"));
+        words.addAll(List.of("--known-hosts", cluster.workspace().directory().resolve("known_hosts").toString()));
+        for (Node node : cluster.nodes()) {
+            words.addAll(List.of("--address", node.name() + "=" + node.address()));
+        }
+        words.addAll(List.of(options));
+        return run(words.toArray(String[]::new));
+    }
+
+    /** Runs a command that connects to the nodes, and requires an exit code. */
+    public Invocation expect(int code, String... words) {
+        return requireCode(code, run(words));
+    }
+
+    /** Runs a command that connects to the nodes. Adds the options for the inventory and the login. */
+    public Invocation run(String... words) {
+        return start(words).finish();
+    }
+
+    /** Runs a command without adding options, and requires success. */
+    public Invocation runLocally(String... words) {
+        return requireCode(0, launch(List.of(words)).finish());
+    }
+
+    private static Invocation requireCode(int code, Invocation run) {
+        assertThat(run.code()).as(run.out() + run.err()).isEqualTo(code);
+        return run;
+    }
+
+    /** Scans with these checks, and returns the report. */
+    public Invocation scan(String checks) {
+        return run("scan", "--checks", checks, "--format", "json");
+    }
+
+    /** As {@link #run}, but does not wait. */
+    public Running start(String... words) {
+        List<String> all = new ArrayList<>(List.of(words));
+        all.addAll(List.of("-F", client.sshConfig().toString()));
+        all.addAll(List.of("--private-key", cluster.privateKey().toString(), "--time-factor", "3"));
+        if (!usesProject) {
+            all.addAll(List.of("-i", home.directory().resolve("inventory.yml").toString()));
+            all.addAll(List.of("--policy", home.directory().resolve("policy.yml").toString()));
+        }
+        return launch(all);
+    }
+
+    private Running launch(List<String> words) {
+        String name = "holdfast-" + (started.size() + 1);
+        List<String> command = new ArrayList<>(program());
+        command.addAll(words);
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(home.directory().resolve("project").toFile())
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectOutput(home.directory().resolve(name + ".out").toFile())
+                .redirectError(home.directory().resolve(name + ".err").toFile());
+        Map<String, String> environment = builder.environment();
+        environment.keySet().removeIf(key -> key.matches("(HOLDFAST|ANSIBLE|SSH)_.*"));
+        environment.put("XDG_STATE_HOME", home.directory().resolve("state").toString());
+        environment.put("XDG_CONFIG_HOME", home.directory().resolve("config").toString());
+        cluster.workspace().log("holdfast " + String.join(" ", words));
+        try {
+            started.add(builder.start());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new Running(started.getLast(), name);
+    }
+
+    /** Maven runs the tests before it builds the JAR, so the scenarios on container nodes use the classes. */
+    private static List<String> program() {
+        String launcher = System.getProperty(LAUNCHER_PROPERTY);
+        if (launcher != null) {
+            return List.of(launcher);
+        }
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "holdfast.cli.Main");
+    }
+
+    /** A command that was started. */
+    public final class Running {
+
+        private final Process process;
+        private final String name;
+
+        private Running(Process process, String name) {
+            this.process = process;
+            this.name = name;
+        }
+
+        public boolean isAlive() {
+            return process.isAlive();
+        }
+
+        /** Ends the process with SIGKILL, so that it cannot react. */
+        public Invocation kill() {
+            process.destroyForcibly();
+            return finish();
+        }
+
+        /** Waits for the end of a command that reboots nodes, and restarts those that stay off. */
+        public Invocation finishAfterReboots() {
+            Await.within(LIMIT, "holdfast has ended", () -> {
+                cluster.watchNodes();
+                return !process.isAlive();
+            });
+            return finish();
+        }
+
+        public Invocation finish() {
+            Await.within(LIMIT, "holdfast has ended", () -> !process.isAlive());
+            ExecOutcome outcome = cluster.workspace()
+                    .logged(
+                            "output of holdfast, also in " + home.directory().resolve(name + ".out"),
+                            () -> new ExecOutcome(process.exitValue(), home.read(name + ".out"), home.read(name + ".err")));
+            return new Invocation(
+                    outcome.exit(), outcome.out(), outcome.err(), Program.in(home.directory().resolve("state/holdfast")));
+        }
+    }
+
+    /** A failed scenario can leave a command running, which must not change a node during the clean-up. */
+    @Override
+    public void close() {
+        for (Process process : started) {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package holdfast.acceptance;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+
+/**
+ * Collects the result of each scenario. An owner can send the table to others: it omits the message of a failure, which
+ * can have addresses and secrets. That message goes to the log.
+ */
+final class ResultTable implements TestExecutionListener {
+
+    private enum Result {
+        PASSED("passed"),
+        FAILED("FAILED"),
+        NOT_RUN("not run");
+
+        private final String label;
+
+        Result(String label) {
+            this.label = label;
+        }
+    }
+
+    private record Row(String scenario, Result result, String remark) {
+        String text() {
+            return "| %s | %s | %s |".formatted(scenario, result.label, remark);
+        }
+    }
+
+    private final Consumer<String> progress;
+    private final Consumer<String> log;
+    private final List<Row> rows = new ArrayList<>();
+    private final Map<TestIdentifier, Long> started = new HashMap<>();
+
+    ResultTable(Consumer<String> progress, Consumer<String> log) {
+        this.progress = progress;
+        this.log = log;
+    }
+
+    @Override
+    public void executionStarted(TestIdentifier test) {
+        started.put(test, System.nanoTime());
+    }
+
+    @Override
+    public void executionSkipped(TestIdentifier test, String reason) {
+        add(new Row(name(test), Result.NOT_RUN, reason));
+    }
+
+    @Override
+    public void executionFinished(TestIdentifier test, TestExecutionResult outcome) {
+        boolean isScenario =
+                test.isTest() || test.getSource().filter(MethodSource.class::isInstance).isPresent();
+        Duration time = Duration.ofNanos(System.nanoTime() - started.getOrDefault(test, System.nanoTime()));
+        String seconds = time.toSeconds() == 0 ? "" : time.toSeconds() + " s";
+        switch (outcome.getStatus()) {
+            case SUCCESSFUL -> {
+                if (isScenario) {
+                    add(new Row(name(test), Result.PASSED, seconds));
+                }
+            }
+            case ABORTED -> {
+                String reason = outcome.getThrowable().map(Throwable::getMessage).orElse("");
+                add(new Row(name(test), Result.NOT_RUN, reason.replace("Assumption failed: ", "")));
+            }
+            case FAILED -> {
+                outcome.getThrowable().ifPresent(cause -> log.accept("FAILED " + name(test) + "\n" + trace(cause)));
+                add(new Row(name(test), Result.FAILED, seconds));
+            }
+        }
+    }
+
+    /** Adds the result of work that is not a test method. */
+    void add(String work, List<String> problems) {
+        problems.forEach(problem -> log.accept("FAILED " + work + ": " + problem));
+        add(new Row(work, problems.isEmpty() ? Result.PASSED : Result.FAILED, ""));
+    }
+
+    private void add(Row row) {
+        rows.add(row);
+        progress.accept("%-8s %s  %s".formatted(row.result().label, row.scenario(), row.remark()));
+    }
+
+    private static String name(TestIdentifier test) {
+        return test.getDisplayName().replace("()", "");
+    }
+
+    private static String trace(Throwable cause) {
+        StringWriter text = new StringWriter();
+        cause.printStackTrace(new PrintWriter(text));
+        return text.toString().replaceAll("(?m)^\\s+at (?!holdfast\\.).*\n", "");
+    }
+
+    /** A run in which nothing passed has shown nothing, so it is no success. */
+    boolean isSuccess() {
+        return count(Result.FAILED) == 0 && count(Result.PASSED) > 0;
+    }
+
+    private long count(Result result) {
+        return rows.stream().filter(row -> row.result() == result).count();
+    }
+
+    /** The result in Markdown, below the rows that describe the run. */
+    String render(Map<String, String> run, Duration time) {
+        StringBuilder text = new StringBuilder("| Subject | Value |\n| --- | --- |\n");
+        run.forEach((subject, value) -> text.append("| %s | %s |\n".formatted(subject, value)));
+        text.append("\n| Scenario | Result | Time or reason |\n| --- | --- | --- |\n");
+        rows.forEach(row -> text.append(row.text()).append('\n'));
+        text.append("\n%d passed, %d failed, %d not run, in %d min %d s\n"
+                .formatted(
+                        count(Result.PASSED),
+                        count(Result.FAILED),
+                        count(Result.NOT_RUN),
+                        time.toMinutes(),
+                        time.toSecondsPart()));
+        return text.toString();
+    }
+}
