@@ -90,6 +90,17 @@ public final class CleanUp {
                 exit 1""".formatted(user));
     }
 
+    /** Records what the fix of {@code host.admin-account} adds for {@link #ADMINISTRATOR}. */
+    public void removeAdministrator(List<Node> nodes) {
+        for (Node node : nodes) {
+            if (!node.hasProgram("sudo")) {
+                run(node, "SUDO_FORCE_REMOVE=yes dpkg --purge sudo");
+            }
+        }
+        restore(nodes, "", "/etc/sudoers.d/holdfast-" + ADMINISTRATOR);
+        removeAccount(nodes, ADMINISTRATOR);
+    }
+
     /** Saves the users, tokens and permissions of Proxmox VE. */
     public void restoreAccess() {
         restore(

@@ -23,6 +23,7 @@ public final class Holdfast implements AutoCloseable {
     /** The launcher of this clone. It needs the JAR, which {@code ./verify --against} builds. */
     static final String LAUNCHER_PROPERTY = "holdfast.acceptance.launcher";
 
+    private static final int UNKNOWN_RESULTS = 3;
     private static final Duration LIMIT = Duration.ofMinutes(45);
 
     /** A test machine is often overloaded, which delays corosync and makes clock measurements imprecise. */
@@ -70,7 +71,10 @@ public final class Holdfast implements AutoCloseable {
             words.addAll(List.of("--address", node.name() + "=" + node.address()));
         }
         words.addAll(List.of(options));
-        return run(words.toArray(String[]::new));
+        Invocation init = run(words.toArray(String[]::new));
+        assertThat(init.code()).as(init.out() + init.err()).isIn(0, UNKNOWN_RESULTS);
+        home.write("project/policy.yml", home.read("project/policy.yml") + TOLERANCES);
+        return init;
     }
 
     /** Runs a command that connects to the nodes, and requires an exit code. */
@@ -83,7 +87,7 @@ public final class Holdfast implements AutoCloseable {
         return start(words).finish();
     }
 
-    /** Runs a command without adding options, and requires success. */
+    /** Runs a command that connects to no node, such as {@code policy set}, and requires success. */
     public Invocation runLocally(String... words) {
         return requireCode(0, launch(List.of(words)).finish());
     }

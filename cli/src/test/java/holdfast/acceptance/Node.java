@@ -32,6 +32,11 @@ public final class Node {
         return survey.address();
     }
 
+    /** The address at which the other members reach the node. */
+    public String clusterAddress() {
+        return survey.one("cluster-address");
+    }
+
     public int port() {
         return survey.port();
     }
@@ -118,6 +123,13 @@ public final class Node {
         // The node repeats the script, which keeps the log short.
         String polling = "for attempt in $(seq 10); do (%s\n) >/dev/null 2>&1 && exit; sleep 0.5; done; exit 1";
         Await.within(PATIENCE, what + " on " + name(), () -> succeeds(polling.formatted(script)));
+    }
+
+    /** Starts an orderly reboot, and returns when root's session has ended. See {@link TestCluster#awaitNodes}. */
+    public void reboot() {
+        // The session can end before the command does, so its exit status means nothing.
+        exec("systemctl reboot");
+        Await.within(PATIENCE, name() + " has shut down", () -> !session.isOpen());
     }
 
     @Override

@@ -32,6 +32,7 @@ public abstract class Scenario {
     protected Client client;
     protected CleanUp cleanUp;
     protected Holdfast holdfast;
+    protected Guests guests;
 
     static void runOn(TestCluster cluster) {
         ownersCluster = cluster;
@@ -54,6 +55,7 @@ public abstract class Scenario {
         String name = test.getTestMethod().orElseThrow().getName();
         cluster.workspace().log("===== " + name);
         holdfast = new Holdfast(cluster, client, Files.createTempDirectory(cluster.workspace().directory(), name + "-"));
+        guests = new Guests(cluster, cleanUp);
         if (cleanUp.isPending()) {
             assertThat(cleanUp.finish())
                     .as("differences after the clean-up of the previous scenario")

@@ -53,6 +53,10 @@ public final class TestCluster implements AutoCloseable {
         return privateKey;
     }
 
+    public String publicKey() {
+        return workspace.run("ssh-keygen", "-y", "-f", privateKey.toString()).out().strip();
+    }
+
     public Workspace workspace() {
         return workspace;
     }

@@ -15,6 +15,7 @@ END
 membership() {
     name=$(uname -n | cut -d . -f 1)
     echo "name $name"
+    getent ahosts "$name" | awk 'NR == 1 { print "cluster-address", $1 }'
     if [ -e /etc/corosync/corosync.conf ]; then
         sed -n -e 's/^\s*cluster_name:\s*/cluster /p' -e 's/^\s*name:\s*/member /p' /etc/corosync/corosync.conf
     else

@@ -1,0 +1,50 @@
+package holdfast.acceptance.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.acceptance.Scenario;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+final class OffboardingScenarioTest extends Scenario {
+
+    private static final String ACCOUNT = "acceptance-leaver";
+    private static final String USER = ACCOUNT + "@pve";
+
+    private static final String ADD_ACCOUNT = """
+            useradd --create-home --password '*' %1$s
+            install -d -o %1$s -m 700 ~%1$s/.ssh
+            cat >~%1$s/.ssh/authorized_keys""".formatted(ACCOUNT);
+
+    @Test
+    void offboardedUserCannotLogIn() {
+        String password = UUID.randomUUID().toString();
+        Path key = holdfast.files().directory().resolve("key");
+        cluster.workspace().run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", ACCOUNT, "-f", key.toString());
+        cleanUp.restoreAccess();
+        cleanUp.removeAccount(cluster.nodes(), ACCOUNT);
+        cluster.first().sh("pveum user add %s --password \"$(cat)\"".formatted(USER), password);
+        cluster.first().sh("pveum acl modify /vms --users %s --roles PVEAuditor".formatted(USER));
+        cluster.onEveryNode(node -> node.sh(ADD_ACCOUNT, holdfast.files().read("key.pub")));
+        assertThat(apiLogins(password)).containsOnly(200);
+        assertThat(sshLogins(key)).containsOnly(0);
+        // An open session would remain as a manual step.
+        cluster.onEveryNode(node -> node.await("the logins have ended", "! pgrep -u " + ACCOUNT));
+
+        holdfast.expect(0, "access", "offboard", USER, "--linux-user", ACCOUNT, "--ssh-key", key + ".pub", "--yes");
+
+        assertThat(apiLogins(password)).containsOnly(401);
+        assertThat(sshLogins(key)).doesNotContain(0);
+        assertThat(cluster.fromEveryNode(node -> client.logsIn(node, "root"))).containsOnly(true);
+    }
+
+    private List<Integer> apiLogins(String password) {
+        return cluster.fromEveryNode(node -> client.statusOfLogin(node, USER, password));
+    }
+
+    private List<Integer> sshLogins(Path key) {
+        return cluster.fromEveryNode(node -> client.ssh(node, ACCOUNT, key, "true").exit());
+    }
+}
