@@ -95,7 +95,9 @@ final class AcceptanceRun implements Callable<Integer> {
                 .strip();
         Map<String, String> rows = new LinkedHashMap<>();
         rows.put("Date", LocalDate.ofInstant(start, ZoneOffset.UTC).toString());
-        rows.put("holdfast", "commit %s, on Java %d".formatted(commit, Runtime.version().feature()));
+        rows.put(
+                "holdfast",
+                "commit %s, on Java %d".formatted(commit, Runtime.version().feature()));
         rows.putAll(Versions.of(cluster.fromEveryNode(node -> new Survey(node.call("versions.sh", "versions")))));
         return rows;
     }

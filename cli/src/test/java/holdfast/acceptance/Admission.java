@@ -44,8 +44,9 @@ final class Admission {
         for (Survey node : nodes) {
             for (String member : node.all("member")) {
                 if (!listed.contains(member)) {
-                    reasons.add("The marker of the member %s was not read. List it in the inventory, with a working login."
-                            .formatted(member));
+                    reasons.add(
+                            "The marker of the member %s was not read. List it in the inventory, with a working login."
+                                    .formatted(member));
                 }
             }
         }
@@ -68,8 +69,9 @@ final class Admission {
 
     private Optional<Marker> marker(Survey node) {
         if (node.one("marked").isEmpty()) {
-            reasons.add("%s has no %s, so it may be in production. If it is a test node, create that file as lab/README.md describes."
-                    .formatted(node.name(), Marker.PATH));
+            reasons.add(
+                    "%s has no %s, so it may be in production. If it is a test node, create that file as lab/README.md describes."
+                            .formatted(node.name(), Marker.PATH));
             return Optional.empty();
         }
         try {
@@ -83,22 +85,25 @@ final class Admission {
 
     private void examineClusterName(Survey node, Marker marker) {
         if (!marker.cluster().equals(node.one("cluster"))) {
-            reasons.add("The marker on %s names the cluster '%s', but the node belongs to '%s'. If that is a test cluster, correct the marker."
-                    .formatted(node.name(), marker.cluster(), node.one("cluster")));
+            reasons.add(
+                    "The marker on %s names the cluster '%s', but the node belongs to '%s'. If that is a test cluster, correct the marker."
+                            .formatted(node.name(), marker.cluster(), node.one("cluster")));
         }
     }
 
     private void examineStorages(Survey node, Marker marker) {
         for (String storage : marker.storages()) {
             if (!node.all("storage").contains(storage)) {
-                reasons.add("The storage %s cannot be listed on %s, so its volumes are unknown. Activate it, or remove it from the marker."
-                        .formatted(storage, node.name()));
+                reasons.add(
+                        "The storage %s cannot be listed on %s, so its volumes are unknown. Activate it, or remove it from the marker."
+                                .formatted(storage, node.name()));
             }
         }
         for (Survey.Volume volume : node.volumes()) {
             if (marker.covers(volume.vmid()) && !isOwnGuest(Integer.toString(volume.vmid()))) {
-                reasons.add("The volume %s is in the marker's range of VMIDs, and the suite did not create it. Another cluster may use it, so choose another range."
-                        .formatted(volume.id()));
+                reasons.add(
+                        "The volume %s is in the marker's range of VMIDs, and the suite did not create it. Another cluster may use it, so choose another range."
+                                .formatted(volume.id()));
             }
         }
     }
@@ -107,8 +112,9 @@ final class Admission {
         for (Survey node : nodes) {
             for (String guest : node.all("guest")) {
                 if (!isOwnGuest(guest)) {
-                    reasons.add("The suite did not create the guest %s, and would interrupt it. Use a cluster without guests."
-                            .formatted(guest));
+                    reasons.add(
+                            "The suite did not create the guest %s, and would interrupt it. Use a cluster without guests."
+                                    .formatted(guest));
                 }
             }
         }

@@ -21,8 +21,9 @@ public final class CleanUp {
     private static final String START = RECORD + "/start";
     private static final String SCRIPT = "record.sh";
 
-    /** The first step of every scenario restores the configuration of sshd. */
-    static final String RESTORE_LOGINS = "sudo -n sh " + RECORD + "/steps/0001/undo";
+    /** The first step of every scenario restores the configuration of sshd. The lock shows that its run has ended. */
+    static final String RESTORE_LOGINS =
+            "[ -e %1$s ] && sudo -n flock -w 5 %1$s sh %2$s/steps/0001/undo".formatted(Marker.PATH, RECORD);
 
     private static final String ROLL_BACK_UNFINISHED_RUNS = """
             for run in /var/lib/holdfast/*/; do
@@ -78,8 +79,7 @@ public final class CleanUp {
     public void removeAccount(List<Node> nodes, String name) {
         String user = Shell.quote(name);
         TestCluster.inParallel(nodes, node -> node.sh("""
-                if id %1$s; then echo "The account exists, and the suite did not create it. Remove it."; exit 1; fi"""
-                .formatted(user)));
+                if id %1$s; then echo "The account exists, and the suite did not create it. Remove it."; exit 1; fi""".formatted(user)));
         // The processes of a login need a moment to end.
         run(nodes, """
                 for attempt in $(seq 60); do
@@ -141,7 +141,8 @@ public final class CleanUp {
         // A run that was killed while it wrote or deleted its record has nothing to compare.
         boolean hasStart = !cluster.fromEveryNode(node -> node.has(START)).contains(false);
         cluster.onEveryNode(node -> node.exec(ROLL_BACK_UNFINISHED_RUNS));
-        recordedSteps().forEach((number, nodes) -> TestCluster.inParallel(nodes, node -> node.call(SCRIPT, "undo", number)));
+        recordedSteps()
+                .forEach((number, nodes) -> TestCluster.inParallel(nodes, node -> node.call(SCRIPT, "undo", number)));
         List<String> differences = List.of();
         if (hasStart) {
             ClusterState start = ClusterState.read(cluster, "cat " + START);

@@ -50,15 +50,19 @@ final class ClusterOpener {
 
     private Optional<Node> connect(Target target) {
         if (!hasRootLoginWithKey(target)) {
-            refusals.add("The inventory has no login as root with a key file for %s. Set ansible_user to root, and ansible_ssh_private_key_file."
-                    .formatted(target.name()));
+            refusals.add(
+                    "The inventory has no login as root with a key file for %s. Set ansible_user to root, and ansible_ssh_private_key_file."
+                            .formatted(target.name()));
             return Optional.empty();
         }
         RootSession session = new RootSession(target);
         Optional<String> failure = logIn(session);
         if (failure.isPresent()) {
-            refusals.add("The login to %s failed: %s. Make sure that ssh logs in as root without a prompt, and that no other run is active."
-                    .formatted(target.name(), failure.get().replaceAll("\\s+", " ").replaceFirst("\\.$", "")));
+            refusals.add(
+                    "The login to %s failed: %s. Make sure that ssh logs in as root without a prompt, and that no other run is active."
+                            .formatted(
+                                    target.name(),
+                                    failure.get().replaceAll("\\s+", " ").replaceFirst("\\.$", "")));
             session.close();
             return Optional.empty();
         }
@@ -75,7 +79,8 @@ final class ClusterOpener {
     }
 
     private static boolean hasRootLoginWithKey(Target target) {
-        return target.user().orElse("root").equals("root") && target.privateKey().isPresent();
+        return target.user().orElse("root").equals("root")
+                && target.privateKey().isPresent();
     }
 
     /** A killed run can have left the node off, or root's login closed. */
@@ -90,7 +95,8 @@ final class ClusterOpener {
             awaitBoot(session);
         }
         boolean mayBeHardened = failure.get().contains("Permission denied");
-        if (mayBeHardened && session.runAs(CleanUp.ADMINISTRATOR, CleanUp.RESTORE_LOGINS).exit() == 0) {
+        if (mayBeHardened
+                && session.runAs(CleanUp.ADMINISTRATOR, CleanUp.RESTORE_LOGINS).exit() == 0) {
             Await.within(Node.PATIENCE, "root can log in to " + session.inventoryName(), () -> restart.watch(session));
         }
         return session.open();

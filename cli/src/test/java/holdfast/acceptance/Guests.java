@@ -41,11 +41,17 @@ public final class Guests {
         for (JsonNode storage : JsonMapper.builder().build().readTree(json)) {
             String name = storage.path("storage").asString();
             if (cluster.marker().storages().contains(name)) {
-                List<String> content = List.of(storage.path("content").asString().split(","));
-                storages.add(new Storage(name, storage.path("type").asString(), storage.path("shared").asInt(0) == 1, content));
+                List<String> content =
+                        List.of(storage.path("content").asString().split(","));
+                storages.add(new Storage(
+                        name,
+                        storage.path("type").asString(),
+                        storage.path("shared").asInt(0) == 1,
+                        content));
             }
         }
-        storages.sort(Comparator.comparing((Storage storage) -> !storage.shared()).thenComparing(Storage::name));
+        storages.sort(
+                Comparator.comparing((Storage storage) -> !storage.shared()).thenComparing(Storage::name));
         return storages;
     }
 
@@ -95,14 +101,17 @@ public final class Guests {
         cluster.assumeNoWatchdog();
         // The clean-up runs these steps from the last to the first. Without a resource, the services start idle.
         cleanUp.run(cluster.nodes(), "systemctl start pve-ha-crm pve-ha-lrm");
-        cleanUp.restore(node, "", "/etc/pve/ha/resources.cfg", "/etc/pve/ha/manager_status", "/etc/pve/ha/crm_commands");
+        cleanUp.restore(
+                node, "", "/etc/pve/ha/resources.cfg", "/etc/pve/ha/manager_status", "/etc/pve/ha/crm_commands");
         cleanUp.run(cluster.nodes(), "systemctl stop pve-ha-crm");
         cleanUp.run(cluster.nodes(), "systemctl stop pve-ha-lrm");
 
         for (Guest vm : vms) {
             node.sh("ha-manager add vm:%d --state started".formatted(vm.vmid()));
         }
-        node.await("HA runs the VMs", "[ $(grep -o '\"running\":1' /etc/pve/ha/manager_status | wc -l) = %d ]".formatted(vms.size()));
+        node.await(
+                "HA runs the VMs",
+                "[ $(grep -o '\"running\":1' /etc/pve/ha/manager_status | wc -l) = %d ]".formatted(vms.size()));
     }
 
     /** The types of the guest's successful tasks since a time of the nodes' clocks, such as {@code qmigrate}. */

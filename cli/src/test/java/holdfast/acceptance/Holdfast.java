@@ -65,8 +65,11 @@ public final class Holdfast implements AutoCloseable {
     /** Runs {@code init}. The following commands use the inventory and the policy that it has written. */
     public Invocation init(String... options) {
         usesProject = true;
-        List<String> words = new ArrayList<>(List.of("init", "root@" + cluster.first().address(), "--yes", "--trust"));
-        words.addAll(List.of("--known-hosts", cluster.workspace().directory().resolve("known_hosts").toString()));
+        List<String> words =
+                new ArrayList<>(List.of("init", "root@" + cluster.first().address(), "--yes", "--trust"));
+        words.addAll(List.of(
+                "--known-hosts",
+                cluster.workspace().directory().resolve("known_hosts").toString()));
         for (Node node : cluster.nodes()) {
             words.addAll(List.of("--address", node.name() + "=" + node.address()));
         }
@@ -109,7 +112,8 @@ public final class Holdfast implements AutoCloseable {
         all.addAll(List.of("--private-key", cluster.privateKey().toString(), "--time-factor", "3"));
         if (!usesProject) {
             all.addAll(List.of("-i", home.directory().resolve("inventory.yml").toString()));
-            all.addAll(List.of("--policy", home.directory().resolve("policy.yml").toString()));
+            all.addAll(
+                    List.of("--policy", home.directory().resolve("policy.yml").toString()));
         }
         return launch(all);
     }
@@ -187,9 +191,13 @@ public final class Holdfast implements AutoCloseable {
             ExecOutcome outcome = cluster.workspace()
                     .logged(
                             "output of holdfast, also in " + home.directory().resolve(name + ".out"),
-                            () -> new ExecOutcome(process.exitValue(), home.read(name + ".out"), home.read(name + ".err")));
+                            () -> new ExecOutcome(
+                                    process.exitValue(), home.read(name + ".out"), home.read(name + ".err")));
             return new Invocation(
-                    outcome.exit(), outcome.out(), outcome.err(), Program.in(home.directory().resolve("state/holdfast")));
+                    outcome.exit(),
+                    outcome.out(),
+                    outcome.err(),
+                    Program.in(home.directory().resolve("state/holdfast")));
         }
     }
 

@@ -65,7 +65,8 @@ public final class Node {
     }
 
     private void connect() {
-        Await.within(PATIENCE, "root can log in to " + name(), () -> session.open().isEmpty());
+        Await.within(
+                PATIENCE, "root can log in to " + name(), () -> session.open().isEmpty());
     }
 
     /** For output that is too long for the log. */
@@ -94,14 +95,15 @@ public final class Node {
         for (String argument : arguments) {
             call.append(' ').append(Shell.quote(argument));
         }
-        String label = file + ": " + call;
+        // An argument that is a script would fill the log.
+        String label = file + ": " + call.toString().replaceAll("(?s)\n.*\n", " … ");
         return output(label, exec(label, ScriptFile.beside(Node.class, file) + call, ""));
     }
 
     private String output(String script, ExecOutcome outcome) {
         if (outcome.exit() != 0) {
-            throw new AssertionError(
-                    "%s: exit %d from: %s\n%s%s".formatted(name(), outcome.exit(), script, outcome.out(), outcome.err()));
+            throw new AssertionError("%s: exit %d from: %s\n%s%s"
+                    .formatted(name(), outcome.exit(), script, outcome.out(), outcome.err()));
         }
         return outcome.out().strip();
     }

@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.TestExecutionResult.Status;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
@@ -37,10 +39,13 @@ final class ResultTable implements TestExecutionListener {
         }
     }
 
+    /** A scenario ends after its parts, but its row belongs above theirs. */
+    private record Start(long nanos, int row) {}
+
     private final Consumer<String> progress;
     private final Consumer<String> log;
     private final List<Row> rows = new ArrayList<>();
-    private final Map<TestIdentifier, Long> started = new HashMap<>();
+    private final Map<TestIdentifier, Start> started = new HashMap<>();
 
     ResultTable(Consumer<String> progress, Consumer<String> log) {
         this.progress = progress;
@@ -49,45 +54,42 @@ final class ResultTable implements TestExecutionListener {
 
     @Override
     public void executionStarted(TestIdentifier test) {
-        started.put(test, System.nanoTime());
+        started.put(test, new Start(System.nanoTime(), rows.size()));
     }
 
     @Override
     public void executionSkipped(TestIdentifier test, String reason) {
-        add(new Row(name(test), Result.NOT_RUN, reason));
+        add(rows.size(), new Row(name(test), Result.NOT_RUN, reason));
     }
 
     @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult outcome) {
-        boolean isScenario =
-                test.isTest() || test.getSource().filter(MethodSource.class::isInstance).isPresent();
-        Duration time = Duration.ofNanos(System.nanoTime() - started.getOrDefault(test, System.nanoTime()));
-        String seconds = time.toSeconds() == 0 ? "" : time.toSeconds() + " s";
-        switch (outcome.getStatus()) {
-            case SUCCESSFUL -> {
-                if (isScenario) {
-                    add(new Row(name(test), Result.PASSED, seconds));
-                }
-            }
-            case ABORTED -> {
-                String reason = outcome.getThrowable().map(Throwable::getMessage).orElse("");
-                add(new Row(name(test), Result.NOT_RUN, reason.replace("Assumption failed: ", "")));
-            }
-            case FAILED -> {
-                outcome.getThrowable().ifPresent(cause -> log.accept("FAILED " + name(test) + "\n" + trace(cause)));
-                add(new Row(name(test), Result.FAILED, seconds));
-            }
+        boolean isClass = !test.isTest() && !(test.getSource().orElse(null) instanceof MethodSource);
+        if (isClass && outcome.getStatus() == Status.SUCCESSFUL) {
+            return;
         }
+        Start start = Objects.requireNonNull(started.get(test));
+        if (outcome.getStatus() == Status.ABORTED) {
+            String reason = outcome.getThrowable().map(Throwable::getMessage).orElse("");
+            add(start.row(), new Row(name(test), Result.NOT_RUN, reason.replace("Assumption failed: ", "")));
+            return;
+        }
+        outcome.getThrowable().ifPresent(cause -> log.accept("FAILED " + name(test) + "\n" + trace(cause)));
+        boolean hasFailedPart =
+                rows.subList(start.row(), rows.size()).stream().anyMatch(part -> part.result() == Result.FAILED);
+        Result result = outcome.getStatus() == Status.FAILED || hasFailedPart ? Result.FAILED : Result.PASSED;
+        long seconds = Duration.ofNanos(System.nanoTime() - start.nanos()).toSeconds();
+        add(start.row(), new Row(name(test), result, seconds + " s"));
     }
 
     /** Adds the result of work that is not a test method. */
     void add(String work, List<String> problems) {
         problems.forEach(problem -> log.accept("FAILED " + work + ": " + problem));
-        add(new Row(work, problems.isEmpty() ? Result.PASSED : Result.FAILED, ""));
+        add(rows.size(), new Row(work, problems.isEmpty() ? Result.PASSED : Result.FAILED, ""));
     }
 
-    private void add(Row row) {
-        rows.add(row);
+    private void add(int position, Row row) {
+        rows.add(position, row);
         progress.accept("%-8s %s  %s".formatted(row.result().label, row.scenario(), row.remark()));
     }
 

@@ -73,7 +73,9 @@ final class RootSession implements AutoCloseable {
             }
             boolean locked = started.exitValue() == LOCKED;
             return Optional.of(
-                    locked ? "another run of the suite is using it" : read(output).strip());
+                    locked
+                            ? "another run of the suite is using it"
+                            : read(output).strip());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -43,8 +43,10 @@ public abstract class Scenario {
         if (ownersCluster != null) {
             cluster = ownersCluster;
         } else {
-            Path parent = Files.createDirectories(Path.of("target", "acceptance").toAbsolutePath());
-            cluster = LabCluster.open(new Workspace(Files.createTempDirectory(parent, getClass().getSimpleName())));
+            Path parent =
+                    Files.createDirectories(Path.of("target", "acceptance").toAbsolutePath());
+            cluster = LabCluster.open(
+                    new Workspace(Files.createTempDirectory(parent, getClass().getSimpleName())));
         }
         client = new Client(cluster);
         cleanUp = new CleanUp(cluster);
@@ -54,7 +56,8 @@ public abstract class Scenario {
     final void begin(TestInfo test) throws IOException {
         String name = test.getTestMethod().orElseThrow().getName();
         cluster.workspace().log("===== " + name);
-        holdfast = new Holdfast(cluster, client, Files.createTempDirectory(cluster.workspace().directory(), name + "-"));
+        holdfast = new Holdfast(
+                cluster, client, Files.createTempDirectory(cluster.workspace().directory(), name + "-"));
         guests = new Guests(cluster, cleanUp);
         if (cleanUp.isPending()) {
             assertThat(cleanUp.finish())

@@ -35,8 +35,9 @@ final class ScenarioSelection implements PostDiscoveryFilter {
         List<String> unknown = new ArrayList<>(wanted);
         unknown.removeAll(selection.known);
         if (!unknown.isEmpty()) {
-            throw new RefusedException(List.of("There is no scenario %s. Choose from these classes and scenarios:\n    %s"
-                    .formatted(String.join(" or ", unknown), String.join("\n    ", selection.known))));
+            throw new RefusedException(
+                    List.of("There is no scenario %s. Choose from these classes and scenarios:\n    %s"
+                            .formatted(String.join(" or ", unknown), String.join("\n    ", selection.known))));
         }
         return plan;
     }
@@ -46,7 +47,8 @@ final class ScenarioSelection implements PostDiscoveryFilter {
         if (!(test.getSource().orElse(null) instanceof MethodSource method)) {
             return FilterResult.includedIf(true);
         }
-        List<String> names = List.of(method.getMethodName(), method.getJavaClass().getSimpleName());
+        List<String> names =
+                List.of(method.getMethodName(), method.getJavaClass().getSimpleName());
         known.addAll(names);
         return FilterResult.includedIf(wanted.isEmpty() || names.stream().anyMatch(wanted::contains));
     }

@@ -54,7 +54,10 @@ public final class TestCluster implements AutoCloseable {
     }
 
     public String publicKey() {
-        return workspace.run("ssh-keygen", "-y", "-f", privateKey.toString()).out().strip();
+        return workspace
+                .run("ssh-keygen", "-y", "-f", privateKey.toString())
+                .out()
+                .strip();
     }
 
     public Workspace workspace() {
@@ -77,7 +80,8 @@ public final class TestCluster implements AutoCloseable {
 
     /** Waits until every member has quorum and sees all others. */
     public void awaitMembers() {
-        String complete = "pvecm status | grep -q '^Quorate: *Yes' && [ $(grep -c '\"online\": 1' /etc/pve/.members) = %d ]";
+        String complete =
+                "pvecm status | grep -q '^Quorate: *Yes' && [ $(grep -c '\"online\": 1' /etc/pve/.members) = %d ]";
         onEveryNode(node -> node.await("all members are online", complete.formatted(nodes.size())));
     }
 

@@ -48,7 +48,8 @@ final class ShellScriptsTest {
                 "../.mvn/version",
                 "../packaging/postinst",
                 "../packaging/postrm"));
-        for (String sources : List.of("../engine/src/main", "../checks/src/main", "src/test/resources/holdfast/acceptance")) {
+        for (String sources :
+                List.of("../engine/src/main", "../checks/src/main", "src/test/resources/holdfast/acceptance")) {
             try (Stream<Path> files = Files.walk(Path.of(sources))) {
                 files.map(Path::toString).filter(name -> name.endsWith(".sh")).forEach(scripts::add);
             }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code ./verify} does as root on a Proxmox VE node. Its PATH has neither a package manager nor Docker. */
@@ -67,6 +68,16 @@ final class VerifyScriptTest {
         assertThat(result.output()).hasLineCount(1).contains("Proxmox VE node", "./verify --quick");
     }
 
+    @ParameterizedTest
+    @CsvSource({"--against, needs an inventory", "--against test.yml, cannot run on a Proxmox VE node"})
+    void acceptanceSuiteIsRefusedBeforeItBuilds(String options, String reason)
+            throws IOException, InterruptedException {
+        Result result = verify(options);
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.output()).hasLineCount(1).contains(reason);
+    }
+
     @Test
     void ordinaryUserIsRefusedToo() throws IOException, InterruptedException {
         script("bin/id", "echo 1000");
@@ -75,7 +86,7 @@ final class VerifyScriptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-Dtest=ATest --quick", "--all --quick", "--quick --all"})
+    @ValueSource(strings = {"-Dtest=ATest --quick", "--all --quick", "--quick --all", "--all --against test.yml"})
     void misplacedModeIsAUsageError(String options) throws IOException, InterruptedException {
         Result result = verify(options);
 

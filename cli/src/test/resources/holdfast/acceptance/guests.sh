@@ -5,7 +5,7 @@ TAG=holdfast-acceptance
 # A boot sector that enables the ACPI power button, waits for it, and powers off.
 boot_disk() {
     perl -e 'print pack "H1020 H4", "ba0206b80001effbf4ba0006eda9000174f5ba0406b80020efebfe", "55aa"' >"$1"
-    truncate -s 4M "$1"
+    truncate -s 1M "$1"
 }
 
 # create_vm VMID STORAGE
@@ -14,7 +14,14 @@ create_vm() {
     trap 'rm -r "$work"' EXIT
     boot_disk "$work/disk.raw"
     qm create "$1" --tags $TAG --kvm 0 --cpu kvm64 --memory 32 --balloon 0 --vga none --tablet 0 --startup down=30 \
-        --ide0 "$2:0,import-from=$work/disk.raw" --boot order=ide0
+        --ide0 "$2:0.00390625,format=raw" --boot order=ide0
+    volume=$(sed -n 's/^ide0: \([^,]*\).*/\1/p' "/etc/pve/qemu-server/$1.conf")
+    disk=$(pvesm path "$volume")
+    # A block device may not be active yet.
+    case $disk in
+        /dev/*) perl -MPVE::Storage -e 'PVE::Storage::activate_volumes(PVE::Storage::config(), [@ARGV])' "$volume" ;;
+    esac
+    qemu-img convert -n -f raw -O raw "$work/disk.raw" "$disk"
     qm start "$1"
 }
 

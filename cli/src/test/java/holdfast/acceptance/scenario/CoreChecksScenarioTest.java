@@ -8,6 +8,7 @@ import holdfast.acceptance.Scenario;
 import holdfast.base.text.Shell;
 import holdfast.cli.Invocation;
 import holdfast.testkit.Await;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -94,7 +95,8 @@ final class CoreChecksScenarioTest extends Scenario {
 
         assertFoundAndFixed(node, "certificate.expiry");
 
-        assertThat(client.reachesApi(node)).isTrue();
+        // The former workers of pveproxy accept connections for a few seconds after a reload.
+        Await.within(Duration.ofMinutes(1), "curl trusts the certificate", () -> client.reachesApi(node));
     }
 
     @Test
@@ -105,13 +107,15 @@ final class CoreChecksScenarioTest extends Scenario {
         holdfast.usePolicy("firewall: { admin_networks: ['%s'] }".formatted(node.controllerAddress()));
         node.sh("mkdir -p /etc/pve/firewall");
         node.write("/etc/pve/firewall/cluster.fw", OPEN_API_PORT.formatted(node.controllerAddress()));
-        cluster.onEveryNode(member -> member.await("the rule is loaded", "iptables-legacy -S | grep -e '8006 -j RETURN' | grep -qv -e match-set"));
+        cluster.onEveryNode(member -> member.await(
+                "the rule is loaded", "iptables-legacy -S | grep -e '8006 -j RETURN' | grep -qv -e match-set"));
         assertThat(client.connectsFromOutside(node, 8006)).isTrue();
 
         assertResult("fail", node, "firewall.exposure");
         holdfast.expect(0, "fix", "--yes", "--checks", "firewall.exposure");
 
-        assertThat(cluster.fromEveryNode(member -> client.connectsFromOutside(member, 8006))).containsOnly(false);
+        assertThat(cluster.fromEveryNode(member -> client.connectsFromOutside(member, 8006)))
+                .containsOnly(false);
         assertThat(cluster.fromEveryNode(client::reachesApi)).containsOnly(true);
         assertResult("pass", node, "firewall.exposure");
     }

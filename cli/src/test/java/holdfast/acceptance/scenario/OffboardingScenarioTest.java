@@ -45,6 +45,7 @@ final class OffboardingScenarioTest extends Scenario {
     }
 
     private List<Integer> sshLogins(Path key) {
-        return cluster.fromEveryNode(node -> client.ssh(node, ACCOUNT, key, "true").exit());
+        return cluster.fromEveryNode(
+                node -> client.ssh(node, ACCOUNT, key, "true").exit());
     }
 }

@@ -39,13 +39,24 @@ final class PatchNightScenarioTest extends Scenario {
         long start = Long.parseLong(member.sh("touch " + SINCE_LAST_BOOT + "; date +%s"));
 
         Invocation night = holdfast.start(
-                        "maintain", "--yes", "-l", member.name(), "--reboot=always", "--local-disks", "--restart-containers", "--wait=15m")
+                        "maintain",
+                        "--yes",
+                        "-l",
+                        member.name(),
+                        "--reboot=always",
+                        "--local-disks",
+                        "--restart-containers",
+                        "--wait=15m")
                 .finishAfterReboots();
 
         assertThat(night.code()).as(night.out() + night.err()).isZero();
         cluster.awaitNodes();
-        assertThat(member.has(SINCE_LAST_BOOT)).as("the member was not rebooted").isFalse();
-        assertThat(member.has("/etc/pve/priv/holdfast-maintenance")).as("the lock remains").isFalse();
+        assertThat(member.has(SINCE_LAST_BOOT))
+                .as("the member was not rebooted")
+                .isFalse();
+        assertThat(member.has("/etc/pve/priv/holdfast-maintenance"))
+                .as("the lock remains")
+                .isFalse();
         assertThat(member.sh("ha-manager status")).doesNotContain("maintenance");
         running.forEach((name, guest) -> results.add(dynamicTest(name, () -> assertReturned(guest, member, start))));
         return results;
@@ -94,7 +105,8 @@ final class PatchNightScenarioTest extends Scenario {
     private void recordMaintenance(Node member) {
         cleanUp.restore(member, "", "/etc/pve/priv/holdfast-maintenance");
         String osds = "ceph osd ls-tree " + Shell.quote(member.name());
-        boolean hasOsdsWithoutFlag = member.succeeds("[ -e /etc/pve/ceph.conf ] && %s | grep . && ! ceph osd dump | grep noout".formatted(osds));
+        boolean hasOsdsWithoutFlag = member.succeeds(
+                "[ -e /etc/pve/ceph.conf ] && %s | grep . && ! ceph osd dump | grep noout".formatted(osds));
         if (hasOsdsWithoutFlag) {
             cleanUp.run(member, "ceph osd rm-noout $(%s)".formatted(osds));
         }

@@ -37,7 +37,9 @@ final class QuorumScenarioTest extends Scenario {
 
         cluster.awaitMembers();
         Invocation again = holdfast.scan(CHECKS);
-        assertThat(again.with("pass")).as(again.problems()).containsOnly(prefix + "cluster.quorum", prefix + "cluster.votes");
+        assertThat(again.with("pass"))
+                .as(again.problems())
+                .containsOnly(prefix + "cluster.quorum", prefix + "cluster.votes");
     }
 
     @Test
@@ -87,7 +89,8 @@ final class QuorumScenarioTest extends Scenario {
 
     private void awaitAbsenceOfOneMember() {
         int remaining = cluster.nodes().size() - 1;
-        cluster.first().await("one member has left", "corosync-quorumtool -s | grep -qx 'Nodes: *%d'".formatted(remaining));
+        cluster.first()
+                .await("one member has left", "corosync-quorumtool -s | grep -qx 'Nodes: *%d'".formatted(remaining));
     }
 
     private static int number(String status, String label) {

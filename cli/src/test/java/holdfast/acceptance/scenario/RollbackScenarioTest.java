@@ -23,6 +23,10 @@ final class RollbackScenarioTest extends Scenario {
             ForceCommand logger -t acceptance-login-broken lost; false
             """;
 
+    /** The login that would verify the change waits for its rollback, so the kill comes before any confirmation. */
+    private static final String DELAY_VERIFICATION =
+            "while [ -e /etc/ssh/sshd_config.d/00-holdfast-crypto.conf ]; do sleep 1; done\n";
+
     private static final String BROKEN_LOGINS = "journalctl -q -o cat -t acceptance-login-broken | wc -l";
 
     @BeforeEach
@@ -41,9 +45,12 @@ final class RollbackScenarioTest extends Scenario {
         String brokenBefore = node.sh(BROKEN_LOGINS);
         ClusterState before = ClusterState.of(cluster);
 
-        holdfast.expect(4, "fix", "--yes", "-l", node.name(), "--checks=sshd.max-auth-tries", "--templates=" + templates);
+        holdfast.expect(
+                4, "fix", "--yes", "-l", node.name(), "--checks=sshd.max-auth-tries", "--templates=" + templates);
 
-        assertThat(node.sh(BROKEN_LOGINS)).as("logins that the change has broken").isNotEqualTo(brokenBefore);
+        assertThat(node.sh(BROKEN_LOGINS))
+                .as("logins that the change has broken")
+                .isNotEqualTo(brokenBefore);
         assertThat(client.logsIn(node, "root")).isTrue();
         assertThat(client.logsIn(node, CleanUp.ADMINISTRATOR)).isTrue();
         assertThat(before.remainingDifferences(cluster)).isEmpty();
@@ -54,18 +61,17 @@ final class RollbackScenarioTest extends Scenario {
         Node node = cluster.first();
         WeakSshd sshd = WeakSshd.stage(node, client, cluster.privateKey());
         ClusterState before = ClusterState.of(cluster);
-        // The login that would verify the change waits, so that the kill certainly comes before the confirmation.
-        cleanUp.restore(node, "", "/etc/ssh/sshrc");
-        node.write("/etc/ssh/sshrc", "if ls /etc/ssh/sshd_config.d | grep -q holdfast-crypto; then sleep 10; fi\n");
+        node.sh("cat >~%s/.ssh/rc".formatted(CleanUp.ADMINISTRATOR), DELAY_VERIFICATION);
 
         Holdfast.Running fix =
-                holdfast.start("fix", "--yes", "-l", node.name(), "--checks=" + WeakSshd.CHECK, "--confirm-timeout=15");
+                holdfast.start("fix", "--yes", "-l", node.name(), "--checks=" + WeakSshd.CHECK, "--confirm-timeout=20");
         Await.within(Node.PATIENCE, "the change is active", () -> !fix.isAlive() || sshd.rejectsWeakClient());
         boolean wasRunning = fix.isAlive();
         assertThat(wasRunning).as(fix.kill().out()).isTrue();
-        node.sh("rm /etc/ssh/sshrc");
 
-        Await.within(Duration.ofMinutes(3), "the node has rolled the change back", sshd::acceptsWeakClient);
+        // Many rejected logins would make sshd block this machine, so the node's file is watched first.
+        node.await("the change is rolled back", "[ ! -e /etc/ssh/sshd_config.d/00-holdfast-crypto.conf ]");
+        Await.within(Duration.ofMinutes(1), "sshd has its former configuration", sshd::acceptsWeakClient);
         assertThat(before.remainingDifferences(cluster)).isEmpty();
         assertThat(node.has("/var/lib/holdfast/lock")).isFalse();
     }

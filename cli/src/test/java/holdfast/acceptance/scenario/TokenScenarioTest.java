@@ -15,8 +15,18 @@ final class TokenScenarioTest extends Scenario {
     void tokenWorksUntilItIsRotatedOrRevoked() {
         cleanUp.restoreAccess();
 
-        holdfast.expect(0, "token", "create", TOKEN, "--yes", "--with-user", "--role=PVEAuditor", "--path=/vms",
-                "--owner=tests", "--purpose=acceptance", "--secret-file=first");
+        holdfast.expect(
+                0,
+                "token",
+                "create",
+                TOKEN,
+                "--yes",
+                "--with-user",
+                "--role=PVEAuditor",
+                "--path=/vms",
+                "--owner=tests",
+                "--purpose=acceptance",
+                "--secret-file=first");
         assertThat(statuses(TOKEN, "first")).containsOnly(200);
 
         holdfast.expect(0, "token", "rotate", TOKEN, "--yes", "--secret-file=second");

@@ -187,14 +187,8 @@ final class EveryFixRealTest {
                 """;
     }
 
-    @Test
-    @Tag("containers")
-    void undoRestoresSshdAndHost() throws JournalException {
-        fixAndUndo(Scenario.HOST, Scenario.HOST.release);
-    }
-
     @ParameterizedTest
-    @EnumSource(names = "HOST", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(Scenario.class)
     @Tag("containers")
     @Tag("exhaustive")
     void undoRestoresNodes(Scenario scenario) throws JournalException {

@@ -12,7 +12,6 @@ import holdfast.operation.fix.Refusal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -81,33 +80,6 @@ class FixRealTest {
         from.sh(
                 "f=/etc/pve/nodes/%1$s/ssh_known_hosts; [ -e $f ] || f=/etc/ssh/ssh_known_hosts; ssh -o BatchMode=yes -o HostKeyAlias=%1$s -o UserKnownHostsFile=$f root@%2$s true"
                         .formatted(to.name(), to.address()));
-    }
-
-    // ------------------------------------------------------------------ firewall
-
-    /** Checks the kernel's rules before and after the fix, and restores the file at the end. */
-    @Test
-    @Tag("exhaustive")
-    void ruleOpenToAnyAddressIsDisabled() {
-        String file = "/etc/pve/firewall/cluster.fw";
-        String open = "[OPTIONS]\n\nenable: 1\n\n[RULES]\n\nIN ACCEPT -p tcp -dport 8006 -log nolog # for the phone\n";
-        try {
-            node(1).writeFile(file, open);
-            cluster.onEveryNode(node -> node.await(
-                    "open to any address",
-                    "iptables-legacy -S PVEFW-HOST-IN | grep -q -e '-p tcp -m tcp --dport 8006 -j RETURN'"));
-
-            Invocation fixed = fix.fix(
-                    "ops", "firewall: { admin_networks: [203.0.113.0/24] }", "--yes", "--checks", "firewall.exposure");
-
-            assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
-            assertThat(node(2).readFile(file)).contains("\n|IN ACCEPT -p tcp -dport 8006 -log nolog # for the phone\n");
-            assertThat(node(1).exec("iptables-legacy -S PVEFW-HOST-IN").out())
-                    .doesNotContain("-p tcp -m tcp --dport 8006 -j RETURN");
-            assertThat(fix.canLogIn(node(1), "ops")).isTrue();
-        } finally {
-            node(1).sh("rm " + file);
-        }
     }
 
     // ------------------------------------------------------------------ sshd
@@ -335,23 +307,6 @@ class FixRealTest {
     }
 
     // ------------------------------------------------------------------ terminated controller
-
-    @Test
-    void timerRollsBackWhenControllerDies() {
-        RealNode node = node(1);
-        NodeState before = NodeState.withRuntime(node);
-        RealFix.Run run = fix.run().within(Duration.ofSeconds(8)).diesAt("re-run the checks");
-
-        run.untilDeath(fix.plan("", SSHD, node));
-
-        node.await(
-                "rolled back",
-                "[ -e %s/restored ] && ! pgrep -f 'holdfast/[^ *]+/rollback'".formatted(run.directory()));
-        assertThat(node.sh("journalctl -o cat -t holdfast"))
-                .containsSubsequence("wrote " + ROOT_LOGIN, "reloading", "(guard)");
-        before.assertStillOn(node, "rolled back by the timer");
-        assertThat(fix.canLogIn(node, "root")).isTrue();
-    }
 
     @Test
     @Tag("exhaustive")

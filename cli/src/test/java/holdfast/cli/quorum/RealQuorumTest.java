@@ -6,7 +6,6 @@ import holdfast.cli.Invocation;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
-import holdfast.lab.container.SharedCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -164,24 +163,6 @@ class RealQuorumTest {
             cluster.node("pve3").dropSsh();
             output(3);
         }
-    }
-
-    @Test
-    void predictionMatchesCorosyncAfterMembersStop() {
-        cluster = SharedCluster.fresh(Release.TRIXIE);
-        assertThat(output(0, "--plan")).contains("GO lab 3 of 3 votes present, 2 needed, 1 vote to spare");
-        assertThat(output(0, "--without", "pve3")).contains("2 of 3 votes would remain, 2 are needed");
-        assertThat(output(1, "--without", "pve2,pve3")).contains("1 of 3 votes would remain");
-
-        cluster.node("pve3").stopCorosync();
-        cluster.node("pve1")
-                .await("quorate with two", "s=$(corosync-quorumtool -s) && echo \"$s\" | grep -q '^Nodes: *2$'");
-        assertThat(output(1))
-                .contains("2 of 3 votes present, 2 needed: no votes to spare", "corosync is stopped on pve3");
-
-        cluster.node("pve2").stopCorosync();
-        cluster.node("pve1").awaitNotQuorate();
-        assertThat(output(1)).contains("1 of 3 votes");
     }
 
     @Test

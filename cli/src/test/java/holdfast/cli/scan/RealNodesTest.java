@@ -53,19 +53,6 @@ class RealNodesTest {
         return cluster.nodes().get(number - 1);
     }
 
-    @Test
-    void hardenedClusterIsCleanAndNoSecretLeavesIt() {
-        Invocation run = new RealScan(cluster, directory).withoutTimeouts("ops");
-        assertThat(run.out() + run.err()).doesNotContain("PLANTED-SECRET");
-        assertThat(run.out()).doesNotContain("PRIVATE KEY");
-        assertThat(run.with("fail")).as(run.problems()).isEmpty();
-        assertThat(run.with("unknown")).as(run.problems()).isEmpty();
-        assertThat(run.with("pass"))
-                .contains("pve1 sshd.root-login", "pve3 firewall.enabled")
-                .anyMatch(finding -> finding.endsWith(" cluster.inventory"));
-        assertThat(run.code()).isZero();
-    }
-
     /** The other scans of containers have longer limits, because other tests load the machine. */
     @Test
     @Tag("exhaustive")

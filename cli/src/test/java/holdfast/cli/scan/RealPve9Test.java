@@ -23,6 +23,7 @@ class RealPve9Test {
     @Test
     void hardenedClusterIsClean() {
         Invocation run = new RealScan(SharedCluster.hardened(Release.TRIXIE), directory).withoutTimeouts("ops");
+        assertThat(run.out() + run.err()).doesNotContain("PLANTED-SECRET", "PRIVATE KEY");
         assertThat(run.with("fail")).as(run.problems()).isEmpty();
         assertThat(run.with("unknown")).as(run.problems()).isEmpty();
         assertThat(run.code()).isZero();
