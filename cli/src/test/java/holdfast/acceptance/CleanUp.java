@@ -140,7 +140,9 @@ public final class CleanUp {
         cluster.awaitNodes();
         // A run that was killed while it wrote or deleted its record has nothing to compare.
         boolean hasStart = !cluster.fromEveryNode(node -> node.has(START)).contains(false);
-        cluster.onEveryNode(node -> node.exec(ROLL_BACK_UNFINISHED_RUNS));
+        if (hasStart) {
+            cluster.onEveryNode(node -> node.exec(ROLL_BACK_UNFINISHED_RUNS));
+        }
         recordedSteps()
                 .forEach((number, nodes) -> TestCluster.inParallel(nodes, node -> node.call(SCRIPT, "undo", number)));
         List<String> differences = List.of();

@@ -16,6 +16,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Connects to the hosts of an inventory, and refuses them unless they are one marked test cluster. */
 final class ClusterOpener {
 
+    private static final String AWAIT_BOOT = "systemctl is-system-running --wait";
+
     private final Workspace workspace;
     private final RestartCommand restart;
     private final List<String> refusals = new CopyOnWriteArrayList<>();
@@ -83,26 +85,31 @@ final class ClusterOpener {
                 && target.privateKey().isPresent();
     }
 
-    /** A killed run can have left the node off, or root's login closed. */
+    /** A killed run can have left the node off, root's login closed, or both. */
     private Optional<String> logIn(RootSession session) {
+        String name = session.inventoryName();
         Optional<String> failure = session.open();
-        if (failure.isEmpty()) {
-            return failure;
+        boolean wasOff = failure.filter(RootSession::isUnreachable).isPresent() && restart.isGiven();
+        if (wasOff) {
+            Await.within(Node.PATIENCE, name + " is running", () -> !isOff(session));
+            failure = session.open();
         }
-        boolean mayBeOff = RootSession.isUnreachable(failure.get()) && restart.isGiven();
-        if (mayBeOff) {
-            Await.within(Node.PATIENCE, session.inventoryName() + " is running", () -> restart.watch(session));
-            awaitBoot(session);
+        boolean mayBeHardened = failure.orElse("").contains("Permission denied");
+        if (mayBeHardened && session.runAs(CleanUp.ADMINISTRATOR, CleanUp.RESTORE_LOGINS).exit() == 0) {
+            Await.within(Node.PATIENCE, "root can log in to " + name, () -> session.open().isEmpty());
+            failure = Optional.empty();
         }
-        boolean mayBeHardened = failure.get().contains("Permission denied");
-        if (mayBeHardened
-                && session.runAs(CleanUp.ADMINISTRATOR, CleanUp.RESTORE_LOGINS).exit() == 0) {
-            Await.within(Node.PATIENCE, "root can log in to " + session.inventoryName(), () -> restart.watch(session));
-        }
-        return session.open();
+        return failure;
     }
 
-    private static void awaitBoot(RootSession session) {
-        session.run("systemctl is-system-running --wait", "");
+    /** Starts a node that stays off. When it responds, waits for the end of its boot, so that /etc/pve can be read. */
+    private boolean isOff(RootSession session) {
+        Optional<String> failure = restart.watch(session);
+        if (failure.isEmpty()) {
+            session.run(AWAIT_BOOT, "");
+        } else if (failure.get().contains("Permission denied")) {
+            session.runAs(CleanUp.ADMINISTRATOR, AWAIT_BOOT);
+        }
+        return failure.filter(RootSession::isUnreachable).isPresent();
     }
 }

@@ -27,13 +27,13 @@ final class RestartCommand {
         return !command.isEmpty();
     }
 
-    /** Tries to open a session, and returns whether it is open. Call this repeatedly while the node is expected. */
-    boolean watch(RootSession session) {
+    /** Tries to open a session, and returns why that failed. Call this repeatedly while the node is expected. */
+    Optional<String> watch(RootSession session) {
         String name = session.inventoryName();
         Optional<String> failure = session.open();
         if (failure.isEmpty()) {
             downSince.remove(name);
-            return true;
+            return failure;
         }
         long since = downSince.computeIfAbsent(name, unused -> System.nanoTime());
         boolean staysOff = RootSession.isUnreachable(failure.get()) && System.nanoTime() - since > delay.toNanos();
@@ -43,6 +43,6 @@ final class RestartCommand {
             workspace.run(program, "");
             downSince.remove(name);
         }
-        return false;
+        return failure;
     }
 }

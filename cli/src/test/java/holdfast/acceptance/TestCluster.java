@@ -81,13 +81,13 @@ public final class TestCluster implements AutoCloseable {
     /** Waits until every member has quorum and sees all others. */
     public void awaitMembers() {
         String complete =
-                "pvecm status | grep -q '^Quorate: *Yes' && [ $(grep -c '\"online\": 1' /etc/pve/.members) = %d ]";
-        onEveryNode(node -> node.await("all members are online", complete.formatted(nodes.size())));
+                "pvecm status | grep -q '^Quorate: *Yes' && [ $(grep -c '\"online\": 1' /etc/pve/.members) = %d ]".formatted(nodes.size());
+        onEveryNode(node -> node.await("all members are online", complete));
     }
 
     /** Reconnects to the nodes after a reboot, restarts those that stay off, and returns whether all are connected. */
     public boolean watchNodes() {
-        return !fromEveryNode(node -> restart.watch(node.session())).contains(false);
+        return !fromEveryNode(node -> restart.watch(node.session()).isEmpty()).contains(false);
     }
 
     public void awaitNodes() {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.acceptance.Node;
 import holdfast.acceptance.Scenario;
-import holdfast.base.text.Shell;
 import holdfast.cli.Invocation;
 import holdfast.testkit.Await;
 import java.time.Duration;
@@ -20,7 +19,8 @@ final class CoreChecksScenarioTest extends Scenario {
 
     private static final String ISSUE_EXPIRED_CERTIFICATE = """
             cd /etc/pve
-            expired=$(openssl req -new -key local/pve-ssl.key -subj /CN=%1$s -addext subjectAltName=DNS:%1$s |
+            name=$(basename "$(readlink local)")
+            expired=$(openssl req -new -key local/pve-ssl.key -subj "/CN=$name" -addext "subjectAltName=DNS:$name" |
                 openssl x509 -req -copy_extensions copy -days 0 -set_serial 1 -CA pve-root-ca.pem -CAkey priv/pve-root-ca.key)
             echo "$expired" >local/pve-ssl.pem
             systemctl reload pveproxy""";
@@ -29,11 +29,10 @@ final class CoreChecksScenarioTest extends Scenario {
             [OPTIONS]
             enable: 1
 
-            [IPSET management]
-            %s
-
             [RULES]
             IN ACCEPT -p tcp -dport 8006
+
+            [IPSET management]
             """;
 
     @Test
@@ -87,7 +86,7 @@ final class CoreChecksScenarioTest extends Scenario {
                 directory + "/pve-ssl.key",
                 "/etc/pve/priv/pve-root-ca.srl");
         assertThat(client.reachesApi(node)).isTrue();
-        node.sh(ISSUE_EXPIRED_CERTIFICATE.formatted(Shell.quote(node.name())));
+        node.sh(ISSUE_EXPIRED_CERTIFICATE);
         node.await(
                 "the expired certificate is served",
                 "openssl s_client -connect 127.0.0.1:8006 </dev/null | openssl x509 -noout -checkend 0 | grep 'will expire'");
@@ -106,7 +105,7 @@ final class CoreChecksScenarioTest extends Scenario {
         cleanUp.restoreFirewall();
         holdfast.usePolicy("firewall: { admin_networks: ['%s'] }".formatted(node.controllerAddress()));
         node.sh("mkdir -p /etc/pve/firewall");
-        node.write("/etc/pve/firewall/cluster.fw", OPEN_API_PORT.formatted(node.controllerAddress()));
+        node.write("/etc/pve/firewall/cluster.fw", OPEN_API_PORT + node.controllerAddress() + "\n");
         cluster.onEveryNode(member -> member.await(
                 "the rule is loaded", "iptables-legacy -S | grep -e '8006 -j RETURN' | grep -qv -e match-set"));
         assertThat(client.connectsFromOutside(node, 8006)).isTrue();
