@@ -3,6 +3,7 @@ package holdfast.operation.maintenance;
 import holdfast.base.text.Shell;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
+import holdfast.remote.session.Controller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -22,6 +22,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
+import holdfast.remote.session.Controller;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.io.IOException;

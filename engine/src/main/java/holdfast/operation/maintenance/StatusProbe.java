@@ -6,6 +6,7 @@ import holdfast.model.proxmox.MemberLoad;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.session.Controller;
 import java.time.Duration;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -74,8 +75,7 @@ final class StatusProbe {
                 firstWords(section(sections, "ha").text()),
                 section(sections, "reboot").ok(),
                 QuorumServer.parse(sections.required("qnetd")),
-                bootId.equals(controller.bootId())
-                        && sections.required("host").strip().equals(controller.hostName()),
+                controller.is(sections.required("host").strip(), bootId),
                 GUEST_FILE
                         .matcher(section(sections, "controller").text())
                         .results()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.session.Controller;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,10 +48,11 @@ class StatusProbeTest {
 
         assertThat(status(Controller.local()).isController()).isTrue();
         NodeStatus fromGuest =
-                status(new Controller("admin", "other", List.of("02:00:00:00:00:01", "bc:24:11:00:02:0a")));
+                status(new Controller("admin", "other", List.of("02:00:00:00:00:01", "bc:24:11:00:02:0a"), List.of()));
         assertThat(fromGuest.isController()).isFalse();
         assertThat(fromGuest.controllerGuests()).containsExactly("ct:200");
-        assertThat(status(new Controller("admin", "other", List.of())).controllerGuests())
+        assertThat(status(new Controller("admin", "other", List.of(), List.of()))
+                        .controllerGuests())
                 .isEmpty();
     }
 }
